@@ -140,131 +140,168 @@ func (h *webhook) count(text string) int {
 	return h.received[text]
 }
 
-// ann is at home in aa, and bb is its standby. Each message notifies her once, whichever region serves her meanwhile.
+// notifyingRegions are three regions in virtual time that notify their users. ann is at home in aa, whose standby is bb, and wants
+// notifications of all messages in tea. cid writes there from cc.
+type notifyingRegions struct {
+	*testRegions
+
+	tea   *room
+	cfg   notify.Config
+	ahead atomic.Int64      // of the clock for what is due later, in nanoseconds
+	stops map[string]func() // of notifying, by region
+}
+
+func newNotifyingRegions(t *testing.T, cfg notify.Config) *notifyingRegions {
+	t.Helper()
+	w := &notifyingRegions{testRegions: newTestRegions(t), cfg: cfg, stops: make(map[string]func())}
+	w.cfg.Now = w.now
+	w.network, w.standbyAfter = transporttest.NewMemory(), 10*time.Second
+	w.startWithStandby(func() {
+		require.NoError(t, w.sites["aa"].RegisterLocally(t.Context(), "ann"))
+		w.tea = w.open("ann", "cid")
+	})
+	eventually(t, "a replica at the standby", func() bool { return w.sites["bb"].IsStandbyOf("aa") && w.sites["bb"].hasHistory(w.tea.id) })
+	for name, s := range w.sites {
+		w.stops[name] = s.startNotifying(w.cfg)
+	}
+	t.Cleanup(func() {
+		for _, stop := range w.stops {
+			stop()
+		}
+	})
+	w.changeSettings(&logpb.NotificationChange{Level: "all"})
+	return w
+}
+
+func (w *notifyingRegions) now() time.Time { return time.Now().Add(time.Duration(w.ahead.Load())) }
+
+// skipHour makes due what is due within an hour.
+func (w *notifyingRegions) skipHour() { w.ahead.Add(int64(time.Hour + time.Minute)) }
+
+// changeSettings changes ann's settings in aa, and waits until the standby has them.
+func (w *notifyingRegions) changeSettings(x *logpb.NotificationChange) {
+	w.t.Helper()
+	x.User = "ann"
+	require.NoError(w.t, w.sites["aa"].ChangeNotifications(w.t.Context(), x))
+	eventually(w.t, "the settings at the standby", func() bool {
+		own, err := w.sites["aa"].Notifications(w.t.Context(), []string{"ann"})
+		require.NoError(w.t, err)
+		copied, err := w.sites["bb"].Notifications(w.t.Context(), []string{"ann"})
+		return err == nil && copied["ann"].GetTs() == own["ann"].GetTs()
+	})
+}
+
+// waitForNotice waits until a region has a notice of ann, in any shard.
+func (w *notifyingRegions) waitForNotice(name string, isWanted func(*logpb.Notice) bool) {
+	w.t.Helper()
+	eventually(w.t, "a notice in "+name, func() bool {
+		return slices.ContainsFunc(w.sites[name].Shards(), func(s region.Shard) bool {
+			notices, err := s.NoticesOf(w.t.Context(), "ann")
+			return err == nil && slices.ContainsFunc(notices, isWanted)
+		})
+	})
+}
+
+// waitUntilServedBy waits until the standby has decided that a region serves ann.
+func (w *notifyingRegions) waitUntilServedBy(name string) {
+	w.t.Helper()
+	eventually(w.t, "ann is served by "+name, func() bool { return (w.sites["bb"].Lost()["aa"] == "bb") == (name == "bb") })
+}
+
+func (w *notifyingRegions) setCutFrom(cut bool, name string, others ...string) {
+	for _, other := range others {
+		w.setCut(name, other, cut)
+	}
+}
+
+// loseHome stops aa, and waits until its standby serves ann.
+func (w *notifyingRegions) loseHome() {
+	w.t.Helper()
+	w.stops["aa"]()
+	w.stop("aa")
+	w.waitUntilServedBy("bb")
+}
+
+// restoreHome starts aa again, and waits until it serves ann.
+func (w *notifyingRegions) restoreHome() {
+	w.t.Helper()
+	w.start("aa")
+	w.stops["aa"] = w.sites["aa"].startNotifying(w.cfg)
+	w.waitUntilServedBy("aa")
+}
+
+// Each message notifies ann once, whichever region serves her meanwhile.
 func TestMessageNotifiesOnceWhicheverRegionServesTheUser(t *testing.T) {
 	hook := newWebhook(t)
 	clocktest.Bubble(t, func(t *testing.T) {
-		w := newTestRegions(t)
-		w.network, w.standbyAfter = transporttest.NewMemory(), 10*time.Second
-		var tea *room
-		w.startWithStandby(func() {
-			require.NoError(t, w.sites["aa"].RegisterLocally(t.Context(), "ann"))
-			tea = w.open("ann", "cid")
-		})
-		aa, bb, cc := w.sites["aa"], w.sites["bb"], w.sites["cc"]
-		eventually(t, "a replica at the standby", func() bool { return bb.IsStandbyOf("aa") && bb.hasHistory(tea.id) })
-
 		to, err := notify.NewWebhook(hook.url, base64.StdEncoding.EncodeToString(make([]byte, 32)))
 		require.NoError(t, err)
-		var ahead atomic.Int64 // of the clock for what is due later, in nanoseconds
-		now := func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
-		stops := make(map[string]func())
-		for name, s := range w.sites {
-			stops[name] = s.startNotifying(notify.Config{Webhook: to, Now: now})
-		}
-		defer func() {
-			for _, stop := range stops {
-				stop()
-			}
-		}()
-		change := func(x *logpb.NotificationChange) {
-			t.Helper()
-			x.User = "ann"
-			require.NoError(t, aa.ChangeNotifications(t.Context(), x))
-			eventually(t, "the settings at the standby", func() bool {
-				own, err := aa.Notifications(t.Context(), []string{"ann"})
-				require.NoError(t, err)
-				copied, err := bb.Notifications(t.Context(), []string{"ann"})
-				return err == nil && copied["ann"].GetTs() == own["ann"].GetTs()
-			})
-		}
-		change(&logpb.NotificationChange{Level: "all"})
+		w := newNotifyingRegions(t, notify.Config{Webhook: to})
+		cc, tea := w.sites["cc"], w.tea
 		notifies := func(text string) {
 			t.Helper()
 			eventually(t, text, func() bool { return hook.count(text) > 0 })
 		}
-		hasNotice := func(s *testRegion, isWanted func(*logpb.Notice) bool) {
-			t.Helper()
-			eventually(t, "a notice in "+s.Region.Name(), func() bool {
-				notices, err := s.ShardOf(tea.id).NoticesOf(t.Context(), "ann")
-				return err == nil && slices.ContainsFunc(notices, isWanted)
-			})
-		}
-		// sayAtNight sends a message in quiet hours, which wake ends.
+		// sayAtNight sends a message in quiet hours, which end within an hour.
 		sayAtNight := func(text string) {
 			t.Helper()
-			minute := uint32(now().UTC().Hour()*60 + now().UTC().Minute()) //nolint:gosec // of a day
-			change(&logpb.NotificationChange{Quiet: &logpb.QuietHours{From: (minute + 1380) % 1440, To: (minute + 60) % 1440, Zone: "UTC"}})
+			minute := uint32(w.now().UTC().Hour()*60 + w.now().UTC().Minute()) //nolint:gosec // of a day
+			w.changeSettings(&logpb.NotificationChange{Quiet: &logpb.QuietHours{From: (minute + 1380) % 1440, To: (minute + 60) % 1440, Zone: "UTC"}})
 			id := cc.say(tea.id, "cid", text)
-			for _, s := range []*testRegion{aa, bb} {
-				hasNotice(s, func(n *logpb.Notice) bool { return n.GetDue() > 0 && logpb.ToID(n.GetLatest()) == id })
-			}
-		}
-		wake := func() { ahead.Add(int64(time.Hour + time.Minute)) }
-		isServedBy := func(region string) {
-			t.Helper()
-			eventually(t, "ann is served by "+region, func() bool { return (bb.Lost()["aa"] == "bb") == (region == "bb") })
-		}
-		setCut := func(cut bool, region string, others ...string) {
-			for _, other := range others {
-				w.setCut(region, other, cut)
+			for _, name := range []string{"aa", "bb"} {
+				w.waitForNotice(name, func(n *logpb.Notice) bool { return n.GetDue() > 0 && logpb.ToID(n.GetLatest()) == id })
 			}
 		}
 
 		// The home region and the standby cannot reach each other. cc reaches both.
-		setCut(true, "aa", "bb")
-		isServedBy("bb")
+		w.setCutFrom(true, "aa", "bb")
+		w.waitUntilServedBy("bb")
 		cc.say(tea.id, "cid", "to both")
 		notifies("to both")
-		aa.say(tea.id, "cid", "to the home region alone")
+		w.sites["aa"].say(tea.id, "cid", "to the home region alone")
 		notifies("to the home region alone")
-		setCut(false, "aa", "bb")
-		isServedBy("aa")
+		w.setCutFrom(false, "aa", "bb")
+		w.waitUntilServedBy("aa")
 
 		// The home region is cut off from all others when quiet hours end. Then the standby is.
 		sayAtNight("home cut off")
-		setCut(true, "aa", "bb", "cc")
-		isServedBy("bb")
-		wake()
+		w.setCutFrom(true, "aa", "bb", "cc")
+		w.waitUntilServedBy("bb")
+		w.skipHour()
 		notifies("home cut off")
-		setCut(false, "aa", "bb", "cc")
-		isServedBy("aa")
+		w.setCutFrom(false, "aa", "bb", "cc")
+		w.waitUntilServedBy("aa")
 		sayAtNight("standby cut off")
-		setCut(true, "bb", "aa", "cc")
-		isServedBy("bb")
-		wake()
+		w.setCutFrom(true, "bb", "aa", "cc")
+		w.waitUntilServedBy("bb")
+		w.skipHour()
 		notifies("standby cut off")
-		setCut(false, "bb", "aa", "cc")
-		isServedBy("aa")
+		w.setCutFrom(false, "bb", "aa", "cc")
+		w.waitUntilServedBy("aa")
 
 		// The home region returns right after the end of quiet hours.
 		sayAtNight("back in the morning")
-		setCut(true, "aa", "bb", "cc")
-		isServedBy("bb")
-		setCut(false, "aa", "bb", "cc")
-		wake()
+		w.setCutFrom(true, "aa", "bb", "cc")
+		w.waitUntilServedBy("bb")
+		w.setCutFrom(false, "aa", "bb", "cc")
+		w.skipHour()
 		notifies("back in the morning")
-		isServedBy("aa")
+		w.waitUntilServedBy("aa")
 
 		// The home region is lost when the webhook has to be tried again.
 		hook.refuse("again")
 		id := cc.say(tea.id, "cid", "again")
-		hasNotice(bb, func(n *logpb.Notice) bool { return n.GetAttempts() > 0 && logpb.ToID(n.GetLatest()) == id })
-		stops["aa"]()
-		w.stop("aa")
-		isServedBy("bb")
+		w.waitForNotice("bb", func(n *logpb.Notice) bool { return n.GetAttempts() > 0 && logpb.ToID(n.GetLatest()) == id })
+		w.loseHome()
 		hook.refuse("")
-		wake()
+		w.skipHour()
 		notifies("again")
-		w.start("aa")
-		aa = w.sites["aa"]
-		stops["aa"] = aa.startNotifying(notify.Config{Webhook: to, Now: now})
-		isServedBy("aa")
+		w.restoreHome()
 
 		// ann moves to cc in quiet hours.
 		sayAtNight("moved")
-		require.NoError(t, aa.MoveUser(t.Context(), "ann", "cc", func(region.Stage) {}))
-		wake()
+		require.NoError(t, w.sites["aa"].MoveUser(t.Context(), "ann", "cc", func(region.Stage) {}))
+		w.skipHour()
 		notifies("moved")
 		time.Sleep(30 * time.Second) // virtual time, in which a region would repeat what another one has sent
 
