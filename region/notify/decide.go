@@ -12,11 +12,6 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-const (
-	// maxEvents bounds the events that are read of a conversation to find messages that have just arrived.
-	maxEvents = 2000
-)
-
 // question asks whom to notify of the unread messages in a conversation.
 type question struct {
 	conv      event.Conv
@@ -149,7 +144,7 @@ func (w *worker) findUnread(l *commitlog.Leader, q *question, members []string, 
 			return nil, err
 		}
 		x := &notification{settings: settings[user], chat: chat, notice: notice}
-		known, err := withLatest(messages, notice, read, w.cfg.Now(), func(id event.ID) (*event.Event, error) { return l.Event(q.conv, id) })
+		known, err := withLatest(messages, notice, read, w.cfg.Now(), messageReader(l, q.conv))
 		if err != nil {
 			return nil, err
 		}
@@ -166,28 +161,7 @@ func (w *worker) findUnread(l *commitlog.Leader, q *question, members []string, 
 		}
 		found = append(found, x)
 	}
-	return found, showEdits(l, q.conv, found)
-}
-
-// showEdits replaces the latest messages, whose text is shown, with their latest edits.
-func showEdits(l *commitlog.Leader, conv event.Conv, found []*notification) error {
-	edited := make(map[event.ID]*event.Event, 1)
-	for _, n := range found {
-		id := n.latest().ID()
-		if edited[id] == nil {
-			edit, err := l.LatestEdit(conv, id)
-			if err != nil {
-				return err
-			}
-			e := *n.latest()
-			if edit != nil {
-				e.Text = edit.Text
-			}
-			edited[id] = &e
-		}
-		n.unread = append(slices.Clone(n.unread[:len(n.unread)-1]), edited[id])
-	}
-	return nil
+	return found, nil
 }
 
 // isNew reports whether the unread messages need a new notification: the user was not notified of all of them, and no notice
@@ -206,56 +180,6 @@ func (n *notification) wasNotifiedOf(e *event.Event) bool {
 // isDelayed reports whether a notice plans a notification, such as after quiet hours. All devices then get all messages that
 // are unread at that time.
 func isDelayed(n *logpb.Notice) bool { return n.GetDue() > 0 && len(n.GetDevices()) == 0 }
-
-// latestMessages returns the messages among the latest MaxCount events that can notify a user, the oldest first. If
-// since is not zero, it adds earlier messages back to that time, within maxEvents.
-func latestMessages(l *commitlog.Leader, conv event.Conv, now, since time.Time) ([]*event.Event, error) {
-	var events []*event.Event
-	for q := (state.Query{Limit: MaxCount}); ; q.Before = events[0].Place() {
-		page, more, err := l.Page(conv, q)
-		if err != nil {
-			return nil, err
-		}
-		events = append(page, events...)
-		if !more || since.IsZero() || len(events) >= maxEvents || time.UnixMilli(events[0].Stamp.TS).Before(since) {
-			return notifyingMessages(events, now), nil
-		}
-	}
-}
-
-// withLatest adds the latest message of a notice to some messages, if it is older than these and was not read.
-func withLatest(messages []*event.Event, n *logpb.Notice, read event.Cursor, now time.Time, get func(event.ID) (*event.Event, error)) ([]*event.Event, error) {
-	id := logpb.ToID(n.GetLatest())
-	if id.Seq <= read.Get(id.Origin) || slices.ContainsFunc(messages, func(e *event.Event) bool { return e.ID() == id }) {
-		return messages, nil
-	}
-	e, err := get(id)
-	if err != nil || e == nil {
-		return messages, err
-	}
-	return append(notifyingMessages([]*event.Event{e}, now), messages...), nil
-}
-
-// notifyingMessages returns the events that can notify a user: messages that are neither deleted nor older than maxAge.
-func notifyingMessages(events []*event.Event, now time.Time) []*event.Event {
-	return slices.DeleteFunc(events, func(e *event.Event) bool {
-		return e.Kind != event.KindMessage || e.IsDeleted() || now.Sub(time.UnixMilli(e.Stamp.TS)) > maxAge
-	})
-}
-
-// unreadBy returns the messages that the user has not read, and of which their settings allow notifications.
-func unreadBy(x *logpb.NotificationSettings, chat *state.View, messages []*event.Event, read event.Cursor) (unread []*event.Event) {
-	level := state.NotificationLevel(x, chat.ID, chat.Kind)
-	for _, e := range messages {
-		if e.From == x.GetUser() || read.Get(e.Origin) >= e.Seq || level == state.NotifyNone {
-			continue
-		}
-		if level == state.NotifyAll || slices.Contains(e.Mentions, x.GetUser()) || slices.Contains(e.Mentions, event.MentionRoom) {
-			unread = append(unread, e)
-		}
-	}
-	return unread[max(0, len(unread)-MaxCount):]
-}
 
 // removeActive removes users who have an active client, which shows them the messages.
 func (w *worker) removeActive(ctx context.Context, questions []*question) error {

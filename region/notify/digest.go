@@ -188,7 +188,10 @@ func (w *worker) fillDigest(ctx context.Context, d *digest, x *logpb.Notificatio
 				return nil, err
 			}
 			done, now := chat.Read.Max(logpb.ToCursor(n.GetMailed())), w.cfg.Now()
-			messages, err := withLatest(notifyingMessages(page.Events, now), n, done, now, func(id event.ID) (*event.Event, error) { return shard.Event(ctx, conv, id) })
+			messages, err := withLatest(notifyingMessages(page.Events, now), n, done, now, func(id event.ID) ([]*event.Event, error) {
+				page, err := w.region.Page(ctx, conv, region.Query{Messages: []event.ID{id}, LocalOnly: true})
+				return page.Events, err
+			})
 			if err != nil {
 				return nil, err
 			}

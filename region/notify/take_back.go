@@ -108,7 +108,7 @@ func (w *worker) withoutUnread(ctx context.Context, notices []*logpb.Notice, set
 			if err != nil {
 				return err
 			}
-			messages, err = withLatest(messages, n, upto, w.cfg.Now(), func(id event.ID) (*event.Event, error) { return l.Event(conv, id) })
+			messages, err = withLatest(messages, n, upto, w.cfg.Now(), messageReader(l, conv))
 			if err != nil {
 				return err
 			}
