@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -26,6 +27,7 @@ type benchOptions struct {
 	members     int
 	payload     int
 	watch       int
+	kill        bool          // the node of all clients fails in a storm
 	reconnects  int           // limits.reconnects_per_second of own nodes; 0 means no limit
 	queueDelay  time.Duration // limits.queue_delay of own nodes
 
@@ -44,7 +46,7 @@ func newBench() *cobra.Command {
 		Long: `Send a load through the public protocol, and measure what clients notice.
 
 The load is open loop: each message has a scheduled time, whatever happens to earlier messages, and its latency counts from that time until a member of
-the room has it. The command checks everything that it receives: if a message is lost, duplicated or out of order, it fails and prints no figures.
+the room has it. The command checks everything that it receives: if a message is lost, duplicated, changed or out of order, it fails and prints no figures.
 
 Without --url it starts nodes on this machine, as processes, and measures their processor time and memory too.`,
 		Example: `  parley bench rooms
@@ -95,11 +97,12 @@ func newWorkload(name, short string, o benchOptions, load workload) *cobra.Comma
 		f.DurationVar(&o.duration, "duration", o.duration, "how long the load lasts")
 	}
 	f.IntVar(&o.connections, "connections", o.connections, "connections, each of a different user")
-	if name == "connect" {
+	if name == "connect" || name == "storm" {
 		f.IntVar(&o.watch, "watch", 0, "users whom each client watches; it is connected once it has the status of all of them")
 	}
 	switch name {
 	case "storm":
+		f.BoolVar(&o.kill, "kill", false, "with --nodes 3: connect all clients to one node and kill it, so that they reconnect to the other two")
 		f.IntVar(&o.reconnects, "reconnects", o.reconnects, "without --url: limits.reconnects_per_second of the nodes")
 	case "overload":
 		f.DurationVar(&o.queueDelay, "queue-delay", o.queueDelay, "without --url: limits.queue_delay of the nodes; 0 refuses no messages")
@@ -122,7 +125,6 @@ type benchRun struct {
 	regions  []string // the region of each URL; nil if all are in one region
 	servers  *processes
 	progress func(bench.Progress)
-	before   usage // of the servers, before the load
 }
 
 func (o *benchOptions) check(name string) error {
@@ -133,6 +135,8 @@ func (o *benchOptions) check(name string) error {
 		return usagef("--secret-file: want --url too: without it, the command creates its own secret")
 	case name != "regions" && o.nodes != 1 && o.nodes != 3:
 		return usagef("--nodes %d: want 1 or 3", o.nodes)
+	case o.kill && (o.nodes != 3 || len(o.urls) > 0):
+		return usagef("--kill: want --nodes 3, and no --url: the command kills only nodes that it has started")
 	case o.connections < 1 || o.rate <= 0:
 		return usagef("--connections %d --rate %v: want more than 0", o.connections, o.rate)
 	case o.watch < 0 || o.watch > wire.MaxUsers:
@@ -179,7 +183,7 @@ func (o *benchOptions) run(ctx context.Context, name string, load workload, out,
 	run.service = &bench.Parley{URLs: o.urls, Token: func(user string) (string, error) {
 		return auth.Issue(auth.Key{Secret: secret}, user, "", time.Now().Add(24*time.Hour))
 	}}
-	if run.before, err = run.servers.usage(); err != nil {
+	if run.servers.idle, err = run.servers.usage(); err != nil {
 		return err
 	}
 	result, err := load(o, ctx, run)
@@ -188,7 +192,7 @@ func (o *benchOptions) run(ctx context.Context, name string, load workload, out,
 	}
 	return o.writeReport(&benchReport{
 		Workload: name, Rate: o.rate, DurationSeconds: o.duration.Seconds(), Connections: o.connections, Members: o.members, Payload: o.payload, Nodes: len(run.servers.pids),
-		Result: result, Server: run.servers.report(run.before, o, result),
+		Result: result, Server: run.servers.report(o, result),
 	}, out)
 }
 
@@ -199,39 +203,60 @@ func (o *benchOptions) roomsLoad() *bench.Rooms {
 
 func (o *benchOptions) rooms(ctx context.Context, run *benchRun) (*bench.Result, error) {
 	load := o.roomsLoad()
-	load.Regions, load.Progress, load.Measured = run.regions, run.progress, run.servers.measure
+	load.Regions, load.Progress, load.Began, load.Measured = run.regions, run.progress, run.servers.begin, run.servers.measure
 	return load.Run(ctx, run.service)
 }
 
 func (o *benchOptions) storm(ctx context.Context, run *benchRun) (*bench.Result, error) {
-	load := &bench.Storm{Connections: o.connections, Rate: o.rate, Progress: run.progress, Measured: run.servers.measure}
-	return load.Run(ctx, run.service)
+	service, err := o.watchingService(ctx, run)
+	if err != nil {
+		return nil, err
+	}
+	if o.kill {
+		run.service.URLs = o.urls[:1]
+	}
+	load := &bench.Storm{Connections: o.connections, Rate: o.rate, Progress: run.progress, Measured: run.servers.measure, Cut: func() error {
+		run.servers.begin()
+		if !o.kill {
+			return nil
+		}
+		run.service.URLs = o.urls[1:]
+		return syscall.Kill(run.servers.pids[0], syscall.SIGKILL)
+	}}
+	return load.Run(ctx, service)
 }
 
 func (o *benchOptions) overload(ctx context.Context, run *benchRun) (*bench.Result, error) {
 	var refused atomic.Int64
 	run.service.OnRefused = func() { refused.Add(1) }
 	load := o.roomsLoad()
-	load.Progress, load.Measured, load.Refused = run.progress, run.servers.measure, refused.Load
+	load.Progress, load.Began, load.Measured, load.Refused = run.progress, run.servers.begin, run.servers.measure, refused.Load
 	return load.Run(ctx, run.service)
 }
 
 func (o *benchOptions) resume(ctx context.Context, run *benchRun) (*bench.Result, error) {
 	load := &bench.Resumes{Rooms: *o.roomsLoad(), ResumeRate: o.resumes}
-	load.Progress, load.Measured = run.progress, run.servers.measure
+	load.Progress, load.Began, load.Measured = run.progress, run.servers.begin, run.servers.measure
 	return load.Run(ctx, run.service)
 }
 
 func (o *benchOptions) connect(ctx context.Context, run *benchRun) (*bench.Result, error) {
-	load := &bench.Connections{Connections: o.connections, Rate: o.rate, Hold: o.duration, Progress: run.progress, Measured: run.servers.measure}
-	if o.watch == 0 {
-		return load.Run(ctx, run.service)
-	}
-	watching := &bench.Watching{Parley: run.service, Watched: o.watch}
-	if err := watching.Prepare(ctx, o.connections); err != nil {
+	service, err := o.watchingService(ctx, run)
+	if err != nil {
 		return nil, err
 	}
-	return load.Run(ctx, watching)
+	run.servers.begin()
+	load := &bench.Connections{Connections: o.connections, Rate: o.rate, Hold: o.duration, Progress: run.progress, Measured: run.servers.measure}
+	return load.Run(ctx, service)
+}
+
+// watchingService returns the service with clients that watch as many users as --watch says, which may be none.
+func (o *benchOptions) watchingService(ctx context.Context, run *benchRun) (bench.Service, error) {
+	if o.watch == 0 {
+		return run.service, nil
+	}
+	watching := &bench.Watching{Parley: run.service, Watched: o.watch}
+	return watching, watching.Prepare(ctx, o.connections)
 }
 
 // writeReport prints a report, and writes the requested files.

@@ -166,6 +166,8 @@ func (b *benchNodes) stop() error {
 // processes are the processes of a service on this machine.
 type processes struct {
 	pids     []int
+	idle     usage // before the first client
+	began    usage // after the preparation of the load
 	measured usage // at the end of the load
 }
 
@@ -193,22 +195,23 @@ func (p *processes) usage() (usage, error) {
 	return u, nil
 }
 
+// begin records the resource usage when the load is prepared.
+func (p *processes) begin() { p.began, _ = p.usage() } // the load reports a process that has ended
+
 // measure records the resource usage at the end of the load, while the clients are still connected.
 func (p *processes) measure() { p.measured, _ = p.usage() } // the load reports a process that has ended
 
 // report returns the resource usage of a load.
-func (p *processes) report(before usage, o *benchOptions, result *bench.Result) *serverUsage {
+func (p *processes) report(o *benchOptions, result *bench.Result) *serverUsage {
 	if len(p.pids) == 0 {
 		return nil
 	}
-	s := &serverUsage{
-		CPUSeconds: (p.measured.cpu - before.cpu).Seconds(), Cores: (p.measured.cpu - before.cpu).Seconds() / p.measured.at.Sub(before.at).Seconds(),
-		ResidentBytes: p.measured.resident,
-	}
+	cpu := (p.measured.cpu - p.began.cpu).Seconds()
+	s := &serverUsage{CPUSeconds: cpu, Cores: cpu / p.measured.at.Sub(p.began.at).Seconds(), ResidentBytes: p.measured.resident}
 	if o.members > 0 {
 		s.CPUMicrosPerDelivery = s.CPUSeconds * 1e6 / float64(max(result.Delivered, 1))
 	} else {
-		s.BytesPerConnection = (p.measured.resident - before.resident) / o.connections
+		s.BytesPerConnection = (p.measured.resident - p.idle.resident) / o.connections
 	}
 	return s
 }

@@ -43,6 +43,9 @@ func (r *benchReport) table(out io.Writer) error {
 	for _, p := range r.Pairs {
 		row(p.From+" to "+p.To, p.Latency)
 	}
+	if r.Lateness.Count > 0 {
+		row("of that, before sending", r.Lateness)
+	}
 	if err := w.Flush(); err != nil {
 		return err
 	}

@@ -3,33 +3,7 @@ package bench
 import (
 	"fmt"
 	"hash/maphash"
-	"strconv"
 )
-
-// numberDigits is the length of the number at the beginning of each text.
-const numberDigits = 10
-
-// appendText appends the text of message i: its number, and padding up to size bytes.
-func appendText(b []byte, i, size int) []byte {
-	end := len(b) + size
-	b = fmt.Appendf(b, "%0*d ", numberDigits, i)
-	for len(b) < end {
-		b = append(b, '.')
-	}
-	return b
-}
-
-// messageNumber returns the number in a text.
-func messageNumber(text []byte) (int, error) {
-	if len(text) < numberDigits {
-		return 0, fmt.Errorf("the text %q was not sent by this run", text)
-	}
-	i, err := strconv.Atoi(string(text[:numberDigits]))
-	if err != nil {
-		return 0, fmt.Errorf("the text %q was not sent by this run", text)
-	}
-	return i, nil
-}
 
 // seed makes the hashes of all receivers comparable.
 var seed = maphash.MakeSeed()
@@ -39,7 +13,6 @@ var seed = maphash.MakeSeed()
 type receiver struct {
 	last  []int    // the latest number from each member, or -1
 	order []uint64 // by region of the sender: a hash over all numbers in the order of arrival
-	count int
 }
 
 func newReceiver(members, regions int) *receiver {
@@ -60,6 +33,5 @@ func (r *receiver) take(i, member, region int) error {
 	}
 	r.last[member] = i
 	r.order[region] = maphash.Comparable(seed, [2]uint64{r.order[region], uint64(i)}) //nolint:gosec // not negative
-	r.count++
 	return nil
 }

@@ -6,7 +6,8 @@ type Result struct {
 	Delivered int64       `json:"delivered,omitempty"` // messages that members received
 	Refused   int64       `json:"refused,omitempty"`   // messages that the service has refused because of its load
 	Latency   Quantiles   `json:"latency"`
-	Seconds   []Quantiles `json:"seconds"` // by the second in which operations were due
+	Lateness  Quantiles   `json:"lateness,omitzero"` // the part of Latency before the load generator sent a message
+	Seconds   []Quantiles `json:"seconds"`           // by the second in which operations were due
 	Pairs     []Pair      `json:"pairs,omitempty"`
 }
 

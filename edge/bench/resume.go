@@ -145,6 +145,8 @@ func (r *resuming) resume(ctx context.Context, c *resumedConn) error {
 	select {
 	case <-caughtUp:
 		return nil
+	case <-time.After(r.options.quiet()):
+		return fmt.Errorf("%s has not received the missed messages %v after signing in again", old.user, r.options.quiet())
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/parley-chat/parley/region/retry"
 )
 
 // Rooms is a load of messages in rooms. Each member of a room receives each message there, the sender too.
@@ -24,6 +27,8 @@ type Rooms struct {
 	Quiet time.Duration
 	// Progress is called each second with the figures of the previous one, and at the end. It may be nil.
 	Progress func(Progress)
+	// Began is called when the rooms exist, right before the first message. It may be nil.
+	Began func()
 	// Measured is called when all messages have arrived, while all clients are connected. It may be nil.
 	Measured func()
 
@@ -50,13 +55,18 @@ func (o *Rooms) Check() error {
 		return fmt.Errorf("%d connections in rooms of %d members: want a multiple of the members", o.Connections, o.Members)
 	case o.Rate <= 0 || o.Duration <= 0 || float64(o.messages()) < 1:
 		return fmt.Errorf("%v messages a second for %v: want at least one message", o.Rate, o.Duration)
-	case o.Payload < numberDigits+1 || o.Payload > 16<<10:
-		return fmt.Errorf("texts of %d bytes: want %d to %d", o.Payload, numberDigits+1, 16<<10)
+	case o.Payload < numberDigits+1 || o.Payload > maxPayload:
+		return fmt.Errorf("texts of %d bytes: want %d to %d", o.Payload, numberDigits+1, maxPayload)
 	}
 	return nil
 }
 
 func (o *Rooms) messages() int { return int(o.Rate * o.Duration.Seconds()) }
+
+func (o *Rooms) quiet() time.Duration { return cmp.Or(o.Quiet, 30*time.Second) }
+
+// duplicateTime is how long a run waits for duplicates of its last messages.
+const duplicateTime = 100 * time.Millisecond
 
 // Run puts the load on a service. It returns the times from when each message was due until each member received it. With Regions, Pairs has the same for each
 // pair of regions.
@@ -66,7 +76,7 @@ func (o *Rooms) Run(ctx context.Context, service Service) (*Result, error) {
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	r := &roomsRun{Rooms: o, fail: cancel, regions: max(len(o.Regions), 1), all: newLatencies(), receivers: make([]*receiver, o.Connections), conns: make([]Conn, o.Connections)}
+	r := &roomsRun{Rooms: o, fail: cancel, regions: max(len(o.Regions), 1), all: newLatencies(), lateness: newLatencies(), receivers: make([]*receiver, o.Connections), conns: make([]Conn, o.Connections)}
 	if r.regions > 1 {
 		r.pairs = make([]*Latencies, r.regions*r.regions)
 		for i := range r.pairs {
@@ -82,6 +92,9 @@ func (o *Rooms) Run(ctx context.Context, service Service) (*Result, error) {
 	}
 	if o.Measured != nil {
 		o.Measured()
+	}
+	if !retry.Sleep(ctx, min(o.quiet(), duplicateTime)) {
+		return nil, context.Cause(ctx)
 	}
 	if err := r.compareOrder(); err != nil {
 		return nil, err
@@ -102,6 +115,7 @@ type roomsRun struct {
 
 	sent, delivered atomic.Int64
 	all             *Latencies
+	lateness        *Latencies   // from when a message was due until it was sent
 	pairs           []*Latencies // by region of the sender, then of the receiver; nil if there is one region
 }
 
@@ -145,12 +159,16 @@ func (r *roomsRun) connect(ctx context.Context, service Service) error {
 // receive checks a text that a connection has received.
 func (r *roomsRun) receive(conn int, text []byte) {
 	now := time.Now()
-	i, err := messageNumber(text)
+	i, err := messageNumber(text, r.messages(), r.Payload)
 	if err != nil {
 		r.fail(err)
 		return
 	}
 	from := r.sender(i)
+	if from/r.Members != conn/r.Members {
+		r.fail(fmt.Errorf("connection %d: message %d is of another room", conn, i))
+		return
+	}
 	if err := r.receivers[conn].take(i, from%r.Members, r.region(from)); err != nil {
 		r.fail(fmt.Errorf("connection %d: %w", conn, err))
 		return
@@ -165,6 +183,10 @@ func (r *roomsRun) receive(conn int, text []byte) {
 
 // sendMessages sends all messages and waits for their arrival.
 func (r *roomsRun) sendMessages(ctx context.Context) error {
+	prose() // takes some time once
+	if r.Began != nil {
+		r.Began()
+	}
 	r.begin = time.Now().Add(100 * time.Millisecond)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -175,11 +197,9 @@ func (r *roomsRun) sendMessages(ctx context.Context) error {
 	for s := range senders {
 		sending.Go(func() error {
 			var text []byte
-			return callAtRate(ctx, r.begin, r.Rate, n, func(i int) error {
+			return callSomeAtRate(ctx, r.begin, r.Rate, n, func(i int) bool { return r.sender(i)%senders == s }, func(i int) error {
 				from := r.sender(i)
-				if from%senders != s {
-					return nil
-				}
+				r.lateness.record(0, time.Since(dueAt(r.begin, r.Rate, i)))
 				text = appendText(text[:0], i, r.Payload)
 				r.sent.Add(1)
 				return r.conns[from].Send(r.rooms[from/r.Members], text)
@@ -197,10 +217,7 @@ func (r *roomsRun) sendMessages(ctx context.Context) error {
 // watch waits for the end of sending, then for messages in flight, and reports the progress.
 func (r *roomsRun) watch(ctx context.Context, over <-chan error) error {
 	all := int64(r.messages()) * int64(r.Members)
-	quiet := r.Quiet
-	if quiet == 0 {
-		quiet = 30 * time.Second
-	}
+	quiet := r.quiet()
 	tick, each := time.NewTicker(10*time.Millisecond), time.Now().Add(time.Second)
 	defer tick.Stop()
 	want, last, since := all, int64(-1), time.Now()
@@ -257,7 +274,7 @@ func (r *roomsRun) compareOrder() error {
 }
 
 func (r *roomsRun) result() *Result {
-	res := &Result{Sent: r.sent.Load(), Delivered: r.delivered.Load(), Latency: r.all.Total(), Seconds: r.all.Seconds()}
+	res := &Result{Sent: r.sent.Load(), Delivered: r.delivered.Load(), Latency: r.all.Total(), Lateness: r.lateness.Total(), Seconds: r.all.Seconds()}
 	if r.Refused != nil {
 		res.Refused = r.Refused()
 	}

@@ -95,6 +95,24 @@ func TestRunFindsFaults(t *testing.T) {
 				toAll(text, to[:1])
 			}
 		}, "was received twice"},
+		"the last one doubled": {func(n int, _ *fakeConn, text string, to []*fakeConn) {
+			toAll(text, to)
+			if n == 50 {
+				toAll(text, to[:1])
+			}
+		}, "was received twice"},
+		"changed": {func(n int, _ *fakeConn, text string, to []*fakeConn) {
+			if n == 20 {
+				text = text[:len(text)-1] + "!"
+			}
+			toAll(text, to)
+		}, "was not sent by this run"},
+		"to another room instead": {func(n int, from *fakeConn, text string, to []*fakeConn) {
+			if n == 20 {
+				to = from.rooms[slices.IndexFunc(from.rooms, func(room []*fakeConn) bool { return room[0] != to[0] })]
+			}
+			toAll(text, to)
+		}, "is of another room"},
 		"another order for one member": {func(n int, from *fakeConn, text string, to []*fakeConn) {
 			switch {
 			case n == 10:

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,6 +20,8 @@ type Storm struct {
 	Connections int
 	Rate        float64 // connections a second before the cut
 	Progress    func(Progress)
+	// Cut is called when all clients are connected, right before they lose their connections. It may be nil.
+	Cut func() error
 	// Measured is called when all clients are connected again. It may be nil.
 	Measured func()
 }
@@ -29,7 +32,7 @@ const minReconnect, maxReconnect = 125 * time.Millisecond, 375 * time.Millisecon
 
 // Run connects all clients, cuts their connections, and returns the times from the cut until each client was signed in
 // again. Result.Seconds has them by the second in which that happened.
-func (s *Storm) Run(ctx context.Context, p *Parley) (*Result, error) {
+func (s *Storm) Run(ctx context.Context, service Service) (*Result, error) {
 	if s.Connections < 1 || s.Rate <= 0 {
 		return nil, fmt.Errorf("%d connections at %v a second: want both to be at least 1", s.Connections, s.Rate)
 	}
@@ -38,13 +41,18 @@ func (s *Storm) Run(ctx context.Context, p *Parley) (*Result, error) {
 	var connecting errgroup.Group
 	err := callAtRate(ctx, time.Now(), s.Rate, s.Connections, func(i int) error {
 		connecting.Go(func() (err error) {
-			conns[i], err = p.reconnect(ctx, i)
+			conns[i], err = reconnect(ctx, service, i)
 			return err
 		})
 		return nil
 	})
 	if err := errors.Join(err, connecting.Wait()); err != nil {
 		return nil, err
+	}
+	if s.Cut != nil {
+		if err := s.Cut(); err != nil {
+			return nil, err
+		}
 	}
 	latency, cut := newLatencies(), time.Now()
 	stop := tellProgress(s.Progress, func() Progress {
@@ -59,7 +67,7 @@ func (s *Storm) Run(ctx context.Context, p *Parley) (*Result, error) {
 			if !retry.Sleep(ctx, minReconnect+rand.N(maxReconnect-minReconnect)) { //nolint:gosec // not a secret
 				return context.Cause(ctx)
 			}
-			if conns[i], err = p.reconnect(ctx, i); err != nil {
+			if conns[i], err = reconnect(ctx, service, i); err != nil {
 				return err
 			}
 			latency.record(time.Since(cut), time.Since(cut))
@@ -80,19 +88,19 @@ const maxAttempts = 20
 
 // reconnect signs a user in. After a refusal the client connects again when the service says, and after any other failure
 // later each time.
-func (p *Parley) reconnect(ctx context.Context, i int) (Conn, error) {
+func reconnect(ctx context.Context, service Service, i int) (Conn, error) {
 	for attempt := 1; ; attempt++ {
-		c, err := p.Connect(ctx, i, user(i), func([]byte) {}, func(error) {})
+		c, err := service.Connect(ctx, i, user(i), func([]byte) {}, func(error) {})
 		if err == nil || attempt == maxAttempts {
 			return c, err
 		}
 		pause := time.Duration(attempt) * (minReconnect + rand.N(maxReconnect-minReconnect)) //nolint:gosec // not a secret
 		var refusal *wire.Error
 		if errors.As(err, &refusal) {
-			if refusal.RetryMS == 0 {
+			if !refusal.Retryable() {
 				return nil, err
 			}
-			pause = time.Duration(refusal.RetryMS) * time.Millisecond
+			pause = cmp.Or(time.Duration(refusal.RetryMS)*time.Millisecond, pause)
 		}
 		if !retry.Sleep(ctx, pause) {
 			return nil, context.Cause(ctx)

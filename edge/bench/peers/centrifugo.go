@@ -19,7 +19,7 @@ import (
 // centrifugo is one server. Its history is kept, in Redis or in its memory, before a message is delivered.
 type centrifugo struct{ redis bool }
 
-func (c centrifugo) run(ctx context.Context, load bench.Rooms) (f *figures, err error) {
+func (c centrifugo) run(ctx context.Context, l load) (f *figures, err error) {
 	s, err := newServers()
 	if err != nil {
 		return nil, err
@@ -40,7 +40,7 @@ func (c centrifugo) run(ctx context.Context, load bench.Rooms) (f *figures, err 
 	}
 	config, err := json.Marshal(m{
 		"http_server": m{"address": "127.0.0.1", "port": strconv.Itoa(ports[0])},
-		"client":      m{"insecure": true, "allowed_origins": []string{"*"}},
+		"client":      m{"insecure": true, "allowed_origins": []string{"*"}, "ping_interval": "24h"}, // the clients here do not answer pings
 		"engine":      engine,
 		"channel":     m{"without_namespace": m{"history_size": 1_000_000, "history_ttl": "1h"}},
 		"log":         m{"level": "warn"},
@@ -55,7 +55,7 @@ func (c centrifugo) run(ctx context.Context, load bench.Rooms) (f *figures, err 
 	if err := s.start(ctx, local(ports[0]), "centrifugo", "-c", file); err != nil {
 		return nil, err
 	}
-	return measure(ctx, load, centrifugoClients("ws://"+local(ports[0])+"/connection/websocket"), s)
+	return measure(ctx, l, centrifugoClients("ws://"+local(ports[0])+"/connection/websocket"), s)
 }
 
 // centrifugoClients speak Centrifugo's JSON protocol at a URL.

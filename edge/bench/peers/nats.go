@@ -15,7 +15,7 @@ import (
 )
 
 // runNATS measures three servers of NATS JetStream that each write a message to the disk before it counts.
-func runNATS(ctx context.Context, load bench.Rooms) (f *figures, err error) {
+func runNATS(ctx context.Context, l load) (f *figures, err error) {
 	s, err := newServers()
 	if err != nil {
 		return nil, err
@@ -48,7 +48,7 @@ cluster: { name: load, listen: "%s", routes: ["%s"] }
 	if err := n.createStream(ctx); err != nil {
 		return nil, err
 	}
-	return measure(ctx, load, n, s)
+	return measure(ctx, l, n, s)
 }
 
 // natsClients have a subject for each room, all in one stream.

@@ -63,18 +63,24 @@ func (s *servers) stop() error {
 	return os.RemoveAll(s.dir)
 }
 
-// cpu returns the processor time of all processes.
-func (s *servers) cpu() (all time.Duration, err error) {
+// usage is what all processes have used together.
+type usage struct {
+	cpu      time.Duration
+	resident int // bytes
+}
+
+func (s *servers) usage() (all usage, err error) {
 	for _, cmd := range s.running {
 		p, err := procfs.NewProc(cmd.Process.Pid)
 		if err != nil {
-			return 0, err
+			return usage{}, err
 		}
 		stat, err := p.Stat()
 		if err != nil {
-			return 0, err
+			return usage{}, err
 		}
-		all += time.Duration(stat.CPUTime() * float64(time.Second))
+		all.cpu += time.Duration(stat.CPUTime() * float64(time.Second))
+		all.resident += stat.ResidentMemory()
 	}
 	return all, nil
 }

@@ -1,0 +1,67 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"text/tabwriter"
+)
+
+// table has the figures of all systems, and their ratios to those of Parley with as many nodes.
+type table struct{ w *tabwriter.Writer }
+
+func newTable(out io.Writer) table {
+	t := table{tabwriter.NewWriter(out, 0, 0, 3, ' ', tabwriter.AlignRight)}
+	fmt.Fprintln(t.w, "LOAD\tSYSTEM\tMEDIAN\t99 %\tCPU FOR EACH\tMEMORY\tMEDIAN, PARLEY = 1\t99 %\tCPU\t")
+	return t
+}
+
+// add adds the rows of a load. runs has the figures of each round by system, and nil for a round that has failed.
+func (t table) add(l load, systems []system, runs map[string][]*figures) {
+	for _, s := range systems {
+		if len(runs[s.name]) == 0 {
+			continue
+		}
+		own := summarize(runs[s.name])
+		if own == nil {
+			fmt.Fprintf(t.w, "%v\t%s\tfailed\t\t\t\t\t\t\t\n", l, s.name)
+			continue
+		}
+		fmt.Fprintf(t.w, "%v\t%s\t%.2f ms\t%.2f ms\t%.1f µs\t%.0f MB\t", l, s.name, own.p50, own.p99, own.cpu, own.memory/1e6)
+		base := summarize(runs["parley"])
+		if s.nodes == 3 {
+			base = summarize(runs["parley-3"])
+		}
+		if base == nil {
+			fmt.Fprintln(t.w, "\t\t\t")
+			continue
+		}
+		fmt.Fprintf(t.w, "%.2f\t%.2f\t%.2f\t\n", own.p50/base.p50, own.p99/base.p99, own.cpu/base.cpu)
+	}
+}
+
+func (t table) flush() error { return t.w.Flush() }
+
+// summary has the medians of several rounds: milliseconds, microseconds of processor time, and bytes.
+type summary struct{ p50, p99, cpu, memory float64 }
+
+// summarize returns nil if there are no rounds, or if one has failed.
+func summarize(rounds []*figures) *summary {
+	if len(rounds) == 0 || slices.Contains(rounds, nil) {
+		return nil
+	}
+	median := func(of func(*figures) float64) float64 {
+		values := make([]float64, len(rounds))
+		for i, f := range rounds {
+			values[i] = of(f)
+		}
+		slices.Sort(values)
+		return (values[(len(values)-1)/2] + values[len(values)/2]) / 2
+	}
+	return &summary{
+		p50:    median(func(f *figures) float64 { return f.Latency.P50 }),
+		p99:    median(func(f *figures) float64 { return f.Latency.P99 }),
+		cpu:    median((*figures).cpuMicros),
+		memory: median(func(f *figures) float64 { return float64(f.Server.ResidentBytes) }),
+	}
+}
