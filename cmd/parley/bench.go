@@ -27,6 +27,7 @@ type benchOptions struct {
 	members     int
 	payload     int
 	watch       int
+	search      bool          // the setting of own nodes
 	kill        bool          // the node of all clients fails in a storm
 	reconnects  int           // limits.reconnects_per_second of own nodes; 0 means no limit
 	queueDelay  time.Duration // limits.queue_delay of own nodes
@@ -113,6 +114,7 @@ func newWorkload(name, short string, o benchOptions, load workload) *cobra.Comma
 		f.StringVar(&o.wan, "wan", "40ms", "without --url: one-way delay between the regions")
 	} else {
 		f.IntVar(&o.nodes, "nodes", 1, "without --url: nodes to start, 1 or 3")
+		f.BoolVar(&o.search, "search", true, "without --url: whether the nodes index messages for search")
 	}
 	f.StringVar(&o.json, "json", "", "`FILE` for the figures as JSON; - is standard output, instead of the table")
 	f.StringVar(&o.html, "html", "", "`FILE` for an HTML page with the latency over time")

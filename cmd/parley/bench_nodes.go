@@ -109,6 +109,7 @@ func (b *benchNodes) startRegions(ctx context.Context, wan string) error {
 func benchConfig(o *benchOptions, n localnode.Node, nodes []localnode.Node, secretFile string) []byte {
 	const unlimited = 1_000_000
 	settings := n.Settings("bench", "data-"+n.Name, secretFile, nodes)
+	settings["search"] = o.search
 	settings["limits"] = map[string]any{
 		"sends_per_second": unlimited, "send_burst": unlimited, "changes_per_second": unlimited, "change_burst": unlimited,
 		"requests_per_second": unlimited, "request_burst": unlimited,

@@ -14,10 +14,10 @@ const (
 	// uses as its memory limit.
 	memoryShare = 0.9
 	// At least 1/headroomDivisor of that memory may be allocated between two garbage collections, however small the heap
-	// is: from minHeadroom to maxHeadroom bytes.
+	// is: from minHeadroom to maxHeadroom bytes. More would cost page faults and cache misses, and save no time.
 	headroomDivisor = 32
 	minHeadroom     = 32 << 20
-	maxHeadroom     = 512 << 20
+	maxHeadroom     = 64 << 20
 	// minGCPercent is Go's default, which applies to large heaps.
 	minGCPercent = 100
 )
@@ -67,5 +67,5 @@ func (t *gcTuner) adjust() {
 // gcPercent returns the value of GOGC that allows at least headroom bytes of allocations between two collections. It
 // treats a heap below 4 MiB as one of 4 MiB, like the Go runtime.
 func gcPercent(live, headroom uint64) int {
-	return max(minGCPercent, int(100*headroom/max(live, 4<<20))) //nolint:gosec // below 12800
+	return max(minGCPercent, int(100*headroom/max(live, 4<<20))) //nolint:gosec // far from the limit
 }

@@ -54,7 +54,11 @@ region, and can write to the users of all regions.`,
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // so that a second signal ends the program at once
-	os.Exit(execute(ctx, newRoot()))
+	root := newRoot()
+	if c, _, err := root.Find(os.Args[1:]); err == nil && (c.Name() == "serve" || c.Name() == "dev") {
+		tuneRuntime() // here, because tests run commands in their own process
+	}
+	os.Exit(execute(ctx, root))
 }
 
 // execute runs the command in the command line, and returns the exit code.

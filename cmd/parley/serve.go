@@ -50,7 +50,6 @@ The node logs to standard error. Ctrl-C or SIGTERM stops it, after it has sent i
 			if err != nil {
 				return err
 			}
-			tuneGC()
 			load := func() (*config.Config, error) { return config.Load(file, os.Environ()) }
 			log, now := newServerLog(cmd.ErrOrStderr(), c, verbose), time.Now
 			if clockSteps {

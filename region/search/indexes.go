@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -50,7 +49,7 @@ const checkInterval = time.Second
 
 // Start starts to index the shards of this node's log. Close ends it.
 func Start(cfg Config) *Indexes {
-	x := &Indexes{cfg: cfg, pacer: newPacer(cfg.isUnpaced), cache: pebble.NewCache(cacheBytes), searches: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2))}
+	x := &Indexes{cfg: cfg, pacer: newPacer(cfg.isUnpaced), cache: pebble.NewCache(cacheBytes), searches: make(chan struct{}, max(1, processors()/2))}
 	ctx, cancel := context.WithCancel(context.Background())
 	x.stop = cancel
 	x.running.Go(func() {

@@ -46,16 +46,19 @@ func (p *pacer) run(ctx context.Context, work func() error) error {
 	}
 	if elapsed := time.Since(p.measuredAt); elapsed >= loadInterval {
 		used := processorTime()
-		p.share = shareOf(runtime.GOMAXPROCS(0), (used-p.used).Seconds()/elapsed.Seconds())
+		p.share = shareOf(processors(), (used-p.used).Seconds()/elapsed.Seconds())
 		p.measuredAt, p.used = time.Now(), used
 	}
 	retry.Sleep(ctx, time.Duration(float64(time.Since(start))*(1/p.share-1)))
 	return err
 }
 
+// processors returns how many processors the node can use. GOMAXPROCS may be higher.
+func processors() int { return min(runtime.GOMAXPROCS(0), runtime.NumCPU()) }
+
 // shareOf returns the part of a processor that the indexes may use while the node uses some of its processors.
-func shareOf(processors int, used float64) float64 {
-	return min(max(minShare, (float64(processors)-used)/2), 1)
+func shareOf(all int, used float64) float64 {
+	return min(max(minShare, (float64(all)-used)/2), 1)
 }
 
 // processorTime returns the processor time that this process has used.

@@ -49,11 +49,12 @@ func (f *figures) String() string {
 type parleySystem struct {
 	program string
 	nodes   int
+	search  bool // the nodes index each message, as they do by default; no peer does
 }
 
 func (p parleySystem) run(ctx context.Context, l load) (*figures, error) {
 	args := []string{
-		"bench", l.workload, "--json", "-", "--nodes", strconv.Itoa(p.nodes),
+		"bench", l.workload, "--json", "-", "--nodes", strconv.Itoa(p.nodes), "--search=" + strconv.FormatBool(p.search),
 		"--connections", strconv.Itoa(l.connections), "--rate", fmt.Sprint(l.rate), "--duration", l.duration.String(),
 	}
 	if l.members > 0 {

@@ -36,7 +36,7 @@ func run(ctx context.Context) error {
 	duration := flag.Duration("duration", 10*time.Second, "how long each load lasts")
 	rounds := flag.Int("rounds", 3, "how often the systems take turns under each load; each figure is the median")
 	parley := flag.String("parley", "parley", "the program parley")
-	only := flag.String("only", "", "the systems to run, separated by commas: parley, centrifugo-redis, centrifugo-memory, parley-3, nats-3 (default all)")
+	only := flag.String("only", "", "the systems to run, separated by commas: parley, parley-search, centrifugo-redis, centrifugo-memory, parley-3, parley-3-search, nats-3 (default all)")
 	flag.Parse()
 
 	if *rounds < 1 {
@@ -47,10 +47,12 @@ func run(ctx context.Context) error {
 		return err
 	}
 	systems, err := selectSystems(*only, []system{
-		{"parley", 1, parleySystem{*parley, 1}.run},
+		{"parley", 1, parleySystem{*parley, 1, false}.run},
+		{"parley-search", 1, parleySystem{*parley, 1, true}.run},
 		{"centrifugo-redis", 1, centrifugo{redis: true}.run},
 		{"centrifugo-memory", 1, centrifugo{}.run},
-		{"parley-3", 3, parleySystem{*parley, 3}.run},
+		{"parley-3", 3, parleySystem{*parley, 3, false}.run},
+		{"parley-3-search", 3, parleySystem{*parley, 3, true}.run},
 		{"nats-3", 3, runNATS},
 	})
 	if err != nil {
