@@ -121,13 +121,17 @@ type term struct {
 
 // terms returns the terms under which the index lists the document, in their order.
 func (d *document) terms() []term {
-	order := make([]int, 0, len(d.words))
+	type form struct {
+		text string
+		at   int
+	}
+	order := make([]form, 0, len(d.words))
 	for i, w := range d.words {
-		if w != "" {
-			order = append(order, i)
+		for ok := w != ""; ok; w, ok = cutArabicPrefix(w) {
+			order = append(order, form{w, i})
 		}
 	}
-	slices.SortFunc(order, func(a, b int) int { return cmp.Or(strings.Compare(d.words[a], d.words[b]), cmp.Compare(a, b)) })
+	slices.SortFunc(order, func(a, b form) int { return cmp.Or(strings.Compare(a.text, b.text), cmp.Compare(a.at, b.at)) })
 	terms := append(make([]term, 0, len(order)+3), term{text: termFrom + d.from})
 	if d.hasFile {
 		terms = append(terms, term{text: termFile})
@@ -137,10 +141,10 @@ func (d *document) terms() []term {
 	}
 	places := make([]byte, 0, 4*len(order))
 	for begin := 0; begin < len(order); {
-		text, from := d.words[order[begin]], len(places)
+		text, from := order[begin].text, len(places)
 		places = binary.AppendUvarint(places, uint64(len(d.words)))
-		for ; begin < len(order) && d.words[order[begin]] == text; begin++ {
-			places = binary.AppendUvarint(places, uint64(order[begin])) //nolint:gosec // not negative
+		for ; begin < len(order) && order[begin].text == text; begin++ {
+			places = binary.AppendUvarint(places, uint64(order[begin].at)) //nolint:gosec // not negative
 		}
 		terms = append(terms, term{text, places[from:len(places):len(places)]})
 	}
@@ -162,7 +166,9 @@ func addPlaces(words []string, word string, places []byte) ([]string, error) {
 		if at, n = binary.Uvarint(places); n <= 0 || at >= count {
 			return nil, errDamaged
 		}
-		words[at] = word
+		if len(word) > len(words[at]) { // of several forms of a word, the longest has the others
+			words[at] = word
+		}
 	}
 	return words, nil
 }

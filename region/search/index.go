@@ -26,7 +26,7 @@ const (
 	// MaxOpenFiles bounds the open files of an index.
 	MaxOpenFiles = 100
 	// format changes when an index must be built again.
-	format = 3
+	format = 4
 )
 
 // meta describes an index. It is written with each change.

@@ -32,11 +32,21 @@ func (p phrase) indexIn(words []string, i int) int {
 
 func (p phrase) isAt(words []string, i int) bool {
 	for _, w := range p {
-		if found := words[i+w.at]; found != w.text && !(w.isPrefix && strings.HasPrefix(found, w.text)) {
+		if !w.matches(words[i+w.at]) {
 			return false
 		}
 	}
 	return true
+}
+
+// matches reports whether a word of a query matches any form of a word of a text.
+func (w phraseWord) matches(form string) bool {
+	for ok := true; ok; form, ok = cutArabicPrefix(form) {
+		if form == w.text || w.isPrefix && strings.HasPrefix(form, w.text) {
+			return true
+		}
+	}
+	return false
 }
 
 const (

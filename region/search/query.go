@@ -169,7 +169,7 @@ func nextPart(text string) (part, rest string, isQuoted bool) {
 func phraseOf(text string) (p phrase) {
 	for i, w := range wordsOf(text) {
 		if !w.isLastCharacter {
-			p = append(p, phraseWord{text: w.text, at: i, isPrefix: isCharacter(w.text)})
+			p = append(p, phraseWord{text: shortestForm(w.text), at: i, isPrefix: isCharacter(w.text)})
 		}
 	}
 	for i := range p {

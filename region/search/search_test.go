@@ -147,7 +147,7 @@ func TestFindsWordsOfAllLanguages(t *testing.T) {
 	}
 	for query, want := range map[string]string{
 		"creme BRULEE": "Crème", "lodz": "Crème", "brul": "Crème", "天气": "今天", "公": "今天", `"我们去公园"`: "今天", "タワー": "東京", "ﾀﾜｰ": "東京", "행": "", "한국": "한국어", "공부": "한국어",
-		"مرحبا": "مَرْحَبًا", "العالم": "", "بالعالم": "مَرْحَبًا", "ทุกคน": "สวัสดี", "don't": "Don't", "v2.1": "Don't", "🎉": "Don't", "елка": "Привет",
+		"مرحبا": "مَرْحَبًا", "العالم": "مَرْحَبًا", "عالم": "مَرْحَبًا", "بالعالم": "مَرْحَبًا", "ทุกคน": "สวัสดี", "don't": "Don't", "v2.1": "Don't", "🎉": "Don't", "елка": "Привет",
 	} {
 		found := w.find("ann", query)
 		if want == "" {
@@ -285,6 +285,7 @@ func TestSpans(t *testing.T) {
 		{"㍿", "株", []Span{{0, 1}}},
 		{"a b a c", `"a c"`, []Span{{4, 5}, {6, 7}}},
 		{"from bob", "from:bob", nil},
+		{"مرحبا بالعَالَم كله", "عالم", []Span{{6, 15}}},
 		{norm.NFD.String("한국어.pdf"), "한국어", []Span{{0, 8}}},
 		{"한국어.pdf", norm.NFD.String("국어"), []Span{{1, 3}}},
 		{norm.NFD.String("がぎ"), "がぎ", []Span{{0, 4}}},
