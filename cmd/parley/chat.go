@@ -41,7 +41,7 @@ func newChat() *cobra.Command {
 		Short: "Chat in the terminal",
 		Long: `Chat on the full screen of a terminal: conversations on the left, the open one on the right, and the input below it. Ctrl-K opens a conversation
 or starts one, PgUp scrolls back, ? shows the other keys, and Ctrl-C twice quits. The command then lists messages that were not sent, and exits with 1 if
-there are any. NO_COLOR turns colours off.
+there are any. NO_COLOR turns colours off. @name in a message mentions a user, and @room all members.
 
 With --plain, and if the input or the output is not a terminal, the command sends each line of the input to the recipient in --with, and prints each
 message of all conversations of the user. It exits at the end of the input, when the server has answered all messages.
@@ -198,7 +198,7 @@ func (t *lineChat) sendLine(ctx context.Context, line string) error {
 		return ctx.Err()
 	}
 	t.unsent.Add(1)
-	err := t.client.Post(wire.Send{Conv: t.to, Kind: event.KindMessage, Text: line}, func(sent *wire.Sent, err error) {
+	err := t.client.Post(wire.Send{Conv: t.to, Kind: event.KindMessage, Text: line, Mentions: client.Mentions(line)}, func(sent *wire.Sent, err error) {
 		<-t.slots
 		if err == nil {
 			t.noteEcho(sent.ID)

@@ -29,11 +29,13 @@ func testChatWritesLinesOrFullScreen(t *testing.T, d *devProcess) {
 	args, direct := []string{"chat", "--url", d.Regions[0].Nodes[0].URL, "--token", token, "--with", "ben"}, event.Direct("ada", "ben")
 
 	piped := program(t, args...)
-	piped.Stdin = strings.NewReader("from a script\n")
+	piped.Stdin = strings.NewReader("from a script, @ben\n")
 	out, err := output(t, piped)
 	require.NoError(t, err)
 	require.True(t, strings.HasPrefix(out, "-- ada in us-east"), "%q", out)
-	require.Equal(t, "from a script", ben.waitFor(direct, 2)[1].Text)
+	line := ben.waitFor(direct, 2)[1]
+	require.Equal(t, "from a script, @ben", line.Text)
+	require.Equal(t, []string{"ben"}, line.Mentions)
 
 	chat := program(t, args...)
 	chat.Env = append(chat.Env, "TERM=xterm-256color")

@@ -187,6 +187,30 @@ func TestMessagesCanBeEditedDeletedAndReactedTo(t *testing.T) {
 	})
 }
 
+// An edit replaces the mentions of its message, so it has them too. A reaction has none.
+func TestMessagesAndEditsHaveTheirMentions(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		p.logs[room.ID] = []*event.Event{by(bob(room.ID, 1, "@bob"), "alice", event.KindMessage, event.ID{})}
+		p.join(room)
+		for _, c := range []struct {
+			keys  []string
+			write string
+			want  []string
+		}{
+			{nil, "@bob, @room!", []string{"bob", event.MentionRoom}},
+			{[]string{"tab", "e"}, " @cem", []string{"bob", "cem"}},
+			{[]string{"tab", "+"}, "@bob", nil},
+		} {
+			p.keys(c.keys...)
+			p.write(c.write)
+			p.keys("enter")
+			posts := p.takePosts()
+			require.Len(t, posts, 1)
+			require.Equal(t, c.want, posts[0].Mentions, c.write)
+		}
+	})
+}
+
 // Ctrl-K leads to conversations, and to people with whom there is none. What is typed until it is open is for it.
 func TestSwitcherOpensConversations(t *testing.T) {
 	perform(t, Config{}, func(t *testing.T, p *play) {
