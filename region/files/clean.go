@@ -30,6 +30,8 @@ const (
 	maxPrefetches = 256
 	// maxFetchRetries is how often prefetch tries again to fetch a file.
 	maxFetchRetries = 5
+	// warnAfter is how long periodic work fails until that is a warning. A change of leader takes less.
+	warnAfter = time.Minute
 )
 
 // Run removes files that are no longer needed, and fetches the files of new messages from other regions. It works while this node
@@ -56,16 +58,33 @@ func (f *Files) Run(ctx context.Context, r *region.Region, leadership region.Lea
 	}
 }
 
-// repeat calls work at an interval, and less often while it fails, until ctx ends. what describes the work in the log.
+// repeat calls work at an interval, and less often while it fails, until ctx ends. what describes the work in the log. A failure
+// that lasts causes one warning.
 func (f *Files) repeat(ctx context.Context, what string, interval time.Duration, work func(context.Context) error) {
 	delays := retry.New(deleteInterval, time.Minute)
+	var failingSince time.Time // zero while work succeeds
+	hasWarned := false
 	for wait := deleteInterval; retry.Sleep(ctx, wait); {
 		err := work(ctx)
-		if wait = interval; err == nil {
+		if ctx.Err() != nil {
+			return
+		}
+		if err == nil {
+			if hasWarned {
+				f.logger.Info("can " + what + " again")
+			}
 			delays.Reset()
-		} else if ctx.Err() == nil {
-			wait = delays.NextBackOff()
-			f.logger.Info("cannot "+what+": trying again", "err", err, "retry", wait)
+			wait, failingSince, hasWarned = interval, time.Time{}, false
+			continue
+		}
+		wait = delays.NextBackOff()
+		switch {
+		case failingSince.IsZero():
+			failingSince = time.Now()
+			f.logger.Info("cannot "+what+": trying again", "err", err)
+		case !hasWarned && time.Since(failingSince) >= warnAfter:
+			hasWarned = true
+			f.logger.Warn("cannot "+what+": trying again", "err", err, "since", failingSince)
 		}
 	}
 }
@@ -102,6 +121,8 @@ func (f *Files) removeDeleted(ctx context.Context, shard region.Shard) error {
 
 // remove removes a file or its copy. The description goes last: without it, a part that remains would not be found.
 func (f *Files) remove(ctx context.Context, id string) error {
+	ctx, cancel := context.WithTimeout(ctx, pieceTimeout)
+	defer cancel()
 	f.forget(id)
 	dir := copyDir
 	if HomeOf(id) == f.cfg.Region {
@@ -245,6 +266,9 @@ func (f *Files) cleanCopies(ctx context.Context) error {
 		id := strings.TrimPrefix(o.Name, copyDir)
 		if strings.HasSuffix(id, infoSuffix) {
 			continue
+		}
+		if o.Bytes > f.cfg.CopyBytes { // the limit was lowered: this copy goes first, so that it does not displace all others
+			o.Written = time.Time{}
 		}
 		all, bytes = append(all, o), bytes+o.Bytes
 		byHome[HomeOf(id)] = append(byHome[HomeOf(id)], id)

@@ -2,12 +2,13 @@
 // that all nodes of the region share. The log has only the description of a file.
 //
 // An upload consists of pieces. When all have arrived, the content is checked, and becomes a file. Other regions fetch a
-// file when a user there opens it, or when they receive its message, and keep the copy for some time.
+// file when a user there opens it, or when they receive its message, and keep the copy for some time. A file that is larger
+// than the limit for all copies is read from its region for each request.
 //
 // # Guarantees
 //
 //   - A file never changes. Its ID names the region that stores it.
-//   - The type of a file fits its content.
+//   - The type of a file fits its content, if files of that type have a known signature.
 //   - A file is removed in all regions after its message was deleted, also if a region or its store was away meanwhile.
 //   - A file that was not sent is removed after a day.
 //

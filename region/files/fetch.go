@@ -13,11 +13,15 @@ import (
 	"github.com/parley-chat/parley/region/files/filespb"
 )
 
-// fetchTimeout bounds the time to fetch a file from another region.
-const fetchTimeout = 10 * time.Minute
+const (
+	// fetchTimeout bounds the time to fetch a file from another region.
+	fetchTimeout = 10 * time.Minute
+	// maxOpenFetches is how often Open fetches a file whose copy is removed before it can be opened.
+	maxOpenFetches = 2
+)
 
-// Open returns a file and its content. It fetches a file of another region if this one has no copy. If the file was
-// deleted, the error is ErrNotFound.
+// Open returns a file and its content. It fetches a file of another region if this one has no copy. A file larger than
+// Config.CopyBytes gets no copy: its content is read from that region. If the file was deleted, the error is ErrNotFound.
 func (f *Files) Open(ctx context.Context, id string) (event.File, Object, error) {
 	home := HomeOf(id)
 	if home == "" {
@@ -26,14 +30,21 @@ func (f *Files) Open(ctx context.Context, id string) (event.File, Object, error)
 	if home == f.cfg.Region {
 		return f.openIn(ctx, fileDir, id)
 	}
-	file, content, err := f.openIn(ctx, copyDir, id)
-	if !errors.Is(err, ErrNotFound) {
-		return file, content, err
+	for fetches := 0; ; fetches++ {
+		file, content, err := f.openIn(ctx, copyDir, id)
+		if !errors.Is(err, ErrNotFound) {
+			return file, content, err
+		}
+		if fetches == maxOpenFetches {
+			return event.File{}, nil, fmt.Errorf("%w: other copies displace that of %s: want a larger files.copy_bytes", region.ErrUnavailable, id)
+		}
+		if file, err = f.fetchShared(ctx, id); err != nil {
+			return event.File{}, nil, err
+		}
+		if file.Size > f.cfg.CopyBytes {
+			return file, newRemoteFile(ctx, f, file), nil
+		}
 	}
-	if err := f.Fetch(ctx, id); err != nil {
-		return event.File{}, nil, err
-	}
-	return f.openIn(ctx, copyDir, id)
 }
 
 func (f *Files) openIn(ctx context.Context, dir, id string) (event.File, Object, error) {
@@ -48,95 +59,79 @@ func (f *Files) openIn(ctx context.Context, dir, id string) (event.File, Object,
 	return d.File, content, f.bucketError(err)
 }
 
-// Fetch copies a file of another region to this one. Several requests for the same file share the work, which continues
-// when they end.
+// Fetch copies a file of another region to this one, unless it is larger than Config.CopyBytes. Several requests for the same
+// file share the work, which continues when they end.
 func (f *Files) Fetch(ctx context.Context, id string) error {
+	_, err := f.fetchShared(ctx, id)
+	return err
+}
+
+// fetchShared is Fetch, and returns the description.
+func (f *Files) fetchShared(ctx context.Context, id string) (event.File, error) {
 	done := f.fetches.DoChan(id, func() (any, error) {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), fetchTimeout)
 		defer cancel()
-		return nil, f.fetch(ctx, id)
+		return f.fetch(ctx, id)
 	})
 	select {
 	case r := <-done:
-		return r.Err
+		file, _ := r.Val.(event.File)
+		return file, r.Err
 	case <-ctx.Done():
-		return fmt.Errorf("%w: %w", region.ErrUnavailable, ctx.Err())
+		return event.File{}, fmt.Errorf("%w: %w", region.ErrUnavailable, ctx.Err())
 	}
 }
 
-func (f *Files) fetch(ctx context.Context, id string) error {
-	uses, err := f.uses(ctx, id)
+func (f *Files) fetch(ctx context.Context, id string) (event.File, error) {
+	if err := f.checkNotDeleted(ctx, id); err != nil { // the other region may not know of the deletion yet
+		return event.File{}, err
+	}
+	file, content, err := f.readRemote(ctx, &filespb.ReadRequest{Id: id, MaxBytes: f.cfg.CopyBytes})
 	if err != nil {
-		return err
+		return event.File{}, err
 	}
-	if uses.wasUsed && !uses.isUsed { // the other region may not know that yet
-		return ErrNotFound
+	defer content.cancel()
+	if file.Size > f.cfg.CopyBytes {
+		return file, nil
 	}
-	home := HomeOf(id)
-	conn, err := f.cfg.Conn(home)
-	if err != nil {
-		return errors.Join(region.ErrUnavailable, err)
-	}
-	ctx, cancel := context.WithCancel(ctx) // ends the stream if it is not read to its end
-	defer cancel()
-	stream, err := filespb.NewFilesClient(conn).Read(ctx, &filespb.ReadRequest{Id: id})
-	if err != nil {
-		return remoteError(home, err)
-	}
-	first, err := stream.Recv()
-	if err != nil {
-		return remoteError(home, err)
-	}
-	file := toFile(first.GetFile())
-	if err := file.Check(); err != nil || file.ID != id {
-		return refusalf("region %s describes %s as %s: %v", home, id, file.ID, err)
-	}
-	content := &parts{next: func() ([]byte, error) {
-		part, err := stream.Recv()
-		if errors.Is(err, io.EOF) {
-			return nil, io.EOF
-		}
-		return part.GetData(), remoteError(home, err)
-	}}
 	if err := f.cfg.Bucket.Put(ctx, copyDir+id, content, file.Size); err != nil {
 		if content.err != nil && !errors.Is(content.err, io.EOF) {
-			return content.err
+			return event.File{}, content.err
 		}
-		return f.bucketError(err)
+		return event.File{}, f.bucketError(err)
 	}
-	if err := f.write(ctx, copyDir+id+infoSuffix, description{File: file, Uploaded: f.cfg.Now().UnixMilli()}); err != nil {
-		return err
+	// The leader may have handled a deletion before the copy was there. It removes the copy for each deletion after this check.
+	err = f.write(ctx, copyDir+id+infoSuffix, description{File: file, Uploaded: f.cfg.Now().UnixMilli()})
+	if err == nil {
+		err = f.checkNotDeleted(ctx, id)
 	}
-	f.metrics.fetched.Add(float64(file.Size))
-	if f.copied.Add(file.Size) > f.cfg.CopyBytes/8 {
-		f.copied.Store(0)
-		go func() { // ends with the timeout
-			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), fetchTimeout)
-			defer cancel()
-			if err := f.cleanCopies(ctx); err != nil {
-				f.logger.Info("cannot remove the oldest copies of files: trying again later", "err", err)
-			}
-		}()
+	if err != nil {
+		return event.File{}, errors.Join(err, f.remove(context.WithoutCancel(ctx), id)) // Clean finds what remains of a deleted file
 	}
-	return nil
+	f.countCopy(ctx, file.Size)
+	return file, nil
 }
 
-// parts reads a stream.
-type parts struct {
-	next func() ([]byte, error)
-	rest []byte
-	err  error
+// checkNotDeleted returns ErrNotFound if messages of this region had a file, and all of them were deleted.
+func (f *Files) checkNotDeleted(ctx context.Context, id string) error {
+	uses, err := f.uses(ctx, id)
+	if err == nil && uses.wasUsed && !uses.isUsed {
+		return ErrNotFound
+	}
+	return err
 }
 
-// Read implements io.Reader.
-func (p *parts) Read(into []byte) (int, error) {
-	for len(p.rest) == 0 {
-		if p.err != nil {
-			return 0, p.err
-		}
-		p.rest, p.err = p.next()
+// countCopy counts a new copy, and removes the oldest ones after each eighth of the limit.
+func (f *Files) countCopy(ctx context.Context, size int64) {
+	if f.copied.Add(size) <= f.cfg.CopyBytes/8 {
+		return
 	}
-	n := copy(into, p.rest)
-	p.rest = p.rest[n:]
-	return n, nil
+	f.copied.Store(0)
+	go func() { // ends with the timeout
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), fetchTimeout)
+		defer cancel()
+		if err := f.cleanCopies(ctx); err != nil { // Run repeats it, and warns if the failure lasts
+			f.logger.Info("cannot remove the oldest copies of files: trying again later", "err", err)
+		}
+	}()
 }

@@ -29,7 +29,7 @@ type Config struct {
 	MaxBytes int64
 	// Types are the permitted media types, such as image/png or image/*; none permits all.
 	Types []string
-	// CopyBytes is the approximate size of the copies of other regions' files.
+	// CopyBytes is the approximate size of the copies of other regions' files. A larger file gets no copy.
 	CopyBytes int64
 	// Conn returns a connection to another region.
 	Conn func(region string) (grpc.ClientConnInterface, error)
@@ -129,8 +129,8 @@ func (f *Files) describe(ctx context.Context, name string) (d description, err e
 }
 
 const (
-	// smallTimeout is how long the bucket may take for a small object, and pieceTimeout for a piece of an upload. Clients
-	// of an S3-compatible store otherwise repeat a request for longer than users wait.
+	// smallTimeout is how long the bucket may take for a small object, and pieceTimeout for a piece of an upload or
+	// the removal of a file. Clients of an S3-compatible store otherwise repeat a request for longer than users wait.
 	smallTimeout = 5 * time.Second
 	pieceTimeout = 20 * time.Second
 )

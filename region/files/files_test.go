@@ -31,40 +31,73 @@ import (
 
 var gateway = flag.String("versitygw", "", "`PROGRAM` that serves S3, for the tests with a real server")
 
-// buckets are a folder and, with the flag, a real S3 server.
-func buckets(t *testing.T, test func(t *testing.T, b Bucket)) {
+// store is a bucket that a test can take away.
+type store struct {
+	Bucket
+
+	stop, start func()
+}
+
+// stores runs a test with folders and, with the flag, with real S3 servers.
+func stores(t *testing.T, test func(t *testing.T, newStore func(*testing.T) store)) {
 	t.Helper()
-	t.Run("folder", func(t *testing.T) { test(t, NewFolder(t.TempDir(), 0)) })
+	t.Run("folder", func(t *testing.T) { test(t, newFolder) })
 	t.Run("s3", func(t *testing.T) {
 		if *gateway == "" {
 			t.Skip("make check-files runs it with a real server")
 		}
-		test(t, startS3(t))
+		t.Parallel() // requests to a stopped server take seconds
+		test(t, startS3)
 	})
 }
 
-func startS3(t *testing.T) Bucket {
+// buckets is stores for a test with one bucket.
+func buckets(t *testing.T, test func(t *testing.T, b Bucket)) {
+	t.Helper()
+	stores(t, func(t *testing.T, newStore func(*testing.T) store) { test(t, newStore(t)) })
+}
+
+func newFolder(t *testing.T) store {
+	t.Helper()
+	dir := t.TempDir()
+	return store{
+		Bucket: NewFolder(dir, 0),
+		stop:   func() { require.NoError(t, os.Rename(dir, dir+"-away")) },
+		start:  func() { require.NoError(t, os.Rename(dir+"-away", dir)) },
+	}
+}
+
+func startS3(t *testing.T) store {
 	t.Helper()
 	free, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	address := free.Addr().String()
 	require.NoError(t, free.Close())
-	server := exec.Command(*gateway, "--access", "operator", "--secret", "not-for-the-log", "--port", address, "posix", "--sidecar", t.TempDir(), t.TempDir())
-	server.Env = []string{"PATH=" + os.Getenv("PATH")}
-	require.NoError(t, server.Start())
-	t.Cleanup(func() {
-		require.NoError(t, server.Process.Kill())
-		_ = server.Wait() // it was killed
-	})
+	sidecar, dir := t.TempDir(), t.TempDir()
+	var server *exec.Cmd
+	start := func() {
+		server = exec.Command(*gateway, "--access", "operator", "--secret", "not-for-the-log", "--port", address, "posix", "--sidecar", sidecar, dir)
+		server.Env = []string{"PATH=" + os.Getenv("PATH")}
+		require.NoError(t, server.Start())
+		require.Eventually(t, func() bool {
+			conn, err := net.Dial("tcp", address)
+			return err == nil && conn.Close() == nil
+		}, time.Minute, 10*time.Millisecond, "the server listens")
+	}
+	stop := func() {
+		if server.Process != nil {
+			_ = server.Process.Kill() // the test may have stopped it
+			_ = server.Wait()
+		}
+	}
+	t.Cleanup(stop)
+	start()
 	file := filepath.Join(t.TempDir(), "credentials")
 	require.NoError(t, os.WriteFile(file, []byte("[default]\naws_access_key_id = operator\naws_secret_access_key = not-for-the-log\n"), 0o600))
 	b, err := s3.Open(s3.Config{Address: "s3://chat/us-east/", Endpoint: "http://" + address, CredentialsFile: file})
 	require.NoError(t, err)
-	for err = b.MakeBucket(t.Context(), "chat", minio.MakeBucketOptions{}); err != nil; { // until it serves
-		require.NoError(t, t.Context().Err())
-		err = b.MakeBucket(t.Context(), "chat", minio.MakeBucketOptions{})
-	}
-	return NewS3(b)
+	require.NoError(t, b.MakeBucket(t.Context(), "chat", minio.MakeBucketOptions{}))
+	return store{NewS3(b), stop, start}
 }
 
 func newFiles(t *testing.T, b Bucket, now func() time.Time) *Files {
@@ -181,7 +214,8 @@ func TestUnsentFilesAreRemovedAfterADay(t *testing.T) {
 }
 
 func TestTypeFitsTheContent(t *testing.T) {
-	f := &Files{cfg: Config{Types: []string{"image/*", "audio/*", "text/csv", "text/html", "application/pdf"}}}
+	f := &Files{cfg: Config{Types: []string{"image/*", "audio/*", "text/csv", "text/html", "application/pdf", "application/zip", "application/json", "application/x-own"}}}
+	const noise = "\x07\x00\x9c\x01\xfe\x02\x83\x00"
 	png, mp4 := "\x89PNG\r\n\x1a\n\x00\x00\x00\rIHDR", "\x00\x00\x00\x18ftypmp42\x00\x00\x00\x00mp42isom"
 	for _, c := range []struct{ stated, content, want string }{
 		{unknownType, png, "image/png"},
@@ -195,11 +229,21 @@ func TestTypeFitsTheContent(t *testing.T) {
 		{"text/csv", "a,b\n1,2\n", "text/csv"},
 		{"text/csv", "<html>", "text/html"},
 		{"text/plain", "hello", ""},
+		{"application/zip", "PK\x03\x04" + noise, "application/zip"},
+		{"application/zip", noise, ""},
+		{"application/zip", "hello", ""},
+		{"application/json", noise, ""},
+		{"application/json", "// with a comment\n{}", "application/json"},
+		{"text/csv", "a\x00,\x00b\x00", "text/csv"}, // UTF-16
+		{"application/x-own", noise, "application/x-own"},
 	} {
 		got, err := f.typeOf(c.stated, []byte(c.content))
 		require.Equal(t, c.want, got, "%s with %q: %v", c.stated, c.content, err)
 		require.Equal(t, c.want == "", errors.Is(err, ErrRefused))
 	}
+	got, err := (&Files{}).typeOf("application/x-zip-compressed", []byte(noise))
+	require.NoError(t, err)
+	require.Equal(t, unknownType, got, "where all types are permitted")
 }
 
 func TestNameIsTextAndNoPath(t *testing.T) {

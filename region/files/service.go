@@ -108,8 +108,14 @@ func (s *service) Read(q *filespb.ReadRequest, to grpc.ServerStreamingServer[fil
 		return toStatus(err)
 	}
 	defer content.Close() //nolint:errcheck // it was only read
-	if err := to.Send(&filespb.Part{File: fromFile(file)}); err != nil {
+	if _, err := content.Seek(q.GetOffset(), io.SeekStart); err != nil {
+		return toStatus(refusalf("offset %d: %v", q.GetOffset(), err))
+	}
+	if err := to.Send(&filespb.Part{File: fromFile(file), Offset: q.GetOffset()}); err != nil {
 		return err
+	}
+	if limit := q.GetMaxBytes(); limit > 0 && file.Size > limit {
+		return nil
 	}
 	for {
 		data := make([]byte, 256<<10) // gRPC may keep it

@@ -27,7 +27,7 @@ func parseType(stated string) (string, error) {
 }
 
 // typeOf returns the type of a file. stated is the type that the client has sent, and head the beginning of the content. For types
-// that clients show, it refuses content of another type.
+// that clients show, it refuses content of another type. Other files get the type of their content, if that shows one.
 func (f *Files) typeOf(stated string, head []byte) (string, error) {
 	found := mimetype.Detect(head)
 	detected, _, _ := strings.Cut(found.String(), ";")
@@ -44,13 +44,34 @@ func (f *Files) typeOf(stated string, head []byte) (string, error) {
 		detected = stated
 	case stated == "application/pdf" && !found.Is(stated):
 		return "", refusalf("content: it is %s, not a PDF as filetype says", detected)
-	case stated != unknownType && (detected == unknownType || detected == "text/plain" && !isMarkup(stated)):
-		detected = stated // the content does not show it
+	case mayBe(stated, detected):
+		detected = stated
 	}
 	if !f.permits(detected) {
 		return "", refusalf("filetype: %s is not permitted here: want %s", detected, strings.Join(f.cfg.Types, " or "))
 	}
 	return detected, nil
+}
+
+// mayBe reports whether content may have the stated type, although it was detected as another one. That needs content without a
+// signature, and a type that has none either: a kind of text, or a type that the detector does not know.
+func mayBe(stated, detected string) bool {
+	known := mimetype.Lookup(stated)
+	switch detected {
+	case unknownType: // text looks like this in some encodings
+		return known == nil || strings.HasPrefix(stated, "text/")
+	case "text/plain":
+		return !isMarkup(stated) && (known == nil || isText(known))
+	}
+	return false
+}
+
+// isText reports whether a type is plain text or a kind of it, such as JSON.
+func isText(t *mimetype.MIME) bool {
+	for t != nil && !t.Is("text/plain") {
+		t = t.Parent()
+	}
+	return t != nil
 }
 
 // isMarkup reports whether browsers run programs in files of a type.

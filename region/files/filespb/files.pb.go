@@ -103,6 +103,8 @@ func (x *Upload) GetData() []byte {
 type ReadRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Offset        int64                  `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`                     // where the content begins
+	MaxBytes      int64                  `protobuf:"varint,3,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"` // of a larger file, send only the description; 0 for no limit
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -142,6 +144,20 @@ func (x *ReadRequest) GetId() string {
 		return x.Id
 	}
 	return ""
+}
+
+func (x *ReadRequest) GetOffset() int64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
+}
+
+func (x *ReadRequest) GetMaxBytes() int64 {
+	if x != nil {
+		return x.MaxBytes
+	}
+	return 0
 }
 
 type UsedRequest struct {
@@ -252,6 +268,7 @@ type Part struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	File          *logpb.File            `protobuf:"bytes,1,opt,name=file,proto3" json:"file,omitempty"`
 	Data          []byte                 `protobuf:"bytes,2,opt,name=data,proto3" json:"data,omitempty"`
+	Offset        int64                  `protobuf:"varint,3,opt,name=offset,proto3" json:"offset,omitempty"` // in the first part: where the content begins
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -298,6 +315,13 @@ func (x *Part) GetData() []byte {
 		return x.Data
 	}
 	return nil
+}
+
+func (x *Part) GetOffset() int64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
 }
 
 type FileList struct {
@@ -354,18 +378,21 @@ const file_region_files_filespb_files_proto_rawDesc = "" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x16\n" +
 	"\x06offset\x18\x03 \x01(\x03R\x06offset\x12\x1a\n" +
 	"\bfinished\x18\x04 \x01(\bR\bfinished\x12\x12\n" +
-	"\x04data\x18\x05 \x01(\fR\x04data\"\x1d\n" +
+	"\x04data\x18\x05 \x01(\fR\x04data\"R\n" +
 	"\vReadRequest\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\tR\x02id\"W\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
+	"\x06offset\x18\x02 \x01(\x03R\x06offset\x12\x1b\n" +
+	"\tmax_bytes\x18\x03 \x01(\x03R\bmaxBytes\"W\n" +
 	"\vUsedRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\fR\x04conv\x12$\n" +
 	"\rasked_regions\x18\xfb\x06 \x03(\tR\faskedRegions\"\x1f\n" +
 	"\tUsedReply\x12\x12\n" +
-	"\x04used\x18\x01 \x01(\bR\x04used\"C\n" +
+	"\x04used\x18\x01 \x01(\bR\x04used\"[\n" +
 	"\x04Part\x12'\n" +
 	"\x04file\x18\x01 \x01(\v2\x13.parley.log.v1.FileR\x04file\x12\x12\n" +
-	"\x04data\x18\x02 \x01(\fR\x04data\"\x1c\n" +
+	"\x04data\x18\x02 \x01(\fR\x04data\x12\x16\n" +
+	"\x06offset\x18\x03 \x01(\x03R\x06offset\"\x1c\n" +
 	"\bFileList\x12\x10\n" +
 	"\x03ids\x18\x01 \x03(\tR\x03ids2\xf3\x03\n" +
 	"\x05Files\x12:\n" +

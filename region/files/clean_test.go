@@ -1,0 +1,36 @@
+package files
+
+import (
+	"context"
+	"log/slog"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/clock/clocktest"
+)
+
+func TestLastingFailureIsOneWarning(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		var log strings.Builder
+		f := &Files{logger: slog.New(slog.NewTextHandler(&log, nil))}
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		outages, start := []time.Duration{5 * time.Second, time.Hour, time.Hour}, time.Now()
+		f.repeat(ctx, "work", time.Second, func(context.Context) error {
+			if len(outages) == 0 {
+				cancel()
+			} else if time.Since(start) < outages[0] {
+				return region.ErrUnavailable
+			} else {
+				outages, start = outages[1:], time.Now()
+			}
+			return nil
+		})
+		require.Equal(t, 2, strings.Count(log.String(), `level=WARN msg="cannot work`), log.String())
+		require.Equal(t, 2, strings.Count(log.String(), "can work again"), log.String())
+	})
+}

@@ -1,0 +1,133 @@
+package files
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/files/filespb"
+)
+
+// readRemote requests a file from the region that stores it. The caller cancels the content.
+func (f *Files) readRemote(ctx context.Context, q *filespb.ReadRequest) (file event.File, content *parts, err error) {
+	home := HomeOf(q.GetId())
+	conn, err := f.cfg.Conn(home)
+	if err != nil {
+		return file, nil, errors.Join(region.ErrUnavailable, err)
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer func() {
+		if err != nil {
+			cancel()
+		}
+	}()
+	stream, err := filespb.NewFilesClient(conn).Read(ctx, q)
+	if err != nil {
+		return file, nil, remoteError(home, err)
+	}
+	first, err := stream.Recv()
+	if err != nil {
+		return file, nil, remoteError(home, err)
+	}
+	file = toFile(first.GetFile())
+	if err := file.Check(); err != nil || file.ID != q.GetId() {
+		return file, nil, refusalf("region %s describes %s as %s: %v", home, q.GetId(), file.ID, err)
+	}
+	if first.GetOffset() != q.GetOffset() {
+		return file, nil, refusalf("region %s cannot send parts of files yet", home)
+	}
+	return file, &parts{cancel: cancel, next: func() ([]byte, error) {
+		part, err := stream.Recv()
+		if errors.Is(err, io.EOF) {
+			return nil, io.EOF
+		}
+		f.metrics.fetched.Add(float64(len(part.GetData())))
+		return part.GetData(), remoteError(home, err)
+	}}, nil
+}
+
+// parts reads a stream.
+type parts struct {
+	next   func() ([]byte, error)
+	cancel func() // ends the stream
+	rest   []byte
+	err    error
+}
+
+// Read implements io.Reader.
+func (p *parts) Read(into []byte) (int, error) {
+	for len(p.rest) == 0 {
+		if p.err != nil {
+			return 0, p.err
+		}
+		p.rest, p.err = p.next()
+	}
+	n := copy(into, p.rest)
+	p.rest = p.rest[n:]
+	return n, nil
+}
+
+// remoteFile is the content of a file that is read from another region, without a copy.
+type remoteFile struct {
+	ctx    context.Context //nolint:containedctx // of the request that reads it
+	cancel func()          // ends ctx, also while http.ServeContent is still reading
+	files  *Files
+	file   event.File
+
+	offset  int64
+	content *parts // from the offset on; nil until the next Read
+}
+
+func newRemoteFile(ctx context.Context, f *Files, file event.File) *remoteFile {
+	r := &remoteFile{files: f, file: file}
+	r.ctx, r.cancel = context.WithCancel(ctx)
+	return r
+}
+
+// Size implements Object.
+func (r *remoteFile) Size() int64 { return r.file.Size }
+
+// Read implements io.Reader.
+func (r *remoteFile) Read(into []byte) (n int, err error) {
+	if r.offset >= r.file.Size {
+		return 0, io.EOF
+	}
+	if r.content == nil {
+		if _, r.content, err = r.files.readRemote(r.ctx, &filespb.ReadRequest{Id: r.file.ID, Offset: r.offset}); err != nil {
+			return 0, err
+		}
+	}
+	n, err = r.content.Read(into)
+	if r.offset += int64(n); errors.Is(err, io.EOF) { // before the size
+		err = io.ErrUnexpectedEOF
+	}
+	return n, err
+}
+
+// Seek implements io.Seeker.
+func (r *remoteFile) Seek(offset int64, whence int) (int64, error) {
+	switch whence {
+	case io.SeekCurrent:
+		offset += r.offset
+	case io.SeekEnd:
+		offset += r.file.Size
+	}
+	if offset < 0 {
+		return 0, fmt.Errorf("seek to %d: want at least 0", offset)
+	}
+	if offset != r.offset && r.content != nil {
+		r.content.cancel()
+		r.content = nil
+	}
+	r.offset = offset
+	return offset, nil
+}
+
+// Close implements io.Closer.
+func (r *remoteFile) Close() error {
+	r.cancel()
+	return nil
+}
