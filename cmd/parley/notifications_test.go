@@ -36,6 +36,8 @@ func TestPushKeyIsNotReplaced(t *testing.T) {
 	require.Equal(t, key, again)
 }
 
+// ann writes in eu-west to bob in us-east, whose leader is killed each time before it notifies him. ap-south, with the member cem,
+// is cut off meanwhile. His message notifies bob after the repair.
 func TestPushArrivesOnceAlthoughItsSenderIsKilled(t *testing.T) {
 	if !*notificationDrill {
 		t.Skip("make check-notifications runs it")
@@ -45,18 +47,21 @@ func TestPushArrivesOnceAlthoughItsSenderIsKilled(t *testing.T) {
 	t.Setenv("PARLEY_NOTIFICATIONS_PUSH_KEY_FILE", file)
 	t.Setenv("PARLEY_NOTIFICATIONS_CONTACT", "ops@example.net")
 	t.Setenv("PARLEY_NOTIFICATIONS_PUSH_HOSTS", service.Host())
-	r := startProcesses(t, 1)
+	r := startProcesses(t, 3)
 	t.Cleanup(func() {
-		for i := range 3 {
-			if t.Failed() {
-				t.Logf("node %d:\n%s", i, r.logs[i])
+		for i, log := range r.logs {
+			if t.Failed() && log != nil {
+				t.Logf("node %d:\n%s", i, log)
 			}
 		}
 	})
-	ann, bob := r.connect("ann", "us-east", 0, 1, 2), r.connect("bob", "us-east", 1, 2, 0)
-	chat, err := ann.Create(t.Context(), wire.Create{Kind: event.ConvDM, Members: []string{"bob"}})
+	ann, bob, cem := r.connect("ann", "eu-west", votersOf[1]...), r.connect("bob", "us-east", 1, 2, 0), r.connect("cem", "ap-south", votersOf[2]...)
+	dan := r.connect("dan", "us-east", votersOf[0]...) // sees when us-east has a message
+	chat, err := ann.Create(t.Context(), wire.Create{Kind: event.ConvRoom, Name: "drill", Members: []string{"bob", "cem", "dan"}})
 	require.NoError(t, err)
-	bob.waitFor(chat.ID, 1)
+	for _, p := range []*testUser{bob, cem, dan} {
+		p.waitFor(chat.ID, 1)
+	}
 	bob.Close()
 	phone := service.Subscribe()
 	token, err := auth.Issue(auth.Key{Secret: r.secret}, "bob", "us-east", time.Now().Add(time.Hour))
@@ -71,10 +76,15 @@ func TestPushArrivesOnceAlthoughItsSenderIsKilled(t *testing.T) {
 	require.NoError(t, response.Body.Close())
 	require.Equal(t, http.StatusNoContent, response.StatusCode)
 
+	mention := func(from *testUser, text string) {
+		_, err := from.Send(t.Context(), wire.Send{Conv: chat.ID, Key: text, Kind: event.KindMessage, Text: text, Mentions: []string{"bob"}})
+		require.NoError(t, err)
+	}
+	r.cable.setCut(true)
 	for i := range 3 {
 		text := fmt.Sprint("message ", i)
-		_, err = ann.Send(t.Context(), wire.Send{Conv: chat.ID, Key: text, Kind: event.KindMessage, Text: text})
-		require.NoError(t, err)
+		mention(ann, text)
+		dan.waitFor(chat.ID, 2+i)
 		leader := r.leader(chat.ID.Shard(2))
 		r.kill(leader) // it would notify bob in some seconds
 		sentAt := time.Now()
@@ -84,6 +94,13 @@ func TestPushArrivesOnceAlthoughItsSenderIsKilled(t *testing.T) {
 		t.Logf("%s: killed us-east-%d, and the push arrived after %v", text, leader+1, time.Since(sentAt).Round(100*time.Millisecond))
 		r.start(leader)
 	}
+	mention(cem, "from behind the cut")
+	require.Len(t, cem.waitFor(chat.ID, 2), 2, "ap-south has none of ann's messages")
+	r.cable.setCut(false)
+	cem.waitFor(chat.ID, 5)
+	p := phone.Next()
+	require.Equal(t, "from behind the cut", p.Content["text"])
+	require.EqualValues(t, 4, p.Content["count"])
 	require.Zero(t, phone.Received())
 }
 

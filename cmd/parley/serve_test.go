@@ -5,10 +5,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -22,20 +25,24 @@ import (
 	"github.com/parley-chat/parley/edge/auth"
 )
 
-// serveProcesses has two regions with three parley serve processes each: nodes 0 to 2 are in us-east, and 3 to 5 in
-// eu-west. The last one is in us-east too, starts later, and is not a voter at first.
+// serveProcesses has up to three regions with three parley serve processes each: nodes 0 to 2 are in us-east, 3 to 5 in
+// eu-west, and 6 to 8 in ap-south. With fewer regions, node 6 is in us-east too, starts later, and is not a voter at first.
 type serveProcesses struct {
 	t       *testing.T
 	dir     string
 	port    int
-	nodes   [7]*exec.Cmd
-	program [7]string // the program of each node
-	logs    [7]*nodeLog
+	nodes   [9]*exec.Cmd
+	program [9]string // the program of each node
+	logs    [9]*nodeLog
 	secret  []byte
+	cable   cable // carries the links from and to ap-south
 }
 
-// names has the names of the regions.
-var names = []string{"us-east", "eu-west"}
+// names has the names of the regions, and votersOf their first nodes.
+var (
+	names    = []string{"us-east", "eu-west", "ap-south"}
+	votersOf = [][]int{{0, 1, 2}, {3, 4, 5}, {6, 7, 8}}
+)
 
 // startProcesses starts the nodes of the first regions, linked to each other.
 func startProcesses(t *testing.T, regions int) *serveProcesses {
@@ -52,17 +59,16 @@ func startProcessesOf(t *testing.T, regions int, program string) *serveProcesses
 	file := secretFile(t)
 	r.secret, err = auth.ReadSecret(file)
 	require.NoError(t, err)
+	links := make([]string, len(names))
+	for at := range regions {
+		links[at] = r.links(at, regions)
+	}
 	for i := range r.nodes {
 		at, number := i/3, i%3+1
-		if i == 6 {
+		if i == 6 && regions < 3 {
 			at, number = 0, 4
 		}
 		r.program[i] = program
-		name, first := names[at], 3*at
-		links := ""
-		if other := port + 2000 + 3*(1-at); regions > 1 {
-			links = fmt.Sprintf(`%s: ["127.0.0.1:%d", "127.0.0.1:%d", "127.0.0.1:%d"]`, names[1-at], other, other+1, other+2)
-		}
 		config := fmt.Sprintf(`
 region: %[1]s
 node: %[1]s-%[2]d
@@ -74,7 +80,7 @@ gossip: { listen: "127.0.0.1:%[7]d", join: ["127.0.0.1:%[8]d"] }
 log: { voters: [%[1]s-1, %[1]s-2, %[1]s-3], shards: 2 }
 links: { %[9]s }
 auth: { keys: [ { alg: HS256, secret_file: %[10]s } ] }
-`, name, number, i, port+i, port+1000+i, port+2000+i, port+3000+i, port+3000+first+(i+1)%3, links, file)
+`, names[at], number, i, port+i, port+1000+i, port+2000+i, port+3000+i, port+3000+3*at+(i+1)%3, links[at], file)
 		require.NoError(t, os.WriteFile(r.config(i), []byte(config), 0o600))
 	}
 	t.Cleanup(func() {
@@ -82,8 +88,77 @@ auth: { keys: [ { alg: HS256, secret_file: %[10]s } ] }
 			r.kill(i)
 		}
 	})
-	r.start([]int{0, 1, 2, 3, 4, 5}[:3*regions]...)
+	r.start(slices.Concat(votersOf[:regions]...)...)
 	return r
+}
+
+// links returns the setting links of one of the first regions.
+func (r *serveProcesses) links(at, regions int) string {
+	var links []string
+	for other, voters := range votersOf[:regions] {
+		if other == at {
+			continue
+		}
+		var addresses []string
+		for _, node := range voters {
+			address := fmt.Sprint("127.0.0.1:", r.port+2000+node)
+			if at == 2 || other == 2 {
+				address = r.cable.forward(r.t, address)
+			}
+			addresses = append(addresses, strconv.Quote(address))
+		}
+		links = append(links, fmt.Sprintf("%s: [%s]", names[other], strings.Join(addresses, ", ")))
+	}
+	return strings.Join(links, ", ")
+}
+
+// cable forwards connections between processes until it is cut.
+type cable struct {
+	mu    sync.Mutex
+	isCut bool
+	conns []net.Conn
+}
+
+// forward returns an address that leads to another one.
+func (c *cable) forward(t *testing.T, to string) string {
+	t.Helper()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = l.Close() })
+	go func() { // ends with the listener
+		for in, err := l.Accept(); err == nil; in, err = l.Accept() {
+			out, err := net.Dial("tcp", to)
+			if err != nil {
+				_ = in.Close()
+				continue
+			}
+			c.connect(in, out)
+		}
+	}()
+	return l.Addr().String()
+}
+
+// connect copies between two connections until one of them ends.
+func (c *cable) connect(a, b net.Conn) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.isCut {
+		_, _ = a.Close(), b.Close()
+		return
+	}
+	c.conns = append(c.conns, a, b)
+	go func() { _, _ = io.Copy(a, b); _ = a.Close() }()
+	go func() { _, _ = io.Copy(b, a); _ = b.Close() }()
+}
+
+// setCut ends all connections and refuses new ones, or accepts them again.
+func (c *cable) setCut(isCut bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, conn := range c.conns {
+		_ = conn.Close()
+	}
+	c.isCut, c.conns = isCut, nil
 }
 
 func (r *serveProcesses) config(node int) string {
