@@ -12,7 +12,6 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
-	"github.com/cockroachdb/pebble/v2/sstable/block"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/parley-chat/parley/region/event"
@@ -21,6 +20,8 @@ import (
 const (
 	// memtableBytes is how much is written before Pebble flushes.
 	memtableBytes = 4 << 20
+	// flushesPerCompaction is high because each flush has words of the whole alphabet, so that a compaction rewrites a whole level.
+	flushesPerCompaction = 8
 	// cacheBytes is the size of the cache that the indexes of a node share. Pebble takes the memtables out of it.
 	cacheBytes = 64 << 20
 	// MaxOpenFiles bounds the open files of an index.
@@ -72,7 +73,7 @@ func openIndex(dir string, files vfs.FS, cache *pebble.Cache, logger *slog.Logge
 	opts := &pebble.Options{
 		FS: files, Cache: cache, Comparer: &comparer, Logger: pebbleLogger{logger}, FormatMajorVersion: pebble.FormatTableFormatV6, MaxOpenFiles: MaxOpenFiles,
 		DisableWAL:   true, // the log has what a crash loses
-		MemTableSize: memtableBytes, L0CompactionThreshold: 4,
+		MemTableSize: memtableBytes, L0CompactionThreshold: flushesPerCompaction,
 		EventListener: &pebble.EventListener{
 			DataCorruption: func(pebble.DataCorruptionInfo) {}, // the reader gets an error too
 			BackgroundError: func(err error) {
@@ -90,8 +91,8 @@ func openIndex(dir string, files vfs.FS, cache *pebble.Cache, logger *slog.Logge
 	for i := range opts.Levels {
 		opts.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
 	}
-	lowest := &opts.Levels[len(opts.Levels)-1] // it has nearly everything
-	lowest.BlockSize, lowest.Compression = 16<<10, func() *block.CompressionProfile { return block.ZstdCompression }
+	// The lowest level has nearly everything. Zstandard would make it a fifth smaller, and indexing a fifth slower.
+	opts.Levels[len(opts.Levels)-1].BlockSize = 16 << 10
 	opts.Experimental.CompactionScheduler = pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest() // as the state does
 	opts.EnsureDefaults()
 	var err error

@@ -16,7 +16,6 @@ import (
 	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/objstorage/objstorageprovider"
 	"github.com/cockroachdb/pebble/v2/sstable"
-	"github.com/cockroachdb/pebble/v2/sstable/block"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/stretchr/testify/require"
 
@@ -41,7 +40,7 @@ func (t *tableWriter) set(key, value []byte) {
 		require.NoError(t.b, err)
 		t.files, t.toFile = append(t.files, name), 1_000_000
 		t.w = sstable.NewWriter(objstorageprovider.NewFileWritable(file), sstable.WriterOptions{
-			Comparer: &comparer, TableFormat: t.db.TableFormat(), BlockSize: 16 << 10, Compression: block.ZstdCompression, FilterPolicy: bloom.FilterPolicy(10),
+			Comparer: &comparer, TableFormat: t.db.TableFormat(), BlockSize: 16 << 10, FilterPolicy: bloom.FilterPolicy(10),
 		})
 	}
 	if err := t.w.Set(key, value); err != nil {
