@@ -17,6 +17,9 @@ TESTS    ?= 6
 # Property tests try the same cases in every run; RAPID_SEED=0 tries new ones.
 export RAPID_SEED ?= 1
 
+# Builds the program as it is released. The profile is not named default.pgo: tests would compile all packages a second time.
+BUILD := CGO_ENABLED=0 go build -trimpath -pgo=cmd/parley/cpu.pgo
+
 SOAK     ?= 20
 MAILPIT  ?= mailpit
 FUZZTIME ?= 20s
@@ -33,7 +36,7 @@ help: ## this list
 
 .PHONY: build
 build: ## the program, as ./parley
-	go build -o parley ./cmd/parley
+	$(BUILD) -o parley ./cmd/parley
 
 .PHONY: test
 test: ## all checks and all tests: what every change must pass
@@ -165,14 +168,19 @@ fuzz: ## every fuzz target for FUZZTIME (20s)
 
 .PHONY: bench
 bench: ## Parley under short loads, in five minutes; with BENCH=NAME the Go benchmarks that it matches
-	@$(if $(BENCH),go test -run '^$$' -bench '$(BENCH)' -benchmem ./...,.ci/bench)
+	@$(if $(BENCH),go test -run '^$$' -bench '$(BENCH)' -benchmem ./...,$(BUILD) -o $(TOOLS)/parley ./cmd/parley && .ci/bench)
 
 .PHONY: bench-peers
 bench-peers: ## Parley beside Centrifugo with Redis and NATS JetStream under the same load (PEERS="-rates 500 -only parley,nats-3")
 	@command -v redis-server >/dev/null || { echo "missing: redis-server" >&2; exit 1; }
 	cd edge/bench/peers && GOBIN=$(TOOLS) go install . github.com/centrifugal/centrifugo/v6 github.com/nats-io/nats-server/v2
-	go build -o $(TOOLS)/parley ./cmd/parley
+	$(BUILD) -o $(TOOLS)/parley ./cmd/parley
 	PATH="$(TOOLS):$$PATH" peers $(PEERS)
+
+.PHONY: pgo
+pgo: ## record cmd/parley/cpu.pgo again, the profile by which the compiler optimizes
+	$(BUILD) -o $(TOOLS)/parley ./cmd/parley
+	.ci/pgo
 
 .PHONY: check-servers
 check-servers: ## load balancers and DNS servers from Debian, with the configurations that we give away
