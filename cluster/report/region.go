@@ -71,13 +71,6 @@ type Clock struct {
 	DoubtMS float64 `json:"doubt_ms"` // the maximum error of the offset
 }
 
-// Certificate is a certificate that a node presents to clients or to other nodes.
-type Certificate struct {
-	Setting string    `json:"setting"` // the section of the configuration: edge.tls or peer.tls
-	Ends    time.Time `json:"ends"`
-	Days    int       `json:"days"` // remaining whole days; 0 or less after the end
-}
-
 // Shard is the status of a shard of the region's log.
 type Shard struct {
 	Number int     `json:"shard"`
@@ -129,10 +122,7 @@ func (n *Node) setStatus(answer *reportpb.Node) {
 		n.Disk = &Disk{Free: d.GetFree(), Reserve: d.GetReserve(), SlowPercent: d.GetSlowPercent()}
 	}
 	n.Search = decodeSearch(answer.GetSearch())
-	for _, c := range answer.GetCertificates() {
-		ends := time.Unix(c.GetEnds(), 0).UTC()
-		n.Certificates = append(n.Certificates, Certificate{Setting: c.GetSetting(), Ends: ends, Days: int(time.Until(ends).Hours()) / 24})
-	}
+	n.Certificates = decodeCertificates(answer.GetCertificates())
 }
 
 // backupOf returns the status of the backups from the node that makes them, or nil.

@@ -28,6 +28,7 @@ import (
 	"github.com/parley-chat/parley/region/search"
 	"github.com/parley-chat/parley/region/slo"
 	"github.com/parley-chat/parley/region/store"
+	"github.com/parley-chat/parley/region/transport"
 )
 
 // Self provides the status of this node.
@@ -55,9 +56,9 @@ type Sources struct {
 	// Backups returns the status of the region's backups if this node makes them. It is nil for a node without a
 	// schedule.
 	Backups func() (b backup.Status, ok bool)
-	// Certificates returns the end of validity of the node's certificates, by the section of the configuration: edge
-	// or peer. It is nil for a node without TLS.
-	Certificates func() map[string]time.Time
+	// Certificates returns the validity of the node's certificates, by the section of the configuration (edge or peer),
+	// and that of PeerAuthority. It is nil for a node without TLS.
+	Certificates func() map[string]transport.Validity
 	// Misrouted returns the networks with clients to which another region is clearly nearer, the most clients first. It may be nil.
 	Misrouted func() []MisroutedNetwork
 	// FailedNotifications returns the reason for each way by which users cannot be notified. It may be nil.
@@ -95,7 +96,7 @@ func (r *Reporter) SetSources(sources Sources) {
 		sources.SlowPercent = func() int { return 0 }
 	}
 	if sources.Certificates == nil {
-		sources.Certificates = func() map[string]time.Time { return nil }
+		sources.Certificates = func() map[string]transport.Validity { return nil }
 	}
 	r.sources.Store(&sources)
 }
@@ -145,10 +146,7 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 			n.SignInProblem = err.Error()
 		}
 	}
-	ends := sources.Certificates()
-	for _, part := range slices.Sorted(maps.Keys(ends)) {
-		n.Certificates = append(n.Certificates, &reportpb.Certificate{Setting: part + ".tls", Ends: ends[part].Unix()})
-	}
+	n.Certificates = encodeCertificates(sources.Certificates())
 	if sources.Backups != nil {
 		if b, ok := sources.Backups(); ok {
 			n.Backup = &reportpb.Backup{Name: b.Last.Name, Bytes: uint64(b.Last.Bytes), Every: int64(b.Every.Seconds())} //nolint:gosec // not negative

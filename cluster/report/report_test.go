@@ -10,6 +10,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/transport"
 )
 
 // hangingNode is a node whose disk hangs until it is closed.
@@ -28,7 +29,9 @@ func TestTheReportDoesNotWaitForADiskThatHangs(t *testing.T) {
 	r := Register(grpc.NewServer(), "a", gossip.NewSolo(gossip.Node{Name: "a", Peer: "127.0.0.1:1"}))
 	r.SetSources(Sources{
 		Self: self, Shards: func() []*commitlog.Shard { return nil },
-		Certificates: func() map[string]time.Time { return map[string]time.Time{"peer": ends} },
+		Certificates: func() map[string]transport.Validity {
+			return map[string]transport.Validity{"peer": {Start: ends.AddDate(-1, 0, 0), End: ends}}
+		},
 	})
 	ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 	defer cancel()
@@ -41,5 +44,5 @@ func TestTheReportDoesNotWaitForADiskThatHangs(t *testing.T) {
 	nodes = r.Region(t.Context()).Nodes
 	require.True(t, nodes[0].Ready, nodes[0].Why)
 	require.Equal(t, 7, nodes[0].Sessions)
-	require.Equal(t, []Certificate{{Setting: "peer.tls", Ends: ends, Days: 100}}, nodes[0].Certificates)
+	require.Equal(t, []Certificate{{Setting: "peer.tls", Starts: ends.AddDate(-1, 0, 0), Ends: ends, Days: 100}}, nodes[0].Certificates)
 }

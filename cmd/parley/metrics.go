@@ -10,6 +10,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"github.com/parley-chat/parley/region/transport"
 )
 
 // metrics has the Prometheus metrics of a node.
@@ -31,23 +33,27 @@ func newMetrics(region, node string) metrics {
 // registerStarting registers the metrics of a node that has no log yet. notReady is parley_ready with the value 0: the
 // caller unregisters it when the node is ready. The others are the expiry times of the certificates, because an expired one
 // may prevent the start. certificates is as in nodeConfig.
-func (m metrics) registerStarting(certificates func() map[string]time.Time) (notReady prometheus.Collector) {
+func (m metrics) registerStarting(certificates func() map[string]transport.Validity) (notReady prometheus.Collector) {
 	if certificates != nil {
-		m.own.MustRegister(certificateEnds(certificates))
+		m.own.MustRegister(certificateValidities(certificates))
 	}
 	return promauto.With(m.own).NewGauge(prometheus.GaugeOpts{Name: "parley_ready", Help: "1 if the node can serve clients, else 0."})
 }
 
-// certificateEnds returns the expiry times of a node's certificates, by use.
-type certificateEnds func() map[string]time.Time
+// certificateValidities returns the validity of a node's certificates, by use.
+type certificateValidities func() map[string]transport.Validity
 
 // Describe implements prometheus.Collector.
-func (certificateEnds) Describe(to chan<- *prometheus.Desc) { to <- certificateEnd }
+func (certificateValidities) Describe(to chan<- *prometheus.Desc) {
+	to <- certificateStart
+	to <- certificateEnd
+}
 
 // Collect implements prometheus.Collector.
-func (c certificateEnds) Collect(to chan<- prometheus.Metric) {
-	for use, end := range c() {
-		to <- prometheus.MustNewConstMetric(certificateEnd, prometheus.GaugeValue, float64(end.Unix()), use)
+func (c certificateValidities) Collect(to chan<- prometheus.Metric) {
+	for use, valid := range c() {
+		to <- prometheus.MustNewConstMetric(certificateStart, prometheus.GaugeValue, float64(valid.Start.Unix()), use)
+		to <- prometheus.MustNewConstMetric(certificateEnd, prometheus.GaugeValue, float64(valid.End.Unix()), use)
 	}
 }
 
@@ -101,8 +107,9 @@ var (
 	diskFree    = gauge("parley_disk_free_bytes", "Free space on the disk of this voter's log.")
 	diskReserve = gauge("parley_disk_reserve_bytes", "Space to keep free on that disk, log.reserve_bytes.")
 
-	clockOffset    = gauge("parley_clock_offset_seconds", "Offset of this node's clock from the majority's, above 0 if it is ahead; missing without a majority.")
-	certificateEnd = gauge("parley_certificate_expiry_timestamp_seconds", "Expiry of a certificate of this node, or of the authority that signed it.", "certificate")
+	clockOffset      = gauge("parley_clock_offset_seconds", "Offset of this node's clock from the majority's, above 0 if it is ahead; missing without a majority.")
+	certificateStart = gauge("parley_certificate_start_timestamp_seconds", "Start of the validity of that certificate whose expiry parley_certificate_expiry_timestamp_seconds has.", "certificate")
+	certificateEnd   = gauge("parley_certificate_expiry_timestamp_seconds", "Expiry of a certificate of this node, or of the authority that signed it.", "certificate")
 
 	linkUp        = gauge("parley_link_up", "1 if the other region answers, else 0.", "to")
 	linkLag       = gauge("parley_link_lag_rows", "Rows of another region's log that this region has not read yet; missing if unknown.", "to")

@@ -17,6 +17,7 @@ import (
 	"github.com/parley-chat/parley/edge/web"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/transport"
 )
 
 // A node exports its own state to Prometheus, and that of the others as it sees them.
@@ -85,7 +86,9 @@ func TestNodeReportsItselfAndItsPeersToPrometheus(t *testing.T) {
 // A node that waits for others after its start exports that it is not ready, and when its certificates expire.
 func TestMetricsOfANodeThatStarts(t *testing.T) {
 	m := newMetrics("us-east", "us-east-1")
-	starting := m.registerStarting(func() map[string]time.Time { return map[string]time.Time{"peer": time.Unix(1800000000, 0)} })
+	starting := m.registerStarting(func() map[string]transport.Validity {
+		return map[string]transport.Validity{"peer": {Start: time.Unix(1700000000, 0), End: time.Unix(1800000000, 0)}}
+	})
 	admin := &lateHandler{metrics: m.handler()}
 	ask := func(path string) *httptest.ResponseRecorder {
 		w := httptest.NewRecorder()
@@ -95,6 +98,7 @@ func TestMetricsOfANodeThatStarts(t *testing.T) {
 	told := ask("/metrics").Body.String()
 	require.Contains(t, told, `parley_ready{node="us-east-1",region="us-east"} 0`)
 	require.Contains(t, told, `parley_certificate_expiry_timestamp_seconds{certificate="peer",node="us-east-1",region="us-east"} 1.8e+09`)
+	require.Contains(t, told, `parley_certificate_start_timestamp_seconds{certificate="peer",node="us-east-1",region="us-east"} 1.7e+09`)
 	require.Equal(t, http.StatusServiceUnavailable, ask("/status").Code)
 	require.True(t, m.own.Unregister(starting))
 	require.NotContains(t, ask("/metrics").Body.String(), "parley_ready")

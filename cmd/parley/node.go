@@ -79,7 +79,7 @@ type nodeConfig struct {
 	logger          *slog.Logger
 
 	objectives   *config.Objectives
-	certificates func() map[string]time.Time // expiry times by use; may be nil
+	certificates func() map[string]transport.Validity // by use; may be nil
 }
 
 // node serves the users of a region. Its parts are listed in the order in which they start. They stop in the reverse

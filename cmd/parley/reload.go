@@ -7,9 +7,9 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/parley-chat/parley/cluster/gossip"
+	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge"
 	"github.com/parley-chat/parley/region/transport"
@@ -155,19 +155,22 @@ func (f *configFiles) certificate(*tls.ClientHelloInfo) (*tls.Certificate, error
 	return f.clientCertificate, nil
 }
 
-// certificateExpiries returns the expiry times of the node's certificates, by the section of the configuration that names
-// them.
-func (f *configFiles) certificateExpiries() map[string]time.Time {
-	ends := make(map[string]time.Time)
+// certificateValidities returns the validity of the node's certificates, by use: edge, peer, or report.PeerAuthority.
+func (f *configFiles) certificateValidities() map[string]transport.Validity {
+	all := make(map[string]transport.Validity)
 	if f.peersTLS != nil {
-		ends["peer"] = f.peersTLS.CertificateEnd()
+		own, authority := f.peersTLS.Validity()
+		all["peer"] = own
+		if !authority.End.IsZero() {
+			all[report.PeerAuthority] = authority
+		}
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.clientCertificate != nil {
-		ends["edge"] = f.clientCertificate.Leaf.NotAfter
+		all["edge"] = transport.ValidityOf(f.clientCertificate.Leaf)
 	}
-	return ends
+	return all
 }
 
 // setClientCertificate sets the node's certificate for new connections of clients.

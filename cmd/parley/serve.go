@@ -137,7 +137,7 @@ func serve(ctx context.Context, c *config.Config, load func() (*config.Config, e
 		files:      files.Config{Bucket: f.files, MaxBytes: int64(c.Files.FileBytes), Types: c.Files.Types, CopyBytes: int64(c.Files.CopyBytes)},
 		filesURL:   c.Files.CDNURL,
 		noSearch:   !c.Search,
-		objectives: f.objectives, certificates: f.certificateExpiries,
+		objectives: f.objectives, certificates: f.certificateValidities,
 	}
 	r := &reloader{members: members, files: f, config: c, log: log}
 	stopReloading := r.reloadWhileStarting(reloadSignals, load)

@@ -13,8 +13,6 @@ import (
 )
 
 const (
-	// renewDays is how many days before its expiry a certificate is reported.
-	renewDays = 30
 	// maxStoreDelay is how long rows may wait for the database or an export target before that is reported.
 	maxStoreDelay = time.Minute
 	// maxWidth is the maximum width of a line of parley status, in columns.
@@ -144,7 +142,7 @@ func nodeProblems(n report.Node) (all []string) {
 		all = append(all, fmt.Sprintf("its disk is slow: %d %% of the latest writes took more than 100 ms. Check its other users and its limits", d.SlowPercent))
 	}
 	for _, c := range n.Certificates {
-		if c.Days >= renewDays {
+		if !c.IsRenewalOverdue(time.Now()) {
 			continue
 		}
 		when := fmt.Sprintf("expires in %d days, on %s", c.Days, c.Ends.Format(time.DateOnly))

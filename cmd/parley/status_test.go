@@ -132,6 +132,12 @@ func endsIn(setting string, days int) report.Certificate {
 	return report.Certificate{Setting: setting, Days: days, Ends: time.Now().AddDate(0, 0, days).UTC()}
 }
 
+func TestStatusAcceptsAShortLivedCertificate(t *testing.T) {
+	week := endsIn("peer.tls", 4)
+	week.Starts = week.Ends.AddDate(0, 0, -7)
+	require.Empty(t, nodeProblems(report.Node{Ready: true, Certificates: []report.Certificate{week}}))
+}
+
 func TestStatusListsWhatNeedsAttention(t *testing.T) {
 	behind, lag, none := uint64(14), uint64(0), uint64(0)
 	good := func(name string) report.Node {

@@ -54,36 +54,47 @@ func TLS(base Network, cfg TLSConfig) (*TLSNetwork, error) {
 // UseCertificates replaces the certificates with those of another network. It affects new connections only.
 func (n *TLSNetwork) UseCertificates(other *TLSNetwork) { n.current.Store(other.current.Load()) }
 
-// CertificateEnd returns when other nodes stop accepting this one, because its certificate or that of an authority
-// has expired.
-func (n *TLSNetwork) CertificateEnd() time.Time {
+// Validity returns how long other nodes accept this one: own is the validity of the first certificate to expire, the
+// node's or that of an authority. authority is that of the first authority to expire, which a short-lived certificate of
+// the node would hide. It is zero if it is unknown.
+func (n *TLSNetwork) Validity() (own, authority Validity) {
 	current := n.current.Load()
-	own := current.Certificates[0]
+	node := current.Certificates[0]
 	intermediates := x509.NewCertPool()
-	for _, der := range own.Certificate[1:] {
+	for _, der := range node.Certificate[1:] {
 		if cert, err := x509.ParseCertificate(der); err == nil { // read has parsed it before
 			intermediates.AddCert(cert)
 		}
 	}
 	// The chains are built for the time when the certificate was issued, so that an expired certificate has a result
 	// too.
-	chains, err := own.Leaf.Verify(x509.VerifyOptions{Roots: current.RootCAs, Intermediates: intermediates, CurrentTime: own.Leaf.NotBefore})
+	chains, err := node.Leaf.Verify(x509.VerifyOptions{Roots: current.RootCAs, Intermediates: intermediates, CurrentTime: node.Leaf.NotBefore})
+	own = ValidityOf(node.Leaf)
 	if err != nil {
-		return own.Leaf.NotAfter // the authority's certificate is newer
+		return own, Validity{} // the authority's certificate is newer
 	}
-	var end time.Time
 	for _, chain := range chains { // the chain that is valid longest determines the result
-		first := chain[0].NotAfter
-		for _, cert := range chain[1:] {
-			if cert.NotAfter.Before(first) {
-				first = cert.NotAfter
-			}
-		}
-		if first.After(end) {
-			end = first
+		if first := ValidityOf(chain[1:]...); first.End.After(authority.End) {
+			authority = first
 		}
 	}
-	return end
+	if !authority.End.IsZero() && authority.End.Before(own.End) {
+		own = authority
+	}
+	return own, authority
+}
+
+// Validity is the time in which a certificate is valid.
+type Validity struct{ Start, End time.Time }
+
+// ValidityOf returns the validity of the certificate that expires first. It is zero without certificates.
+func ValidityOf(certificates ...*x509.Certificate) (first Validity) {
+	for i, c := range certificates {
+		if i == 0 || c.NotAfter.Before(first.End) {
+			first = Validity{Start: c.NotBefore, End: c.NotAfter}
+		}
+	}
+	return first
 }
 
 // Dial connects to the node at an address, and accepts any node. IdentityOf returns which one it is. If the other
@@ -212,7 +223,7 @@ func (c TLSConfig) read() (*tls.Config, error) {
 	return &tls.Config{
 		MinVersion:   tls.VersionTLS13,
 		Certificates: []tls.Certificate{own},
-		RootCAs:      roots, // for CertificateEnd; VerifyConnection checks other nodes
+		RootCAs:      roots, // for Validity; VerifyConnection checks other nodes
 		// Nodes are identified by name, and their addresses may change. crypto/tls can only check the dialled
 		// address, so both sides check the certificate in VerifyConnection.
 		InsecureSkipVerify: true, //nolint:gosec // see above

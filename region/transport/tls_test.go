@@ -112,7 +112,10 @@ func TestACertificateEndsWithItsAuthority(t *testing.T) {
 		}, ca)
 		n, err := transport.TLS(transport.TCP(), filesOf(dir, "a"))
 		require.NoError(t, err)
-		require.True(t, now.Add(c.want).Equal(n.CertificateEnd()), "got %s", n.CertificateEnd())
+		own, authority := n.Validity()
+		require.WithinDuration(t, now.Add(c.want), own.End, 0)
+		require.WithinDuration(t, now, own.Start, time.Hour)
+		require.Equal(t, transport.ValidityOf(ca.Leaf), authority)
 	}
 }
 

@@ -524,8 +524,9 @@ func (x *Backup) GetError() string {
 // Certificate is a certificate of the node, for clients or for other nodes.
 type Certificate struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Setting       string                 `protobuf:"bytes,1,opt,name=setting,proto3" json:"setting,omitempty"` // of the configuration: edge.tls or peer.tls
+	Setting       string                 `protobuf:"bytes,1,opt,name=setting,proto3" json:"setting,omitempty"` // of the configuration: edge.tls, peer.tls or peer.tls.ca_file
 	Ends          int64                  `protobuf:"varint,2,opt,name=ends,proto3" json:"ends,omitempty"`      // in seconds since 1970
+	Starts        int64                  `protobuf:"varint,3,opt,name=starts,proto3" json:"starts,omitempty"`  // in seconds since 1970; 0 from earlier versions
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -570,6 +571,13 @@ func (x *Certificate) GetSetting() string {
 func (x *Certificate) GetEnds() int64 {
 	if x != nil {
 		return x.Ends
+	}
+	return 0
+}
+
+func (x *Certificate) GetStarts() int64 {
+	if x != nil {
+		return x.Starts
 	}
 	return 0
 }
@@ -951,10 +959,11 @@ const file_cluster_report_reportpb_report_proto_rawDesc = "" +
 	"\x05began\x18\x02 \x01(\x03R\x05began\x12\x14\n" +
 	"\x05bytes\x18\x03 \x01(\x04R\x05bytes\x12\x14\n" +
 	"\x05every\x18\x04 \x01(\x03R\x05every\x12\x14\n" +
-	"\x05error\x18\x05 \x01(\tR\x05error\";\n" +
+	"\x05error\x18\x05 \x01(\tR\x05error\"S\n" +
 	"\vCertificate\x12\x18\n" +
 	"\asetting\x18\x01 \x01(\tR\asetting\x12\x12\n" +
-	"\x04ends\x18\x02 \x01(\x03R\x04ends\"X\n" +
+	"\x04ends\x18\x02 \x01(\x03R\x04ends\x12\x16\n" +
+	"\x06starts\x18\x03 \x01(\x03R\x06starts\"X\n" +
 	"\x04Disk\x12\x12\n" +
 	"\x04free\x18\x01 \x01(\x04R\x04free\x12\x18\n" +
 	"\areserve\x18\x02 \x01(\x04R\areserve\x12\"\n" +

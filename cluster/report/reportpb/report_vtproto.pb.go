@@ -523,6 +523,11 @@ func (m *Certificate) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.Starts != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.Starts))
+		i--
+		dAtA[i] = 0x18
+	}
 	if m.Ends != 0 {
 		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.Ends))
 		i--
@@ -1039,6 +1044,9 @@ func (m *Certificate) SizeVT() (n int) {
 	}
 	if m.Ends != 0 {
 		n += 1 + protohelpers.SizeOfVarint(uint64(m.Ends))
+	}
+	if m.Starts != 0 {
+		n += 1 + protohelpers.SizeOfVarint(uint64(m.Starts))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -2404,6 +2412,25 @@ func (m *Certificate) UnmarshalVT(dAtA []byte) error {
 				b := dAtA[iNdEx]
 				iNdEx++
 				m.Ends |= int64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Starts", wireType)
+			}
+			m.Starts = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Starts |= int64(b&0x7F) << shift
 				if b < 0x80 {
 					break
 				}

@@ -110,15 +110,19 @@ func (w *writer) disks() []nodeAlert {
 // machines returns the alerts about clocks, certificates and versions.
 func (*writer) machines() []nodeAlert {
 	const day = 24 * time.Hour
-	ends := func(within time.Duration) string {
-		return fmt.Sprintf("parley_certificate_expiry_timestamp_seconds - time() < %d", int(within.Seconds()))
+	// Programs renew a certificate 30 days before its end, or when a third of its lifetime remains, or earlier. The
+	// share of the lifetime keeps short-lived certificates from firing the alert. It does not apply to nodes that do not
+	// export the start.
+	ends := func(within time.Duration, share float64) string {
+		const start, end = "parley_certificate_start_timestamp_seconds", "parley_certificate_expiry_timestamp_seconds"
+		return fmt.Sprintf("%[1]s - time() < %[3]d\nunless %[1]s - time() > %[4]g * (%[1]s - %[2]s)", end, start, int(within.Seconds()), share)
 	}
 	return []nodeAlert{
 		{"ParleyClockOff", ticket, "abs(parley_clock_offset_seconds) > 0.25", 2 * time.Minute,
 			"The clock of {{ $labels.node }} is off by {{ $value | humanizeDuration }}", "At more than 500 ms the node is not ready and serves no clients."},
-		{"ParleyCertificateEnds", page, ends(3 * day), 0,
+		{"ParleyCertificateEnds", page, ends(3*day, 0.15), 0,
 			"The {{ $labels.certificate }} certificate of {{ $labels.node }} expires in {{ $value | humanizeDuration }}", "After that, other nodes or clients refuse its connections."},
-		{"ParleyCertificateEnds", ticket, ends(30 * day), day, // programs renew certificates earlier
+		{"ParleyCertificateEnds", ticket, ends(29*day, 0.3), 0,
 			"The {{ $labels.certificate }} certificate of {{ $labels.node }} expires in {{ $value | humanizeDuration }}", "After that, other nodes or clients refuse its connections."},
 		{"ParleyVersionsDiffer", ticket, "count(count by (version) (parley_build_info)) > 1", day,
 			"{{ $value }} versions have been running for a day", "An upgrade was not completed: parley status names the nodes."},

@@ -51,3 +51,29 @@ tests:
           - { labels: '{alertname="ParleyCertificateEnds", severity="page", node="us-east-2"}', value: 1 }
           - { labels: '{alertname="ParleyVersionsDiffer", severity="ticket"}', value: 1 }
           - { labels: '{alertname="ParleyStoreNearLimit", severity="page", node="us-east-1"}', value: 1 }
+
+  - name: certificates fire by their lifetime. Each node is named after the lifetime and the days left
+    interval: 5m
+    input_series:
+      - { series: 'parley_certificate_start_timestamp_seconds{region="us-east", node="7-4", certificate="peer"}', values: '-259200x2' }
+      - { series: 'parley_certificate_expiry_timestamp_seconds{region="us-east", node="7-4", certificate="peer"}', values: '345600x2' }
+      - { series: 'parley_certificate_start_timestamp_seconds{region="us-east", node="7-2", certificate="peer"}', values: '-432000x2' }
+      - { series: 'parley_certificate_expiry_timestamp_seconds{region="us-east", node="7-2", certificate="peer"}', values: '172800x2' }
+      - { series: 'parley_certificate_start_timestamp_seconds{region="us-east", node="7-1", certificate="peer"}', values: '-518400x2' }
+      - { series: 'parley_certificate_expiry_timestamp_seconds{region="us-east", node="7-1", certificate="peer"}', values: '86400x2' }
+      - { series: 'parley_certificate_start_timestamp_seconds{region="us-east", node="90-28", certificate="peer"}', values: '-5356800x2' }
+      - { series: 'parley_certificate_expiry_timestamp_seconds{region="us-east", node="90-28", certificate="peer"}', values: '2419200x2' }
+      - { series: 'parley_certificate_start_timestamp_seconds{region="us-east", node="365-28", certificate="peer"}', values: '-29116800x2' }
+      - { series: 'parley_certificate_expiry_timestamp_seconds{region="us-east", node="365-28", certificate="peer"}', values: '2419200x2' }
+      - { series: 'parley_certificate_start_timestamp_seconds{region="us-east", node="365-2", certificate="peer"}', values: '-31363200x2' }
+      - { series: 'parley_certificate_expiry_timestamp_seconds{region="us-east", node="365-2", certificate="peer"}', values: '172800x2' }
+    promql_expr_test:
+      - expr: count by (severity, node) (ALERTS{alertname="ParleyCertificateEnds", alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{severity="ticket", node="7-2"}', value: 1 }
+          - { labels: '{severity="ticket", node="7-1"}', value: 1 }
+          - { labels: '{severity="page", node="7-1"}', value: 1 }
+          - { labels: '{severity="ticket", node="365-28"}', value: 1 }
+          - { labels: '{severity="ticket", node="365-2"}', value: 1 }
+          - { labels: '{severity="page", node="365-2"}', value: 1 }
