@@ -14,6 +14,7 @@ import (
 	"github.com/parley-chat/parley/cluster/clusterpb"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/retry"
 )
 
 // bootstrapPollInterval is how often a voter without a log asks the others.
@@ -40,7 +41,8 @@ func (p raftPeers) Bootstrap(ctx context.Context, shard int) (commitlog.Bootstra
 	voters := slices.Sorted(slices.Values(p.cluster.cfg.Voters))
 	var none commitlog.BootstrapPlan
 	p.cluster.cfg.Members.JoinNow() // a voter that has lost its disk may not know any other node yet
-	for logged := ""; ; {
+	failures := retry.NewFailureLog(p.cluster.cfg.Logger.With("shard", shard), "waiting for other voters")
+	for {
 		othersHaveLog, missing := p.poll(ctx, shard, voters, false)
 		reason := "all voters must run to bootstrap the log"
 		if len(missing) > 0 {
@@ -66,10 +68,7 @@ func (p raftPeers) Bootstrap(ctx context.Context, shard int) (commitlog.Bootstra
 				return commitlog.BootstrapPlan{Voters: voters}, f.writeMark()
 			}
 		}
-		if logged != reason {
-			p.cluster.cfg.Logger.Info("waiting: "+reason, "shard", shard)
-			logged = reason
-		}
+		failures.Record(errors.New(reason))
 		t := time.NewTimer(bootstrapPollInterval)
 		select {
 		case <-f.started:

@@ -31,14 +31,18 @@ const (
 func (r *Region) Backfill(ctx context.Context, shard int, leadership LeadershipFunc, log *slog.Logger) {
 	leadership.RunWhileLeader(ctx, shard, func(ctx context.Context) {
 		delays := retry.New(backfillInterval, 10*time.Second)
+		failures := retry.NewFailureLog(log.With("shard", shard), "cannot backfill: trying again")
 		wait := clock.UntilTick(backfillInterval)
 		for retry.Sleep(ctx, wait) {
 			err := r.backfillShard(ctx, r.shards[shard])
+			if ctx.Err() != nil {
+				return
+			}
+			failures.Record(err)
 			if wait = clock.UntilTick(backfillInterval); err == nil {
 				delays.Reset()
-			} else if ctx.Err() == nil {
+			} else {
 				wait = delays.NextBackOff()
-				log.Info("cannot backfill: trying again", "shard", shard, "err", err, "retry", wait)
 			}
 		}
 	})

@@ -47,16 +47,17 @@ func (r *Region) PrepareStandby(ctx context.Context, shard int, leadership Leade
 		return
 	}
 	leadership.RunWhileLeader(ctx, shard, func(ctx context.Context) {
+		failures := retry.NewFailureLog(log.With("shard", shard, "standby", r.standby), "cannot prepare the standby of some users: trying again")
 		for ctx.Err() == nil {
-			start, wait := time.Now(), standbyInterval
+			start := time.Now()
 			err := r.prepareShard(ctx, shard)
-			if err != nil && ctx.Err() == nil {
-				log.Info("cannot prepare the standby of some users: trying again", "shard", shard, "standby", r.standby, "err", err, "retry", wait)
+			if ctx.Err() == nil {
+				failures.Record(err)
 			}
 			if err == nil && r.standby == "" {
 				<-ctx.Done() // no user can get one
 			}
-			retry.Sleep(ctx, max(wait, min(standbyIdle*time.Since(start), maxStandbyInterval)))
+			retry.Sleep(ctx, max(standbyInterval, min(standbyIdle*time.Since(start), maxStandbyInterval)))
 		}
 	})
 }

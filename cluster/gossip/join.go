@@ -9,12 +9,15 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/parley-chat/parley/region/retry"
 )
 
 // keepJoining joins repeatedly until ctx ends. It logs the addresses that do not answer, and the nodes with other keys, when
 // they change.
 func (m *Members) keepJoining(ctx context.Context) {
-	var loggedUnreachable, loggedKeys []string
+	var loggedKeys []string
+	failures := retry.NewFailureLog(m.log, "gossip.join: no answer: the nodes are down, unreachable, or of another region")
 	wait := minJoinInterval
 	for {
 		unreachable, err := m.joinAll()
@@ -27,10 +30,12 @@ func (m *Members) keepJoining(ctx context.Context) {
 			if !slices.Equal(otherKeys, loggedKeys) {
 				m.log.Warn("nodes have another gossip key: make gossip.key_file the same on all nodes of the region, and send them SIGHUP", "nodes", otherKeys)
 			}
-		case len(unreachable) > 0 && !slices.Equal(unreachable, loggedUnreachable):
-			m.log.Info("gossip.join: no answer: the nodes are down, unreachable, or of another region", "addrs", unreachable, "err", strings.Join(strings.Fields(err.Error()), " "))
+		case err != nil:
+			failures.Record(errors.New(strings.Join(strings.Fields(err.Error()), " ")), "addrs", unreachable)
+		default:
+			failures.Record(nil)
 		}
-		loggedUnreachable, loggedKeys = unreachable, otherKeys
+		loggedKeys = otherKeys
 		if len(m.Nodes()) == 1 {
 			wait = minJoinInterval
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/retry"
 )
 
 // NotLeader means that this voter does not lead the shard.
@@ -97,19 +98,21 @@ const takeoverRetry = 20 * time.Millisecond
 
 // watchLeadership creates and cancels the Leader as Raft elects and replaces this voter, until the shard is closed.
 func (s *Shard) watchLeadership() {
-	logged := ""
+	failures := retry.NewFailureLog(s.log, "elected, but cannot start to lead yet")
 	for {
 		var retryTimer <-chan time.Time
 		if _, err := s.Leader(); err != nil && s.raft.State() == raft.Leader {
 			if s.CheckFitness() != nil {
 				retryTimer = time.After(fitnessInterval) // stay elected meanwhile: perhaps no other voter can lead
-			} else if err := s.becomeLeader(); err != nil {
-				if logged != err.Error() {
-					logged = err.Error()
-					s.log.Info("elected, but cannot start to lead yet", "err", err)
+			} else {
+				err := s.becomeLeader()
+				failures.Record(err)
+				if err != nil {
+					retryTimer = time.After(takeoverRetry)
 				}
-				retryTimer = time.After(takeoverRetry)
 			}
+		} else {
+			failures.Reset()
 		}
 		select {
 		case isLeading := <-s.raft.LeaderCh():

@@ -33,6 +33,7 @@ func (s *lazyLog) addWritten(bytes int) {
 // truncates the log.
 func (s *Shard) truncateBySize(trailingEntries uint64) {
 	delays := retry.New(minTruncateRetry, maxTruncateRetry)
+	failures := retry.NewFailureLog(s.log, "cannot truncate the log yet")
 	for s.stopped.Err() == nil {
 		written := s.store.written.Load()
 		if written < s.store.maxWritten {
@@ -43,12 +44,12 @@ func (s *Shard) truncateBySize(trailingEntries uint64) {
 			continue
 		}
 		unapplied, err := s.truncate(trailingEntries)
+		failures.Record(err, "bytes", written)
 		if err == nil {
 			s.store.written.Add(unapplied - written)
 			delays.Reset()
 			continue
 		}
-		s.log.Debug("cannot truncate the log yet", "bytes", written, "err", err)
 		delays.Wait(s.stopped)
 	}
 }

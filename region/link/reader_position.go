@@ -9,6 +9,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/link/linkpb"
+	"github.com/parley-chat/parley/region/retry"
 )
 
 // A log keeps its rows until the other regions have replicated them. A region reports its position with each Read,
@@ -23,6 +24,7 @@ const positionInterval = time.Minute
 func (r *reader) sendPositions(ctx context.Context, stopReading func(), sent *logpb.LinkPosition) {
 	tick := time.NewTicker(positionInterval)
 	defer tick.Stop()
+	failures := retry.NewFailureLog(r.log, "cannot send the read position to the other region")
 	for {
 		select {
 		case <-tick.C:
@@ -43,10 +45,11 @@ func (r *reader) sendPositions(ctx context.Context, stopReading func(), sent *lo
 		switch {
 		case err == nil:
 			sent = position
+			failures.Record(nil)
 		case errors.Is(r.peer.fromStatus(err), region.ErrUnsupported):
 			return // that version does not remove rows
 		case ctx.Err() == nil:
-			r.log.Info("cannot send the read position to the other region", "err", err)
+			failures.Record(err)
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/region/retry"
 )
 
 const (
@@ -83,15 +84,14 @@ func (d *Disk) Close() error {
 }
 
 func (d *Disk) run() {
+	failures := retry.NewFailureLog(d.cfg.Logger, "cannot read the free space of the disk")
 	for {
 		select {
 		case <-clock.Tick(checkInterval):
 		case <-d.stop:
 			return
 		}
-		if err := d.check(); err != nil {
-			d.cfg.Logger.Debug("cannot read the free space of the disk", "dir", d.cfg.Dir, "err", err)
-		}
+		failures.Record(d.check(), "dir", d.cfg.Dir)
 	}
 }
 

@@ -20,8 +20,8 @@ type files struct {
 // Files returns the file system for Pebble. It repeats operations that fail for lack of space or file descriptors.
 func (d *Disk) Files() vfs.FS { return &files{d.cfg.FS, d} }
 
-// retry is Disk.Retry for a function that returns a value.
-func retry[T any](d *Disk, do func() (T, error)) (result T, err error) {
+// retryValue is Disk.Retry for a function that returns a value.
+func retryValue[T any](d *Disk, do func() (T, error)) (result T, err error) {
 	err = d.Retry(func() (err error) {
 		result, err = do()
 		return err
@@ -31,7 +31,7 @@ func retry[T any](d *Disk, do func() (T, error)) (result T, err error) {
 
 // retryWrites opens a file whose writes are repeated after errors for lack of space or descriptors.
 func (f *files) retryWrites(open func() (vfs.File, error)) (vfs.File, error) {
-	opened, err := retry(f.d, open)
+	opened, err := retryValue(f.d, open)
 	if err != nil {
 		return nil, err
 	}
@@ -61,22 +61,22 @@ func (f *files) ReuseForWrite(from, name string, category vfs.DiskWriteCategory)
 
 // Open implements vfs.FS.
 func (f *files) Open(name string, opts ...vfs.OpenOption) (vfs.File, error) {
-	return retry(f.d, func() (vfs.File, error) { return f.FS.Open(name, opts...) })
+	return retryValue(f.d, func() (vfs.File, error) { return f.FS.Open(name, opts...) })
 }
 
 // OpenDir implements vfs.FS.
 func (f *files) OpenDir(name string) (vfs.File, error) {
-	return retry(f.d, func() (vfs.File, error) { return f.FS.OpenDir(name) })
+	return retryValue(f.d, func() (vfs.File, error) { return f.FS.OpenDir(name) })
 }
 
 // Lock implements vfs.FS.
 func (f *files) Lock(name string) (io.Closer, error) {
-	return retry(f.d, func() (io.Closer, error) { return f.FS.Lock(name) })
+	return retryValue(f.d, func() (io.Closer, error) { return f.FS.Lock(name) })
 }
 
 // List implements vfs.FS.
 func (f *files) List(dir string) ([]string, error) {
-	return retry(f.d, func() ([]string, error) { return f.FS.List(dir) })
+	return retryValue(f.d, func() ([]string, error) { return f.FS.List(dir) })
 }
 
 // Link implements vfs.FS.
