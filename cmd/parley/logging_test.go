@@ -4,7 +4,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"net"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -48,6 +50,30 @@ auth: { keys: [ { alg: HS256, secret_file: %s } ] }
 	require.NotContains(t, said, "hushhush")
 	require.Equal(t, []any{"log.level"}, lines["configuration reloaded"]["changed"])
 	require.Contains(t, lines["node stopping: sending its clients to other nodes"]["reason"], "interrupt")
+}
+
+func TestAFatalErrorKeepsTheLogJSON(t *testing.T) {
+	t.Parallel()
+	taken, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer func() { require.NoError(t, taken.Close()) }()
+	file := filepath.Join(t.TempDir(), "node.yaml")
+	require.NoError(t, os.WriteFile(file, fmt.Appendf(nil, `
+region: us-east
+node: one
+data_dir: %s
+edge: { listen: %q }
+log: { format: json }
+auth: { keys: [ { alg: HS256, secret_file: %s } ] }
+`, t.TempDir(), taken.Addr(), secretFile(t)), 0o600))
+	cmd := program(t, "serve", "--config", file)
+	said, err := cmd.CombinedOutput()
+	require.Error(t, err)
+	require.Equal(t, exitFailed, cmd.ProcessState.ExitCode())
+	require.Contains(t, string(said), `"msg":"node stopped","node":"one","err":"edge.listen: `)
+	for line := range strings.Lines(string(said)) {
+		require.True(t, json.Valid([]byte(line)), line)
+	}
 }
 
 func TestALostVoterIsLoggedByNameAndNotAgainAndAgain(t *testing.T) {

@@ -68,6 +68,9 @@ func execute(ctx context.Context, root *cobra.Command) int {
 	if err == nil {
 		return exitDone
 	}
+	if errors.As(err, new(*loggedError)) {
+		return exitFailed
+	}
 	fmt.Fprintf(cmd.ErrOrStderr(), "parley: %v\n", err)
 	var failed *failure
 	if errors.As(err, &failed) {
@@ -81,6 +84,9 @@ func execute(ctx context.Context, root *cobra.Command) int {
 type failure struct{ error }
 
 func (f *failure) Unwrap() error { return f.error }
+
+// loggedError is a failure that the command has logged, in a format that a plain line would break.
+type loggedError struct{ error }
 
 // usageError is the error for an invalid command line.
 type usageError struct{ error }

@@ -56,7 +56,11 @@ The node logs to standard error. Ctrl-C or SIGTERM stops it, after it has sent i
 			if clockSteps {
 				now = readClockSteps(cmd.InOrStdin(), log.Logger)
 			}
-			return serve(cmd.Context(), c, load, now, cmd.OutOrStdout(), log, recovery)
+			err = serve(cmd.Context(), c, load, now, cmd.OutOrStdout(), log, recovery)
+			if err != nil && c.Log.Format == config.LogJSON {
+				return &loggedError{err}
+			}
+			return err
 		},
 	}
 	c.Flags().StringVar(&file, "config", "", "`FILE` with the node's configuration")
