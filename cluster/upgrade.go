@@ -2,7 +2,9 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"log/slog"
 	"time"
 
 	"github.com/parley-chat/parley/region/retry"
@@ -53,33 +55,68 @@ func (s *service) upgrade(ctx context.Context, shard *commitlog.Shard, l *commit
 	return l.Upgrade(ctx)
 }
 
-// autoFinalize upgrades the shards that this node leads, once all voters have supported the new version for
-// Config.FinalizeAfter. It runs until ctx ends.
+// autoFinalize finalizes upgrades without an operator, until ctx ends.
 func (c *Cluster) autoFinalize(ctx context.Context) {
-	supportedSince := make(map[int]time.Time) // by shard: since when all voters support the new version
+	f := newFinalizer(c.cfg.FinalizeAfter, c.cfg.Logger)
 	for retry.Sleep(ctx, c.cfg.ManageInterval) {
-		log := c.currentLog()
-		if log == nil {
+		var shards []shardVersion
+		for _, s := range c.LocalShards() {
+			shard := shardVersion{Format: s.Format()}
+			if leader, err := s.Leader(); err == nil {
+				shard.upgrade = leader.Upgrade
+			}
+			shards = append(shards, shard)
+		}
+		f.check(ctx, shards)
+	}
+}
+
+// shardVersion is a shard as the finalizer sees it.
+type shardVersion struct {
+	commitlog.Format
+	upgrade func(context.Context) error // nil unless this node leads the shard
+}
+
+// finalizer decides when a voter upgrades the shards that it leads. It belongs to the goroutine of autoFinalize.
+type finalizer struct {
+	after    time.Duration // Config.FinalizeAfter
+	log      *slog.Logger
+	failures *retry.FailureLog
+
+	possibleSince time.Time // since when all voters support a newer version, whichever of them has led; zero if they do not
+}
+
+func newFinalizer(after time.Duration, log *slog.Logger) *finalizer {
+	return &finalizer{after: after, log: log, failures: retry.NewFailureLog(log, "cannot finalize the upgrade yet")}
+}
+
+// check upgrades the shards that this node leads, once all voters have supported the new version for long enough. It does
+// not wait if another shard is upgraded, because no voter can go back then anyway.
+func (f *finalizer) check(ctx context.Context, shards []shardVersion) {
+	var newest uint32
+	isPossible := false
+	for _, s := range shards {
+		newest, isPossible = max(newest, s.InUse), isPossible || s.Possible > s.InUse
+	}
+	if !isPossible {
+		f.possibleSince = time.Time{}
+		f.failures.Reset()
+		return
+	}
+	if f.possibleSince.IsZero() {
+		f.possibleSince = time.Now()
+	}
+	isDue := time.Since(f.possibleSince) >= f.after
+	var errs []error
+	for i, s := range shards {
+		if s.upgrade == nil || s.InUse == s.Possible || !isDue && s.InUse == newest {
 			continue
 		}
-		for i, s := range log.Shards() {
-			format := s.Format()
-			leader, err := s.Leader()
-			if err != nil || format.InUse == format.Possible {
-				delete(supportedSince, i)
-				continue
-			}
-			if _, known := supportedSince[i]; !known {
-				supportedSince[i] = time.Now()
-			}
-			if time.Since(supportedSince[i]) < c.cfg.FinalizeAfter {
-				continue
-			}
-			if err := leader.Upgrade(ctx); err != nil {
-				c.cfg.Logger.Info("cannot finalize the upgrade yet", "shard", i, "err", err)
-				continue
-			}
-			c.cfg.Logger.Info("upgrade finalized: no voter can go back to an earlier version", "shard", i, "version", format.Possible)
+		if err := s.upgrade(ctx); err != nil {
+			errs = append(errs, fmt.Errorf("shard %d: %w", i, err))
+			continue
 		}
+		f.log.Info("upgrade finalized: no voter can go back to an earlier version", "shard", i, "version", s.Possible)
 	}
+	f.failures.Record(errors.Join(errs...))
 }

@@ -84,6 +84,9 @@ func (c *Cluster) voters(ctx context.Context, newRequest func(shard uint32) *clu
 		if name := request.GetRemove(); name != "" && (i > 0 || isOutcomeUnknown) {
 			err = fmt.Errorf("%w. Some shards may have removed %s: when all shards have a leader, run parley admin voters --remove %s again", err, name, name)
 		}
+		if request.GetUpgrade() && (i > 0 || isOutcomeUnknown) {
+			err = fmt.Errorf("%w. Some shards may be finalized, and then the others follow: see parley status before a node goes back. The command can be repeated", err)
+		}
 		return nil, err
 	}
 	return all, nil

@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -28,6 +29,28 @@ var residents = [][]string{{"ada", "dora"}, {"ben", "eve"}, {"cem"}}
 func TestReleasedDataIsKept(t *testing.T) {
 	t.Parallel()
 	requireReleasedDataServed(t, "log")
+}
+
+func TestReleasedLogIsFinalizedAfterTheConfiguredTime(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	data, err := zip.OpenReader(filepath.Join(released, "log.zip"))
+	require.NoError(t, err)
+	own, err := fs.Sub(data, "us-east")
+	require.NoError(t, err)
+	require.NoError(t, os.CopyFS(dir, own))
+	require.NoError(t, data.Close())
+	config := fmt.Sprintf(`
+region: us-east
+node: us-east-1
+data_dir: %s
+edge: { listen: "127.0.0.1:0" }
+admin: { listen: "127.0.0.1:0" }
+peer: { listen: "127.0.0.1:0" }
+log: { shards: 1, finalize_after: 0s }
+auth: { keys: [ { alg: HS256, secret_file: %s } ] }
+`, dir, secretFile(t))
+	startSoloNode(t, config).change(config, "upgrade finalized")
 }
 
 // A region can read the history in a database of a former version after the present migrations, including texts that

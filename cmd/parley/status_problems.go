@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"maps"
@@ -85,12 +86,26 @@ func (s *regionStatus) problems() []problem {
 			all = append(all, problem{f.Region, "its users are served here, because it does not answer or has not caught up: start its nodes, or repair the link"})
 		}
 	}
-	if i := slices.IndexFunc(s.Shards, func(s report.Shard) bool { return s.Format != nil && s.Format.Possible > s.Format.InUse }); i >= 0 {
-		f := s.Shards[i].Format
-		all = append(all, problem{"upgrade", fmt.Sprintf(
-			"the log uses entry version %d and can use version %d: run parley admin finalize-upgrade when no node has to go back to the earlier version", f.InUse, f.Possible)})
+	return append(all, s.upgradeProblems()...)
+}
+
+// upgradeProblems returns an upgrade that is not finalized, or only in some shards.
+func (s *regionStatus) upgradeProblems() []problem {
+	var oldest, newest, possible uint32
+	for _, shard := range s.Shards {
+		if f := shard.Format; f != nil {
+			oldest, newest, possible = min(cmp.Or(oldest, f.InUse), f.InUse), max(newest, f.InUse), max(possible, f.Possible)
+		}
 	}
-	return all
+	switch {
+	case oldest < newest:
+		return []problem{{"upgrade", fmt.Sprintf("some shards use entry version %d, so no voter can go back to the earlier version. "+
+			"The others follow when they have a leader and all voters run the new version", newest)}}
+	case possible > newest:
+		return []problem{{"upgrade", fmt.Sprintf(
+			"the log uses entry version %d and can use version %d: run parley admin finalize-upgrade when no node has to go back to the earlier version", newest, possible)}}
+	}
+	return nil
 }
 
 // storeProblems returns the leaders that do not write to the database, if others do.

@@ -127,6 +127,14 @@ func TestStatusReportsMissingVoters(t *testing.T) {
 	require.Equal(t, []problem{{"shard 1", "its voters differ from those of shard 0, us-east-1, us-east-2: if no change is in progress, run the latest parley admin voters --add or --remove again"}}, s.problems())
 }
 
+func TestStatusOffersNoWayBackOnceAShardIsFinalized(t *testing.T) {
+	s := regionStatus{Region: report.Region{Shards: []report.Shard{
+		{Leader: "a", Format: &commitlog.Format{InUse: 2, Possible: 3}}, {Number: 1, Leader: "a", Format: &commitlog.Format{InUse: 3, Possible: 3}},
+	}}}
+	require.Len(t, s.problems(), 1)
+	require.Contains(t, s.problems()[0].what, "some shards use entry version 3, so no voter can go back")
+}
+
 // endsIn returns a certificate that expires in some days.
 func endsIn(setting string, days int) report.Certificate {
 	return report.Certificate{Setting: setting, Days: days, Ends: time.Now().AddDate(0, 0, days).UTC()}

@@ -260,7 +260,7 @@ func (s *Shard) batch(first request) (requests []request, next *request) {
 }
 
 func (s *Shard) encodeEntry(requests []request) ([]byte, error) {
-	e := &logpb.Entry{Version: s.version(), Now: s.stamps.Now().UnixMilli(), Replicated: requests[0].replicated}
+	e := &logpb.Entry{Version: requests[0].leader.entryVersion(requests), Now: s.stamps.Now().UnixMilli(), Replicated: requests[0].replicated}
 	if e.Version >= versionMeasurements {
 		e.ReceivedAt = requests[0].receivedAt.UnixMicro()
 	}

@@ -42,6 +42,8 @@ type Leader struct {
 	term   uint64
 	ctx    context.Context //nolint:containedctx // ends with the leadership
 	cancel context.CancelFunc
+
+	hasProposedUpgrade bool // owned by the goroutine of propose; see entryVersion
 }
 
 // Leader returns the shard if this voter leads it, and otherwise a *NotLeader.

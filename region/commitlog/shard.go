@@ -43,7 +43,6 @@ type Shard struct {
 	dir               string
 	mustRebootstrap   bool                  // the next leader writes a new bootstrap, see Recover
 	sharedVersion     func() uint32         // see Config.SharedVersion
-	upgraded          atomic.Bool           // see Leader.Upgrade
 	copyCount         atomic.Int64          // number of copies made, for their names
 	lastID            atomic.Pointer[LogID] // see logID
 	state             *state.State

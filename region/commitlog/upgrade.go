@@ -3,6 +3,7 @@ package commitlog
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -18,10 +19,19 @@ const releasedVersion = 2
 // program.
 func (s *Shard) version() uint32 {
 	highest := max(releasedVersion, s.state.BootstrapVersion())
-	if s.upgraded.Load() {
-		highest = state.Version
-	}
 	return max(s.state.Version(), min(s.sharedVersion(), highest))
+}
+
+// entryVersion returns the version of the entry for some requests. The entry with an upgrade is the first of the newest
+// version, so an upgrade that does not reach the log has no effect. The later entries of the same Leader have that
+// version too, also before the upgrade is applied. Only the goroutine of propose calls it.
+func (l *Leader) entryVersion(requests []request) uint32 {
+	isUpgrade := func(r request) bool { return r.command.GetUpgrade() }
+	if l.hasProposedUpgrade || slices.ContainsFunc(requests, isUpgrade) && l.shard.sharedVersion() >= state.Version {
+		l.hasProposedUpgrade = true
+		return state.Version
+	}
+	return l.shard.version()
 }
 
 // Format is the version of entries that a shard uses, and the highest one that all its voters can read.
@@ -37,12 +47,16 @@ func (s *Shard) Format() Format {
 }
 
 // Upgrade makes the shard use the newest version of entries. After that no voter can return to an earlier program. It
-// returns an error that wraps ErrUnavailable if a voter cannot read that version. It may be called again.
+// returns an error that wraps ErrUnavailable if a voter cannot read that version. As with any command, the outcome is
+// unknown if the leadership or ctx ends meanwhile. It may be called again.
 func (l *Leader) Upgrade(ctx context.Context) error {
-	if supported := l.shard.sharedVersion(); supported < state.Version {
-		return fmt.Errorf("%w: a voter supports entries up to version %d, want %d", ErrUnavailable, supported, state.Version)
+	if l.shard.sharedVersion() >= state.Version {
+		if _, err := l.AppendSync(ctx, &logpb.Command{Upgrade: true}); err != nil {
+			return err
+		}
 	}
-	l.shard.upgraded.Store(true)
-	_, err := l.AppendSync(ctx, &logpb.Command{Upgrade: true})
-	return err
+	if l.shard.state.Version() < state.Version {
+		return fmt.Errorf("%w: a voter supports entries up to version %d, want %d", ErrUnavailable, l.shard.sharedVersion(), state.Version)
+	}
+	return nil
 }

@@ -65,6 +65,12 @@ func TestReleasedLogKeepsItsVersionUntilUpgraded(t *testing.T) {
 	require.Equal(t, uint32(releasedVersion), s.state.Version())
 	leader, err = s.Leader()
 	require.NoError(t, err)
+	leader.invalidate()
+	require.ErrorIs(t, leader.Upgrade(t.Context()), ErrUnavailable)
+	leader, err = s.WaitLeadership(t.Context())
+	require.NoError(t, err)
+	room(t, l)
+	require.Equal(t, uint32(releasedVersion), s.state.Version(), "an upgrade that was refused has no effect")
 	require.NoError(t, leader.Upgrade(t.Context()))
 	require.NoError(t, l.Close())
 

@@ -1,0 +1,53 @@
+package cluster
+
+import (
+	"context"
+	"log/slog"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/region/clock/clocktest"
+	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/retry"
+)
+
+func TestShardsAreFinalizedTogether(t *testing.T) {
+	const day = 24 * time.Hour
+	for name, c := range map[string]struct {
+		change func(hour int, shards []shardVersion) // before each check
+		want   time.Duration                         // when this node finalizes the first shard
+	}{
+		"after the configured time": {func(int, []shardVersion) {}, day},
+		"also if another node has led meanwhile": {func(hour int, shards []shardVersion) {
+			if hour == 20 {
+				shards[0].upgrade = nil
+			}
+		}, day},
+		"at once when another node has finalized a shard": {func(hour int, shards []shardVersion) {
+			if hour >= 3 {
+				shards[1].InUse = 3
+			}
+		}, 3 * time.Hour},
+		"later if a voter has gone back": {func(hour int, shards []shardVersion) {
+			if hour == 9 {
+				shards[0].Possible, shards[1].Possible = 2, 2
+			}
+		}, day + 10*time.Hour},
+	} {
+		clocktest.Bubble(t, func(t *testing.T) {
+			f, start := newFinalizer(day, slog.New(slog.DiscardHandler)), time.Now()
+			var after time.Duration
+			upgrade := func(context.Context) error { after = time.Since(start); return nil }
+			for hour := 0; after == 0 && hour < 100; hour++ {
+				pending := commitlog.Format{InUse: 2, Possible: 3}
+				shards := []shardVersion{{pending, upgrade}, {pending, nil}}
+				c.change(hour, shards)
+				f.check(t.Context(), shards)
+				retry.Sleep(t.Context(), time.Hour) // virtual time
+			}
+			require.Equal(t, c.want, after, name)
+		})
+	}
+}
