@@ -19,6 +19,10 @@ func (s Shard) Answer(ctx context.Context, q *querypb.AskRequest) (a *querypb.As
 		a.LastRow, err = s.LastRow(ctx)
 	case *querypb.AskRequest_BytesAfter:
 		a.Bytes, err = s.BytesAfter(ctx, question.BytesAfter)
+	case *querypb.AskRequest_StorePosition:
+		var p state.StorePosition
+		p, err = s.StorePosition(ctx)
+		a.StoredRow, a.UnstoredSince = p.Row, p.UnstoredSince
 	case *querypb.AskRequest_Bootstrap:
 		a.Bootstrap, err = s.Bootstrap(ctx)
 	case *querypb.AskRequest_Home:

@@ -50,6 +50,14 @@ func (s Shard) BytesAfter(ctx context.Context, row uint64) (uint64, error) {
 		func(l *commitlog.Leader) (uint64, error) { return l.BytesAfter(row) }, field((*querypb.AskReply).GetBytes))
 }
 
+// StorePosition returns what the log knows of the rows in the database.
+func (s Shard) StorePosition(ctx context.Context) (state.StorePosition, error) {
+	return query(ctx, s, &querypb.AskRequest{Of: &querypb.AskRequest_StorePosition{StorePosition: true}}, (*commitlog.Leader).StorePosition,
+		func(a *querypb.AskReply) (state.StorePosition, error) {
+			return state.StorePosition{Row: a.GetStoredRow(), UnstoredSince: a.GetUnstoredSince()}, nil
+		})
+}
+
 // Bootstrap returns how the shard's log was bootstrapped, and the version of its entries.
 func (s Shard) Bootstrap(ctx context.Context) (*logpb.Bootstrap, error) {
 	return query(ctx, s, &querypb.AskRequest{Of: &querypb.AskRequest_Bootstrap{Bootstrap: true}}, func(l *commitlog.Leader) (*logpb.Bootstrap, error) {

@@ -62,6 +62,7 @@ type AskRequest struct {
 	//	*AskRequest_Pins
 	//	*AskRequest_Messages
 	//	*AskRequest_Forwarded
+	//	*AskRequest_StorePosition
 	Of            isAskRequest_Of `protobuf_oneof:"of"`
 	Member        string          `protobuf:"bytes,60,opt,name=member,proto3" json:"member,omitempty"` // the user on whose behalf a conversation, its members or a page are read: they must be a member
 	unknownFields protoimpl.UnknownFields
@@ -409,6 +410,15 @@ func (x *AskRequest) GetForwarded() *ForwardedQuery {
 	return nil
 }
 
+func (x *AskRequest) GetStorePosition() bool {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_StorePosition); ok {
+			return x.StorePosition
+		}
+	}
+	return false
+}
+
 func (x *AskRequest) GetMember() string {
 	if x != nil {
 		return x.Member
@@ -552,6 +562,10 @@ type AskRequest_Forwarded struct {
 	Forwarded *ForwardedQuery `protobuf:"bytes,890,opt,name=forwarded,proto3,oneof"`
 }
 
+type AskRequest_StorePosition struct {
+	StorePosition bool `protobuf:"varint,960,opt,name=store_position,json=storePosition,proto3,oneof"`
+}
+
 func (*AskRequest_LastRow) isAskRequest_Of() {}
 
 func (*AskRequest_Bootstrap) isAskRequest_Of() {}
@@ -617,6 +631,8 @@ func (*AskRequest_Pins) isAskRequest_Of() {}
 func (*AskRequest_Messages) isAskRequest_Of() {}
 
 func (*AskRequest_Forwarded) isAskRequest_Of() {}
+
+func (*AskRequest_StorePosition) isAskRequest_Of() {}
 
 // SearchQuery finds messages by their words. See commitlog.Search.
 type SearchQuery struct {
@@ -1653,6 +1669,8 @@ type AskReply struct {
 	Replies              []uint32                      `protobuf:"varint,380,rep,packed,name=replies,proto3" json:"replies,omitempty"`            // to each of events; none if there are no replies
 	InThread             bool                          `protobuf:"varint,381,opt,name=in_thread,json=inThread,proto3" json:"in_thread,omitempty"` // the events are those of the thread; earlier versions ignore it
 	Pins                 []*logpb.Pos                  `protobuf:"bytes,830,rep,name=pins,proto3" json:"pins,omitempty"`
+	StoredRow            uint64                        `protobuf:"varint,960,opt,name=stored_row,json=storedRow,proto3" json:"stored_row,omitempty"`
+	UnstoredSince        int64                         `protobuf:"varint,961,opt,name=unstored_since,json=unstoredSince,proto3" json:"unstored_since,omitempty"` // Unix milliseconds
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
@@ -1909,6 +1927,20 @@ func (x *AskReply) GetPins() []*logpb.Pos {
 		return x.Pins
 	}
 	return nil
+}
+
+func (x *AskReply) GetStoredRow() uint64 {
+	if x != nil {
+		return x.StoredRow
+	}
+	return 0
+}
+
+func (x *AskReply) GetUnstoredSince() int64 {
+	if x != nil {
+		return x.UnstoredSince
+	}
+	return 0
 }
 
 // Found is as in package commitlog.
@@ -2463,7 +2495,7 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a region/commitlog/logpb/log.proto\"\xbe\r\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a region/commitlog/logpb/log.proto\"\xe8\r\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -2504,7 +2536,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x06search\x18\xe0\x03 \x01(\v2\x1c.parley.query.v1.SearchQueryH\x00R\x06search\x12\x15\n" +
 	"\x04pins\x18\xbe\x06 \x01(\fH\x00R\x04pins\x12=\n" +
 	"\bmessages\x18\xbf\x06 \x01(\v2\x1e.parley.query.v1.MessagesQueryH\x00R\bmessages\x12@\n" +
-	"\tforwarded\x18\xfa\x06 \x01(\v2\x1f.parley.query.v1.ForwardedQueryH\x00R\tforwarded\x12\x16\n" +
+	"\tforwarded\x18\xfa\x06 \x01(\v2\x1f.parley.query.v1.ForwardedQueryH\x00R\tforwarded\x12(\n" +
+	"\x0estore_position\x18\xc0\a \x01(\bH\x00R\rstorePosition\x12\x16\n" +
 	"\x06member\x18< \x01(\tR\x06memberB\x04\n" +
 	"\x02of\"\xb3\x01\n" +
 	"\vSearchQuery\x12\x12\n" +
@@ -2579,7 +2612,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\rthread_origin\x18\xfc\x02 \x01(\tR\fthreadOrigin\x12\x1e\n" +
 	"\n" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
-	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\xb2\v\n" +
+	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\xfa\v\n" +
 	"\bAskReply\x126\n" +
 	"\tfailovers\x18\x98\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x19\n" +
 	"\blast_row\x18\x01 \x01(\x04R\alastRow\x126\n" +
@@ -2617,7 +2650,10 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x05found\x18\xe0\x03 \x01(\v2\x16.parley.query.v1.FoundR\x05found\x12\x19\n" +
 	"\areplies\x18\xfc\x02 \x03(\rR\areplies\x12\x1c\n" +
 	"\tin_thread\x18\xfd\x02 \x01(\bR\binThread\x12'\n" +
-	"\x04pins\x18\xbe\x06 \x03(\v2\x12.parley.log.v1.PosR\x04pins\"\x97\x02\n" +
+	"\x04pins\x18\xbe\x06 \x03(\v2\x12.parley.log.v1.PosR\x04pins\x12\x1e\n" +
+	"\n" +
+	"stored_row\x18\xc0\a \x01(\x04R\tstoredRow\x12&\n" +
+	"\x0eunstored_since\x18\xc1\a \x01(\x03R\runstoredSince\"\x97\x02\n" +
 	"\x05Found\x129\n" +
 	"\bmessages\x18\x01 \x03(\v2\x1d.parley.query.v1.FoundMessageR\bmessages\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x18\n" +
@@ -2825,6 +2861,7 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_Pins)(nil),
 		(*AskRequest_Messages)(nil),
 		(*AskRequest_Forwarded)(nil),
+		(*AskRequest_StorePosition)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

@@ -751,6 +751,25 @@ func (m *AskRequest_Forwarded) MarshalToSizedBufferVT(dAtA []byte) (int, error) 
 	}
 	return len(dAtA) - i, nil
 }
+func (m *AskRequest_StorePosition) MarshalToVT(dAtA []byte) (int, error) {
+	size := m.SizeVT()
+	return m.MarshalToSizedBufferVT(dAtA[:size])
+}
+
+func (m *AskRequest_StorePosition) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	i--
+	if m.StorePosition {
+		dAtA[i] = 1
+	} else {
+		dAtA[i] = 0
+	}
+	i--
+	dAtA[i] = 0x3c
+	i--
+	dAtA[i] = 0x80
+	return len(dAtA) - i, nil
+}
 func (m *SearchQuery) MarshalVT() (dAtA []byte, err error) {
 	if m == nil {
 		return nil, nil
@@ -1696,6 +1715,20 @@ func (m *AskReply) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 	if m.unknownFields != nil {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
+	}
+	if m.UnstoredSince != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.UnstoredSince))
+		i--
+		dAtA[i] = 0x3c
+		i--
+		dAtA[i] = 0x88
+	}
+	if m.StoredRow != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.StoredRow))
+		i--
+		dAtA[i] = 0x3c
+		i--
+		dAtA[i] = 0x80
 	}
 	if len(m.Pins) > 0 {
 		for iNdEx := len(m.Pins) - 1; iNdEx >= 0; iNdEx-- {
@@ -3053,6 +3086,15 @@ func (m *AskRequest_Forwarded) SizeVT() (n int) {
 	}
 	return n
 }
+func (m *AskRequest_StorePosition) SizeVT() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	n += 3
+	return n
+}
 func (m *SearchQuery) SizeVT() (n int) {
 	if m == nil {
 		return 0
@@ -3583,6 +3625,12 @@ func (m *AskReply) SizeVT() (n int) {
 			l = e.SizeVT()
 			n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
 		}
+	}
+	if m.StoredRow != 0 {
+		n += 2 + protohelpers.SizeOfVarint(uint64(m.StoredRow))
+	}
+	if m.UnstoredSince != 0 {
+		n += 2 + protohelpers.SizeOfVarint(uint64(m.UnstoredSince))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -5032,6 +5080,27 @@ func (m *AskRequest) UnmarshalVT(dAtA []byte) error {
 				m.Of = &AskRequest_Forwarded{Forwarded: v}
 			}
 			iNdEx = postIndex
+		case 960:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field StorePosition", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			b := bool(v != 0)
+			m.Of = &AskRequest_StorePosition{StorePosition: b}
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
@@ -8383,6 +8452,44 @@ func (m *AskReply) UnmarshalVT(dAtA []byte) error {
 				return err
 			}
 			iNdEx = postIndex
+		case 960:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field StoredRow", wireType)
+			}
+			m.StoredRow = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.StoredRow |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 961:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field UnstoredSince", wireType)
+			}
+			m.UnstoredSince = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.UnstoredSince |= int64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

@@ -25,7 +25,7 @@ func (s *Store) Backlog(ctx context.Context, shard int) (b Backlog, known bool) 
 	if err != nil {
 		return Backlog{}, false
 	}
-	upto := w.writtenUpTo.Load()
+	upto := max(w.assumedUpTo.Load(), w.writtenUpTo.Load())
 	if end > upto {
 		b.Rows, b.Age = end-upto, time.Since(w.caughtUpAt.Load())
 	}
@@ -36,4 +36,17 @@ func (s *Store) Backlog(ctx context.Context, shard int) (b Backlog, known bool) 
 		b.Err = *failure
 	}
 	return b, true
+}
+
+// resumeBacklog takes the backlog of the former leader from the log, because the database may be unavailable. The position
+// only describes the backlog: trimming and compaction wait for the database, which may have been restored meanwhile.
+func (w *writer) resumeBacklog(ctx context.Context) {
+	p, _ := w.shard.StorePosition(ctx) // after an error the backlog counts from the first row, and from now
+	since := time.Now()
+	if p.UnstoredSince > 0 {
+		since = since.Add(-max(0, time.Since(time.UnixMilli(p.UnstoredSince))))
+	}
+	w.assumedUpTo.Store(p.Row)
+	w.caughtUpAt.Store(since)
+	w.failure.Store(nil)
 }

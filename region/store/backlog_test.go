@@ -5,9 +5,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
 func TestTheBacklogSaysWhyNothingIsWritten(t *testing.T) {
@@ -33,4 +35,31 @@ func TestTheBacklogSaysWhyNothingIsWritten(t *testing.T) {
 			break
 		}
 	}
+}
+
+// A node that becomes the leader while the database is unavailable reports the rows and the age that the former one did.
+func TestTheBacklogOutlastsALeader(t *testing.T) {
+	t.Parallel()
+	site := newTestRegion(t, "us-east", "postgres://parley@127.0.0.1:1/parley?sslmode=disable") // a port without a server
+	room := site.room("ada")
+	site.say(room, "ada", "is in the database")
+	stored, err := site.ShardOf(room).LastRow(t.Context())
+	require.NoError(t, err)
+	site.do(room, &logpb.Command{TrimContent: &logpb.TrimContent{Upto: stored}})
+	site.say(room, "ada", "waits")
+	saidAt := time.Now()
+	site.say(room, "ada", "waits too")
+	site.restart()
+
+	st := site.open()
+	defer func() { require.NoError(t, st.Close()) }()
+	require.EventuallyWithT(t, func(c *assert.CollectT) {
+		_, known := st.Backlog(t.Context(), room.Shard(2))
+		require.True(c, known)
+	}, time.Minute, time.Millisecond)
+	waited := time.Since(saidAt)
+	b, _ := st.Backlog(t.Context(), room.Shard(2))
+	require.Equal(t, uint64(2), b.Rows)
+	require.GreaterOrEqual(t, b.Age, waited-time.Millisecond)
+	require.Zero(t, st.WrittenUpTo(room.Shard(2)), "the log removes rows only when the database has confirmed them")
 }

@@ -37,6 +37,7 @@ type writer struct {
 
 	isLeader      atomic.Bool      // this node writes the shard
 	writtenUpTo   atomic.Uint64    // last row written
+	assumedUpTo   atomic.Uint64    // last row written according to the log; 0 once the database has answered
 	trimmedUpTo   atomic.Uint64    // last row whose content was trimmed from the log
 	caughtUpAt    clock.AtomicTime // when the database last had all rows
 	isBacklogFull atomic.Bool      // the backlog has reached MaxBacklogBytes
@@ -52,7 +53,7 @@ func (s *Store) Follow(r *region.Region, leadership region.LeadershipFunc) {
 		writers = append(writers, w)
 		s.running.Go(func() {
 			leadership.RunWhileLeader(s.ctx, i, func(ctx context.Context) {
-				w.caughtUpAt.Store(time.Now())
+				w.resumeBacklog(ctx)
 				w.isLeader.Store(true)
 				defer w.isLeader.Store(false)
 				var background sync.WaitGroup
@@ -166,6 +167,7 @@ func (w *writer) follow(ctx context.Context) error {
 	}
 	defer feed.Close()
 	w.writtenUpTo.Store(after)
+	w.assumedUpTo.Store(0)
 	w.failure.Store(nil)
 	for {
 		b, err := feed.Next(ctx)

@@ -82,6 +82,11 @@ func (w *writer) disks() []nodeAlert {
 	slow := func(by, histogram string) string {
 		return fmt.Sprintf("histogram_quantile(0.99, sum by (%s, le) (rate(%s_bucket[%s]))) > 0.1", by, histogram, w.time(baseWindow))
 	}
+	// The leader of a shard exports its backlogs. An alert must outlast a change of the leader, and the time without one.
+	ofLeader := func(by, metric string) string {
+		return fmt.Sprintf("max by (region, %s) (max_over_time(%s[%s]))", by, metric, w.time(2*time.Minute))
+	}
+	behind := fmt.Sprint(" > ", 600/max(1, w.Shorten))
 	late := "time() - max by (region) (parley_backup_timestamp_seconds) > 2 * max by (region) (parley_backup_interval_seconds)"
 	return []nodeAlert{
 		{"ParleyDiskLow", page, "parley_disk_free_bytes < parley_disk_reserve_bytes", time.Minute,
@@ -94,11 +99,11 @@ func (w *writer) disks() []nodeAlert {
 			"The disk of {{ $labels.node }} takes {{ $value | humanizeDuration }} for a write", "This delays messages of the shards that the node leads, and of all shards while another voter is down."},
 		{"ParleyCommitSlow", ticket, slow("region", "parley_commit_seconds"), 5 * time.Minute,
 			"Commits in {{ $labels.region }} take {{ $value | humanizeDuration }}", "The disks of the voters, or the network between them, delay messages."},
-		{"ParleyStoreBehind", ticket, fmt.Sprint("parley_store_lag_seconds > ", 600/max(1, w.Shorten)), 5 * time.Minute,
+		{"ParleyStoreBehind", ticket, ofLeader("shard", "parley_store_lag_seconds") + behind, 5 * time.Minute,
 			"The database of {{ $labels.region }} is {{ $value | humanizeDuration }} behind", "The log keeps all rows that are not yet written to the database, and grows."},
-		{"ParleyStoreNearLimit", page, "parley_store_lag_bytes / parley_store_limit_bytes > 0.7", time.Minute,
+		{"ParleyStoreNearLimit", page, ofLeader("shard", "parley_store_lag_bytes") + " / " + ofLeader("shard", "parley_store_limit_bytes") + " > 0.7", time.Minute,
 			"The database backlog of shard {{ $labels.shard }} of {{ $labels.region }} is {{ $value | humanizePercentage }} full", "At 100 % new messages are refused."},
-		{"ParleyExportBehind", ticket, fmt.Sprint("max by (region, target) (parley_export_lag_seconds) > ", 600/max(1, w.Shorten)), 5 * time.Minute,
+		{"ParleyExportBehind", ticket, ofLeader("target", "parley_export_lag_seconds") + behind, 5 * time.Minute,
 			"{{ $labels.target }} lacks the events of {{ $labels.region }} of the last {{ $value | humanizeDuration }}", "Chat is not affected. The log keeps the events until the export target is back."},
 		{"ParleySignInDown", page, "max by (region) (parley_sign_in_service_up) == 0", 5 * time.Minute,
 			"Nobody can sign in at {{ $labels.region }}", "The provider in auth.oidc does not answer. Users who are signed in are not affected."},

@@ -50,7 +50,7 @@ tests:
           - { labels: '{alertname="ParleyCertificateEnds", severity="ticket", node="us-east-2"}', value: 1 }
           - { labels: '{alertname="ParleyCertificateEnds", severity="page", node="us-east-2"}', value: 1 }
           - { labels: '{alertname="ParleyVersionsDiffer", severity="ticket"}', value: 1 }
-          - { labels: '{alertname="ParleyStoreNearLimit", severity="page", node="us-east-1"}', value: 1 }
+          - { labels: '{alertname="ParleyStoreNearLimit", severity="page"}', value: 1 }
 
   - name: certificates fire by their lifetime. Each node is named after the lifetime and the days left
     interval: 5m

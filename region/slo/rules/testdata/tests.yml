@@ -185,3 +185,22 @@ tests:
       - { series: 'parley_disk_reserve_bytes{region="us-east", node="us-east-4"}', values: '_x20 1000x140' }
     promql_expr_test:
       - { expr: 'max_over_time(ALERTS{alertstate="firing"}[80m])', eval_time: 80m }
+
+  - name: alerts about backlogs outlast a change of the leader
+    interval: 30s
+    input_series:
+      - { series: 'parley_store_lag_seconds{region="us-east", node="us-east-1", shard="0"}', values: '900x20 stale' }
+      - { series: 'parley_store_lag_seconds{region="us-east", node="us-east-2", shard="0"}', values: '_x23 900x10' }
+      - { series: 'parley_store_lag_bytes{region="us-east", node="us-east-1", shard="0"}', values: '80x20 stale' }
+      - { series: 'parley_store_lag_bytes{region="us-east", node="us-east-2", shard="0"}', values: '_x23 80x10' }
+      - { series: 'parley_store_limit_bytes{region="us-east", node="us-east-1", shard="0"}', values: '100x20 stale' }
+      - { series: 'parley_store_limit_bytes{region="us-east", node="us-east-2", shard="0"}', values: '_x23 100x10' }
+      - { series: 'parley_export_lag_seconds{region="us-east", node="us-east-1", shard="0", target="audit"}', values: '900x20 stale' }
+      - { series: 'parley_export_lag_seconds{region="us-east", node="us-east-2", shard="0", target="audit"}', values: '_x23 900x10' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - { labels: '{alertname="ParleyStoreBehind"}', value: 1 }
+          - { labels: '{alertname="ParleyStoreNearLimit"}', value: 1 }
+          - { labels: '{alertname="ParleyExportBehind"}', value: 1 }

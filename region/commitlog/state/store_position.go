@@ -1,0 +1,44 @@
+package state
+
+import (
+	"encoding/binary"
+
+	"github.com/parley-chat/parley/region/event"
+)
+
+// StorePosition is what the log knows of the rows in the database. TrimContent records it, so the database may have more.
+type StorePosition struct {
+	Row uint64 // the database has all rows up to this one
+	// UnstoredSince is a time, in Unix milliseconds, at which the log had later rows already. It is 0 if none is known.
+	UnstoredSince int64
+}
+
+// StorePosition returns the position of the database, for a leader that cannot ask the database. Rows have no time, so
+// it uses the first event of this region or the first note of a compaction after the position, whichever is earlier.
+func (r Reader) StorePosition() (StorePosition, error) {
+	meta, err := r.Meta()
+	if err != nil {
+		return StorePosition{}, err
+	}
+	p := StorePosition{Row: max(meta.GetStored(), meta.GetCompacted())}
+	rows, err := r.Rows(p.Row, maxTrimRows)
+	if err != nil {
+		return StorePosition{}, err
+	}
+	for _, row := range rows {
+		if added, ok := row.Change.(*EventAdded); ok && event.RegionOf(added.Event.Origin) == r.region {
+			p.UnstoredSince = added.Event.Stamp.TS
+			break
+		}
+	}
+	err = r.scan([]byte{tableAge}, []byte{tableAge + 1}, func(key, value []byte) (more bool, err error) {
+		if binary.BigEndian.Uint64(value) <= p.Row {
+			return true, nil
+		}
+		if at := int64(binary.BigEndian.Uint64(key[1:])); p.UnstoredSince == 0 || at < p.UnstoredSince { //nolint:gosec // see timeKey
+			p.UnstoredSince = at
+		}
+		return false, nil
+	})
+	return p, err
+}
