@@ -41,6 +41,11 @@ func (w *writer) availability() []nodeAlert {
 	gone := fmt.Sprintf(`max by (region, node) (label_replace(parley_voter_up, "node", "$1", "voter", "(.*)")) == 0
 or
 max by (region, node) (last_over_time(parley_ready[%s]) and on (job, instance) up == 0)`, w.time(24*time.Hour))
+	// Other regions report a region that they cannot reach. If Prometheus has no node of any region, such as when the only
+	// one has vanished from its targets, it reports the regions that it had. A region that is removed leaves others.
+	regionGone := fmt.Sprintf(`max by (region) (label_replace(parley_link_up, "region", "$1", "to", "(.+)")) == 0 unless on (region) parley_ready
+or
+max by (region) (last_over_time(parley_ready[%s])) unless on () parley_ready`, w.time(24*time.Hour))
 	// Each voter is compared with the positions of the others some minutes ago, because they are scraped at different
 	// times. A voter without this metric can read only entries up to version 2.
 	behind := fmt.Sprintf(`parley_shard_applied_index < on (region, shard) group_left max by (region, shard) (parley_shard_applied_index offset %s)
@@ -52,7 +57,7 @@ or
 			"{{ $labels.node }} is not ready and serves no clients", "parley status shows the reason."},
 		{"ParleyNodeGone", page, gone, 2 * time.Minute,
 			"{{ $labels.node }} of {{ $labels.region }} does not answer", "It is down, hangs, or cannot be reached."},
-		{"ParleyRegionGone", page, `max by (region) (label_replace(parley_link_up, "region", "$1", "to", "(.+)")) == 0 unless on (region) parley_ready`, 2 * time.Minute,
+		{"ParleyRegionGone", page, regionGone, 2 * time.Minute,
 			"No node of {{ $labels.region }} answers", "Neither the other regions nor Prometheus can reach it."},
 		{"ParleyNoLeader", page, "sum by (region, shard) (parley_shard_leader) < 1", 30 * time.Second,
 			"Shard {{ $labels.shard }} of {{ $labels.region }} has no leader", "Its conversations are unavailable until a majority of the voters is up."},

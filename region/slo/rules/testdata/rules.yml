@@ -163,7 +163,10 @@ groups:
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleynodegone"
           summary: "{{ $labels.node }} of {{ $labels.region }} does not answer"
       - alert: ParleyRegionGone
-        expr: max by (region) (label_replace(parley_link_up, "region", "$1", "to", "(.+)")) == 0 unless on (region) parley_ready
+        expr: |-
+          max by (region) (label_replace(parley_link_up, "region", "$1", "to", "(.+)")) == 0 unless on (region) parley_ready
+          or
+          max by (region) (last_over_time(parley_ready[1d])) unless on () parley_ready
         for: 2m
         labels:
           severity: page
@@ -286,7 +289,7 @@ groups:
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleycommitslow"
           summary: Commits in {{ $labels.region }} take {{ $value | humanizeDuration }}
       - alert: ParleyStoreBehind
-        expr: parley_store_lag_seconds > 600
+        expr: max by (region, shard) (max_over_time(parley_store_lag_seconds[2m])) > 600
         for: 5m
         labels:
           severity: ticket
@@ -295,7 +298,7 @@ groups:
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleystorebehind"
           summary: The database of {{ $labels.region }} is {{ $value | humanizeDuration }} behind
       - alert: ParleyStoreNearLimit
-        expr: parley_store_lag_bytes / parley_store_limit_bytes > 0.7
+        expr: max by (region, shard) (max_over_time(parley_store_lag_bytes[2m])) / max by (region, shard) (max_over_time(parley_store_limit_bytes[2m])) > 0.7
         for: 1m
         labels:
           severity: page
@@ -304,7 +307,7 @@ groups:
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleystorenearlimit"
           summary: The database backlog of shard {{ $labels.shard }} of {{ $labels.region }} is {{ $value | humanizePercentage }} full
       - alert: ParleyExportBehind
-        expr: max by (region, target) (parley_export_lag_seconds) > 600
+        expr: max by (region, target) (max_over_time(parley_export_lag_seconds[2m])) > 600
         for: 5m
         labels:
           severity: ticket
@@ -340,7 +343,9 @@ groups:
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyclockoff"
           summary: The clock of {{ $labels.node }} is off by {{ $value | humanizeDuration }}
       - alert: ParleyCertificateEnds
-        expr: "parley_certificate_expiry_timestamp_seconds - time() < 259200"
+        expr: |-
+          parley_certificate_expiry_timestamp_seconds - time() < 259200
+          unless parley_certificate_expiry_timestamp_seconds - time() > 0.15 * (parley_certificate_expiry_timestamp_seconds - parley_certificate_start_timestamp_seconds)
         labels:
           severity: page
         annotations:
@@ -348,8 +353,9 @@ groups:
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleycertificateends"
           summary: The {{ $labels.certificate }} certificate of {{ $labels.node }} expires in {{ $value | humanizeDuration }}
       - alert: ParleyCertificateEnds
-        expr: "parley_certificate_expiry_timestamp_seconds - time() < 2592000"
-        for: 1d
+        expr: |-
+          parley_certificate_expiry_timestamp_seconds - time() < 2505600
+          unless parley_certificate_expiry_timestamp_seconds - time() > 0.3 * (parley_certificate_expiry_timestamp_seconds - parley_certificate_start_timestamp_seconds)
         labels:
           severity: ticket
         annotations:

@@ -108,6 +108,26 @@ tests:
         eval_time: 5m
         exp_samples: [ { labels: 'ALERTS{alertname="ParleyRegionGone", alertstate="firing", severity="page", region="eu-west"}', value: 1 } ]
 
+  - name: the only region vanishes from the targets
+    interval: 30s
+    input_series:
+      - { series: 'parley_ready{region="us-east", node="us-east-1"}', values: '1x4 stale' }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples: [ { labels: 'ALERTS{alertname="ParleyRegionGone", alertstate="firing", severity="page", region="us-east"}', value: 1 } ]
+
+  - name: a region is removed from the links and the targets
+    interval: 30s
+    input_series:
+      - { series: 'parley_ready{region="us-east", node="us-east-1"}', values: '1x20' }
+      - { series: 'parley_ready{region="sa-east", node="sa-east-1"}', values: '1x4 stale' }
+      - { series: 'parley_link_up{region="us-east", node="us-east-1", to="sa-east"}', values: '1x4 0 stale' }
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[10m])
+        eval_time: 10m
+        exp_samples: []
+
   - name: the sign-in service does not answer one region, and one node of another
     interval: 1m
     input_series:
