@@ -37,7 +37,7 @@ func (f fsm) ApplyBatch(logs []*raft.Log) []any {
 func (f fsm) apply(logs []*raft.Log) []any {
 	responses := make([]any, len(logs))
 	entries := make([]state.Entry, len(logs))
-	hasBootstrap := false
+	hasBootstrap, version := false, f.s.state.Version()
 	var err error
 	for i, l := range logs {
 		entries[i].Index = l.Index
@@ -59,8 +59,8 @@ func (f fsm) apply(logs []*raft.Log) []any {
 	if err == nil {
 		results, rows, err = f.s.state.Apply(entries)
 	}
-	if err == nil && hasBootstrap {
-		err = f.s.state.Flush() // so that the next start knows the log's bootstrap before it replays entries
+	if err == nil && (hasBootstrap || f.s.state.Version() > version) {
+		err = f.s.state.Flush() // so that the next start knows both before it replays entries, which needs a majority
 	}
 	if err != nil {
 		f.fail(err)

@@ -2,8 +2,11 @@ package commitlog
 
 import (
 	"log/slog"
+	"math/rand/v2"
+	"path/filepath"
 	"testing"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -37,6 +40,24 @@ func TestVersionOutlastsRestart(t *testing.T) {
 	r, err := leader.AppendSync(t.Context(), &logpb.Command{Measurements: &logpb.Measurements{By: "a"}})
 	require.NoError(t, err, "speed figures are kept from version 2 on")
 	require.Nil(t, r.Refusal)
+}
+
+// A voter knows the version in use after a crash, also while it cannot replay the log for lack of a majority.
+func TestVersionOutlastsCrash(t *testing.T) {
+	t.Parallel()
+	dir, files := t.TempDir(), vfs.NewCrashableMem()
+	require.NoError(t, files.MkdirAll(dir, 0o700))
+	l, err := Open(t.Context(), Config{Region: "us-east", Dir: dir, Shards: 1, SegmentBytes: segmentBytes, FS: files, Logger: discard})
+	require.NoError(t, err)
+	defer func() { require.NoError(t, l.Close()) }()
+	require.NoError(t, l.WaitLeadership(t.Context()))
+	room(t, l)
+
+	crashed := files.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(1, 1))}) //nolint:gosec // keeps all data
+	s, err := state.Open(state.Config{Region: "us-east", Dir: filepath.Join(dir, shardDir(0), "state"), FS: crashed, Logger: discard})
+	require.NoError(t, err)
+	require.Equal(t, uint32(state.Version), s.Version())
+	require.NoError(t, s.Close())
 }
 
 // A log that the released program bootstrapped keeps the version that this program can read until it is upgraded. The
