@@ -2,6 +2,7 @@ package region
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -154,7 +155,12 @@ func (r *Region) IsStandbyOf(region string) bool {
 
 // SetFailover records the decision of an operator whether this region serves the users of another region, whose standby it
 // is. If held is true, the decision stays until the next call. Otherwise DecideFailovers may change it.
-func (r *Region) SetFailover(ctx context.Context, region string, active, held bool) error {
+func (r *Region) SetFailover(ctx context.Context, region string, active, held bool) (err error) {
+	defer func() {
+		if errors.Is(err, ErrUnavailable) {
+			err = fmt.Errorf("%w. The decision may not be recorded: repeat the command when parley status shows a leader of shard 0", err)
+		}
+	}()
 	known, err := r.shards[0].Failovers(ctx)
 	if err != nil {
 		return err

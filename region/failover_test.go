@@ -64,3 +64,9 @@ func TestStandbyTakesOverAfterTheConfiguredSilence(t *testing.T) {
 		require.Equal(t, after, time.Since(link.silentSince))
 	})
 }
+
+func TestAFailoverWithoutALeaderSaysToRepeatIt(t *testing.T) {
+	err := New("bb", []Shard{{unavailableShard{}}}, nil).SetFailover(t.Context(), "aa", false, false)
+	require.ErrorIs(t, err, ErrUnavailable)
+	require.ErrorContains(t, err, "repeat the command")
+}
