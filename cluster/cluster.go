@@ -159,7 +159,7 @@ func (c *Cluster) Close() error {
 	c.cfg.Server.Stop()
 	var errs []error
 	if log := c.currentLog(); log != nil {
-		errs = append(errs, log.Close())
+		errs = append(errs, log.CloseForExit())
 	}
 	errs = append(errs, c.cfg.Listener.Close())
 	c.serving.Wait()

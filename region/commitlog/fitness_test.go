@@ -189,6 +189,29 @@ func TestDiskReserveIsKeptForReplication(t *testing.T) {
 	eventually(t, "messages are taken again", func() bool { return !refused() })
 }
 
+// A process can end while its disk is full, and the log has all messages after the next start.
+func TestExitDoesNotWaitForAFullDisk(t *testing.T) {
+	t.Parallel()
+	d := newDrive()
+	cfg := Config{Region: "us-east", Dir: t.TempDir(), Shards: 1, SegmentBytes: segmentBytes, Logger: discard}
+	d.use(&cfg)
+	l, err := Open(t.Context(), cfg)
+	require.NoError(t, err)
+	require.NoError(t, l.WaitLeadership(t.Context()))
+	id := room(t, l)
+	_, err = shardOf(t, l, id).AppendSync(t.Context(), say(id, "ann", "key", "not flushed"))
+	require.NoError(t, err)
+	rows := shardOf(t, l, id).LastRow()
+	d.full.Store(true)
+	require.NoError(t, l.CloseForExit())
+
+	d.full.Store(false)
+	eventually(t, "the folder is free", func() bool { l, err = Open(t.Context(), cfg); return err == nil })
+	require.NoError(t, l.WaitLeadership(t.Context()))
+	require.Equal(t, rows, shardOf(t, l, id).LastRow())
+	require.NoError(t, l.Close())
+}
+
 // A start on a full disk fails with an error that names the disk.
 func TestStartOnFullDiskNamesIt(t *testing.T) {
 	t.Parallel()

@@ -123,6 +123,7 @@ type Log struct {
 	shards []*Shard
 	disk   *disk.Disk
 	lock   io.Closer // lock of the folder
+	logger *slog.Logger
 }
 
 // setDefaults replaces zero values with the defaults.
@@ -172,7 +173,7 @@ func openShards(ctx context.Context, cfg Config) (*Log, error) {
 	if cfg.disk, err = disk.Watch(disk.Config{Dir: cfg.Dir, FS: cfg.FS, Reserve: cfg.ReserveBytes, Logger: cfg.Logger}); err != nil {
 		return nil, errors.Join(err, lock.Close())
 	}
-	l := &Log{region: cfg.Region, dir: cfg.Dir, lock: lock, disk: cfg.disk}
+	l := &Log{region: cfg.Region, dir: cfg.Dir, lock: lock, disk: cfg.disk, logger: cfg.Logger}
 	if err := l.disk.Check(); err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
@@ -252,6 +253,29 @@ func (l *Log) Close() error {
 	closing.Wait()
 	errs[len(l.shards)], errs[len(l.shards)+1] = l.disk.Close(), l.lock.Close()
 	return errors.Join(errs...)
+}
+
+// brokenCloseTimeout is how long CloseForExit waits while the disk cannot be written.
+const brokenCloseTimeout = time.Second
+
+// CloseForExit is Close for a process that ends afterwards. It does not wait for a disk that cannot be written, because
+// Pebble does not close without a write. The folder then stays locked until the process ends or the write succeeds, and
+// the next start replays the log, as after a crash.
+func (l *Log) CloseForExit() error {
+	closed := make(chan error, 1)
+	go func() { closed <- l.Close() }() // may end only with the process
+	select {
+	case err := <-closed:
+		return err
+	case <-l.disk.Broken():
+	}
+	select {
+	case err := <-closed:
+		return err
+	case <-time.After(brokenCloseTimeout):
+		l.logger.Warn("stopping without a flush of the state: the next start replays the log", "err", l.disk.Err())
+		return nil
+	}
 }
 
 // Exists reports whether a folder has a log, possibly an incomplete one.
