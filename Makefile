@@ -133,7 +133,7 @@ check-upgrade: released ## regions of the released version are upgraded, go back
 INCIDENT ?=
 
 .PHONY: check-incidents
-check-incidents: released ## nodes, disks, links and clocks fail: each time the right alert comes (15 minutes, as root on Linux)
+check-incidents: released ## nodes, disks, links and clocks fail: each time the right alert comes (20 minutes, as root on Linux)
 	@for tool in unshare strace prometheus; do command -v $$tool >/dev/null || { echo "missing: $$tool (a package of Debian)" >&2; exit 1; }; done
 	unshare --mount go test -count=1 -timeout 40m -run 'TestIncidents/$(INCIDENT)' -v ./cmd/parley -incidents -former $(TOOLS)/parley-$(RELEASED)
 

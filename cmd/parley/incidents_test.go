@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -16,13 +17,15 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/slo/rules"
 	"github.com/parley-chat/parley/region/store/storetest"
 )
 
-var withIncidents = flag.Bool("incidents", false, "run TestIncidents, which needs -former and takes some 15 minutes, as root on Linux")
+var withIncidents = flag.Bool("incidents", false, "run TestIncidents, which needs -former and takes some 20 minutes, as root on Linux")
 
 // shortened is the factor by which all times in the rules are shorter. The release of a shard by a failing leader
 // takes one or two seconds, which cannot be shortened.
@@ -31,8 +34,9 @@ const shortened = 10
 // incident is a fault that an operator must notice.
 type incident struct {
 	name    string
-	alerts  []string            // one of these must fire; none if there is no fault
+	alerts  []string            // these must fire, each a name and perhaps a severity; none if there is no fault
 	also    []string            // may fire too, as consequences
+	logs    [2]string           // a node must log these: the first during the fault, the second after its repair; may be empty
 	prepare func()              // runs before the incident; may be nil
 	cause   func() (end func()) // end repairs the fault
 }
@@ -50,10 +54,7 @@ func TestIncidents(t *testing.T) {
 	migrated := parley(t, "store", "migrate", "--store", url, "--region", "us-east")
 	require.Zero(t, migrated.code, migrated.errors)
 	s := startStage(t, url)
-	rules := parley(t, "slo", "rules", "--shorten", fmt.Sprint(shortened), "--objectives", s.objectives())
-	require.Zero(t, rules.code, rules.errors)
-	// A day is too long even when shortened.
-	p := runPrometheus(t, strings.ReplaceAll(rules.out, "for: 144m", "for: 10s"), s.targets()...)
+	p := runPrometheus(t, s.rules(t), s.targets()...)
 	said := s.chat()
 	quiet := func() {
 		t.Helper()
@@ -74,15 +75,16 @@ func TestIncidents(t *testing.T) {
 			quiet()
 			w := s.watch(p)
 			end := in.cause()
-			came := func() bool {
-				return slices.ContainsFunc(w.seen(), func(g sign) bool { return g.where == "alert" && slices.Contains(in.alerts, alertName(g)) })
+			for _, alert := range in.alerts {
+				came := func() bool { return slices.ContainsFunc(w.seen(), func(g sign) bool { return g.isAlert(alert) }) }
+				assert.Eventually(t, came, 3*time.Minute, 100*time.Millisecond, "no alert %s", alert)
 			}
-			if len(in.alerts) > 0 {
-				assert.Eventually(t, came, 3*time.Minute, 100*time.Millisecond, "no alert")
-			}
+			s.waitLogged(t, in.logs[0], 1)
 			<-time.After(15 * time.Second) // time for slower alerts, which would be wrong
 			w.end()
+			repairs := s.countLogged(in.logs[1])
 			end()
+			s.waitLogged(t, in.logs[1], repairs+1)
 			for _, line := range w.table() {
 				t.Log(line)
 			}
@@ -92,11 +94,51 @@ func TestIncidents(t *testing.T) {
 			}
 			for _, g := range w.seen() {
 				if g.where == "alert" {
-					assert.Contains(t, may, alertName(g), "a false alarm")
+					assert.True(t, slices.ContainsFunc(may, g.isAlert), "a false alarm: %s", g.text)
 				}
 			}
 		})
 	}
+}
+
+// rules returns the shortened rules. Those that wait for an hour or a day are shortened further.
+func (s *stage) rules(t *testing.T) string {
+	written := parley(t, "slo", "rules", "--shorten", fmt.Sprint(shortened), "--objectives", s.objectives())
+	require.Zero(t, written.code, written.errors)
+	objectives, err := config.LoadObjectives(s.objectives())
+	require.NoError(t, err)
+	all := written.out
+	for alert, shorten := range map[string]int{"ParleyDiskFilling": 240, "ParleyVersionsDiffer": 8640} { // more than --shorten allows
+		var faster strings.Builder
+		require.NoError(t, rules.Write(&faster, rules.Config{Objectives: objectives, Shorten: shorten}))
+		rule := regexp.MustCompile(`(?s)- alert: ` + alert + `\n.*?labels:`)
+		require.Regexp(t, rule, all)
+		all = rule.ReplaceAllLiteralString(all, rule.FindString(faster.String()))
+	}
+	return all
+}
+
+// countLogged returns how often the nodes have logged a message since their last start.
+func (s *stage) countLogged(message string) (count int) {
+	for _, n := range s.nodes {
+		if n.log != nil {
+			count += strings.Count(n.log.String(), `msg="`+message)
+		}
+	}
+	return count
+}
+
+// waitLogged waits until the nodes have logged a message some times, unless it is "".
+func (s *stage) waitLogged(t *testing.T, message string, times int) {
+	t.Helper()
+	if message != "" {
+		assert.Eventually(t, func() bool { return s.countLogged(message) >= times }, 3*time.Minute, 100*time.Millisecond, "%q is not logged", message)
+	}
+}
+
+// isAlert reports whether a sign is an alert with a name, or with a name and a severity.
+func (g sign) isAlert(alert string) bool {
+	return g.where == "alert" && strings.HasPrefix(g.text, alert+" ")
 }
 
 // alertName returns the name of the alert in a sign.
@@ -167,6 +209,7 @@ func (s *stage) chat() *atomic.Int64 {
 
 // incidents returns all incidents of the test.
 func (s *stage) incidents(p *monitor, database *storetest.Server, said *atomic.Int64) []incident {
+	const day = 24 * time.Hour
 	program := build(s.t)
 	again := func(i int, program ...string) func() {
 		return func() { s.restart(i, program...); s.wait(i) }
@@ -246,13 +289,28 @@ func (s *stage) incidents(p *monitor, database *storetest.Server, said *atomic.I
 			return func() { cut(false) }
 		},
 	}, {
-		name: "a certificate expires", alerts: []string{"ParleyCertificateEnds"}, also: []string{"ParleyNodeNotReady"},
+		name: "none: a certificate of a week is due for renewal",
 		cause: func() func() {
-			s.expire(2)
+			s.reissue(2, 7*day, 4*day)
 			return func() { s.renew(2) }
 		},
 	}, {
-		name: "the disk of a follower is full", alerts: []string{"ParleyDiskLow"}, also: []string{"ParleyNodeNotReady", "ParleyVoterBehind"},
+		name: "a certificate of a year is not renewed", alerts: []string{"ParleyCertificateEnds ticket"},
+		cause: func() func() {
+			s.reissue(2, 365*day, 28*day)
+			return func() { s.renew(2) }
+		},
+	}, {
+		name: "a certificate expires", alerts: []string{"ParleyCertificateEnds page"}, also: []string{"ParleyCertificateEnds", "ParleyNodeNotReady"},
+		cause: func() func() {
+			s.reissue(2, time.Hour, 5*time.Second)
+			return func() { s.renew(2) }
+		},
+	}, {
+		name: "a disk fills up", alerts: []string{"ParleyDiskFilling"},
+		cause: func() func() { return s.fillSlowly(2) },
+	}, {
+		name: "the disk of a follower is full", alerts: []string{"ParleyDiskLow"}, also: []string{"ParleyNodeNotReady", "ParleyVoterBehind", "ParleyDiskFilling"},
 		cause: func() func() {
 			filler := filepath.Join(s.dir, "data-"+s.nodes[s.find(false)].name, "filler")
 			f, err := os.Create(filler) //nolint:gosec // the test's own
@@ -295,7 +353,7 @@ func (s *stage) incidents(p *monitor, database *storetest.Server, said *atomic.I
 			}
 		},
 	}, {
-		name: "a voter runs an earlier version", alerts: []string{"ParleyVoterBehind"}, also: []string{"ParleyVersionsDiffer"},
+		name: "a voter runs an earlier version", alerts: []string{"ParleyVoterBehind", "ParleyVersionsDiffer"},
 		cause: func() func() {
 			s.restart(2, *formerProgram)
 			return again(2, program)
@@ -307,7 +365,8 @@ func (s *stage) incidents(p *monitor, database *storetest.Server, said *atomic.I
 			return func() { require.NoError(s.t, database.Start(s.t.Context())) }
 		},
 	}, {
-		name: "the log is nearly full without it", alerts: []string{"ParleyStoreNearLimit"}, also: []string{"ParleyStoreBehind"},
+		name: "the log is full without it", alerts: []string{"ParleyStoreNearLimit"}, also: []string{"ParleyStoreBehind"},
+		logs: [2]string{"refusing messages", "accepting messages again"},
 		cause: func() func() {
 			require.NoError(s.t, database.Stop())
 			said.Store(2000)
@@ -321,6 +380,12 @@ func (s *stage) incidents(p *monitor, database *storetest.Server, said *atomic.I
 		cause: func() func() {
 			down(true, 3)
 			return func() { down(false, 3) }
+		},
+	}, {
+		name: "all targets vanish", alerts: []string{"ParleyRegionGone"},
+		cause: func() func() {
+			p.scrape()
+			return func() { p.scrape(s.targets()...) }
 		},
 	}}
 }

@@ -2,11 +2,13 @@ package main
 
 import (
 	"bufio"
+	"context"
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
 	"encoding/pem"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -23,6 +25,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/slo/report"
 	"github.com/parley-chat/parley/region/transport/certs"
 )
@@ -240,8 +243,27 @@ func (s *stage) voters(how string, i int) {
 	require.NoError(s.t, err, "%s", said)
 }
 
-// expire makes a running node use a certificate that expires within seconds.
-func (s *stage) expire(i int) {
+// fillSlowly fills the disk of a node by 4 MiB a second, up to 300 MiB. It returns a function that frees the space.
+func (s *stage) fillSlowly(i int) (end func()) {
+	f, err := os.Create(filepath.Join(s.dir, "data-"+s.nodes[i].name, "filler"))
+	require.NoError(s.t, err)
+	ctx, cancel := context.WithCancel(s.t.Context())
+	ended := make(chan error, 1)
+	go func() {
+		var err error
+		for n, block := 0, make([]byte, 1<<20); n < 300 && err == nil && retry.Sleep(ctx, time.Second/4); n++ {
+			_, err = f.Write(block)
+		}
+		ended <- err
+	}()
+	return func() {
+		cancel()
+		require.NoError(s.t, errors.Join(<-ended, f.Close(), os.Remove(f.Name())))
+	}
+}
+
+// reissue makes a running node use a certificate of whose lifetime some time is left.
+func (s *stage) reissue(i int, lifetime, left time.Duration) {
 	s.t.Helper()
 	name := s.nodes[i].name
 	load := func(name string) tls.Certificate {
@@ -250,7 +272,7 @@ func (s *stage) expire(i int) {
 		return c
 	}
 	ca, was := load("ca"), load(name)
-	was.Leaf.NotAfter = time.Now().Add(5 * time.Second)
+	was.Leaf.NotBefore, was.Leaf.NotAfter = time.Now().Add(left-lifetime), time.Now().Add(left)
 	der, err := x509.CreateCertificate(rand.Reader, was.Leaf, ca.Leaf, was.Leaf.PublicKey, ca.PrivateKey)
 	require.NoError(s.t, err)
 	require.NoError(s.t, os.WriteFile(filepath.Join(s.dir, name+".pem"), pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), 0o600))
