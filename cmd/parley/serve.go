@@ -55,7 +55,11 @@ The node logs to standard error. Ctrl-C or SIGTERM stops it, after it has sent i
 			if clockSteps {
 				now = readClockSteps(cmd.InOrStdin(), log.Logger)
 			}
-			return serve(cmd.Context(), c, load, now, cmd.OutOrStdout(), log, recovery)
+			err = serve(cmd.Context(), c, load, now, cmd.OutOrStdout(), log, recovery)
+			if err != nil && c.Log.Format == config.LogJSON {
+				return &loggedError{err}
+			}
+			return err
 		},
 	}
 	c.Flags().StringVar(&file, "config", "", "`FILE` with the node's configuration")
@@ -136,7 +140,7 @@ func serve(ctx context.Context, c *config.Config, load func() (*config.Config, e
 		files:      files.Config{Bucket: f.files, MaxBytes: int64(c.Files.FileBytes), Types: c.Files.Types, CopyBytes: int64(c.Files.CopyBytes)},
 		filesURL:   c.Files.CDNURL,
 		noSearch:   !c.Search,
-		objectives: f.objectives, certificates: f.certificateExpiries,
+		objectives: f.objectives, certificates: f.certificateValidities,
 	}
 	r := &reloader{members: members, files: f, config: c, log: log}
 	stopReloading := r.reloadWhileStarting(reloadSignals, load)

@@ -41,6 +41,11 @@ func (w *writer) availability() []nodeAlert {
 	gone := fmt.Sprintf(`max by (region, node) (label_replace(parley_voter_up, "node", "$1", "voter", "(.*)")) == 0
 or
 max by (region, node) (last_over_time(parley_ready[%s]) and on (job, instance) up == 0)`, w.time(24*time.Hour))
+	// Other regions report a region that they cannot reach. If Prometheus has no node of any region, such as when the only
+	// one has vanished from its targets, it reports the regions that it had. A region that is removed leaves others.
+	regionGone := fmt.Sprintf(`max by (region) (label_replace(parley_link_up, "region", "$1", "to", "(.+)")) == 0 unless on (region) parley_ready
+or
+max by (region) (last_over_time(parley_ready[%s])) unless on () parley_ready`, w.time(24*time.Hour))
 	// Each voter is compared with the positions of the others some minutes ago, because they are scraped at different
 	// times. A voter without this metric can read only entries up to version 2.
 	behind := fmt.Sprintf(`parley_shard_applied_index < on (region, shard) group_left max by (region, shard) (parley_shard_applied_index offset %s)
@@ -52,7 +57,7 @@ or
 			"{{ $labels.node }} is not ready and serves no clients", "parley status shows the reason."},
 		{"ParleyNodeGone", page, gone, 2 * time.Minute,
 			"{{ $labels.node }} of {{ $labels.region }} does not answer", "It is down, hangs, or cannot be reached."},
-		{"ParleyRegionGone", page, `max by (region) (label_replace(parley_link_up, "region", "$1", "to", "(.+)")) == 0 unless on (region) parley_ready`, 2 * time.Minute,
+		{"ParleyRegionGone", page, regionGone, 2 * time.Minute,
 			"No node of {{ $labels.region }} answers", "Neither the other regions nor Prometheus can reach it."},
 		{"ParleyNoLeader", page, "sum by (region, shard) (parley_shard_leader) < 1", 30 * time.Second,
 			"Shard {{ $labels.shard }} of {{ $labels.region }} has no leader", "Its conversations are unavailable until a majority of the voters is up."},
@@ -82,6 +87,11 @@ func (w *writer) disks() []nodeAlert {
 	slow := func(by, histogram string) string {
 		return fmt.Sprintf("histogram_quantile(0.99, sum by (%s, le) (rate(%s_bucket[%s]))) > 0.1", by, histogram, w.time(baseWindow))
 	}
+	// The leader of a shard exports its backlogs. An alert must outlast a change of the leader, and the time without one.
+	ofLeader := func(by, metric string) string {
+		return fmt.Sprintf("max by (region, %s) (max_over_time(%s[%s]))", by, metric, w.time(2*time.Minute))
+	}
+	behind := fmt.Sprint(" > ", 600/max(1, w.Shorten))
 	late := "time() - max by (region) (parley_backup_timestamp_seconds) > 2 * max by (region) (parley_backup_interval_seconds)"
 	return []nodeAlert{
 		{"ParleyDiskLow", page, "parley_disk_free_bytes < parley_disk_reserve_bytes", time.Minute,
@@ -94,11 +104,11 @@ func (w *writer) disks() []nodeAlert {
 			"The disk of {{ $labels.node }} takes {{ $value | humanizeDuration }} for a write", "This delays messages of the shards that the node leads, and of all shards while another voter is down."},
 		{"ParleyCommitSlow", ticket, slow("region", "parley_commit_seconds"), 5 * time.Minute,
 			"Commits in {{ $labels.region }} take {{ $value | humanizeDuration }}", "The disks of the voters, or the network between them, delay messages."},
-		{"ParleyStoreBehind", ticket, fmt.Sprint("parley_store_lag_seconds > ", 600/max(1, w.Shorten)), 5 * time.Minute,
+		{"ParleyStoreBehind", ticket, ofLeader("shard", "parley_store_lag_seconds") + behind, 5 * time.Minute,
 			"The database of {{ $labels.region }} is {{ $value | humanizeDuration }} behind", "The log keeps all rows that are not yet written to the database, and grows."},
-		{"ParleyStoreNearLimit", page, "parley_store_lag_bytes / parley_store_limit_bytes > 0.7", time.Minute,
+		{"ParleyStoreNearLimit", page, ofLeader("shard", "parley_store_lag_bytes") + " / " + ofLeader("shard", "parley_store_limit_bytes") + " > 0.7", time.Minute,
 			"The database backlog of shard {{ $labels.shard }} of {{ $labels.region }} is {{ $value | humanizePercentage }} full", "At 100 % new messages are refused."},
-		{"ParleyExportBehind", ticket, fmt.Sprint("max by (region, target) (parley_export_lag_seconds) > ", 600/max(1, w.Shorten)), 5 * time.Minute,
+		{"ParleyExportBehind", ticket, ofLeader("target", "parley_export_lag_seconds") + behind, 5 * time.Minute,
 			"{{ $labels.target }} lacks the events of {{ $labels.region }} of the last {{ $value | humanizeDuration }}", "Chat is not affected. The log keeps the events until the export target is back."},
 		{"ParleySignInDown", page, "max by (region) (parley_sign_in_service_up) == 0", 5 * time.Minute,
 			"Nobody can sign in at {{ $labels.region }}", "The provider in auth.oidc does not answer. Users who are signed in are not affected."},
@@ -110,15 +120,19 @@ func (w *writer) disks() []nodeAlert {
 // machines returns the alerts about clocks, certificates and versions.
 func (*writer) machines() []nodeAlert {
 	const day = 24 * time.Hour
-	ends := func(within time.Duration) string {
-		return fmt.Sprintf("parley_certificate_expiry_timestamp_seconds - time() < %d", int(within.Seconds()))
+	// Programs renew a certificate 30 days before its end, or when a third of its lifetime remains, or earlier. The
+	// share of the lifetime keeps short-lived certificates from firing the alert. It does not apply to nodes that do not
+	// export the start.
+	ends := func(within time.Duration, share float64) string {
+		const start, end = "parley_certificate_start_timestamp_seconds", "parley_certificate_expiry_timestamp_seconds"
+		return fmt.Sprintf("%[1]s - time() < %[3]d\nunless %[1]s - time() > %[4]g * (%[1]s - %[2]s)", end, start, int(within.Seconds()), share)
 	}
 	return []nodeAlert{
 		{"ParleyClockOff", ticket, "abs(parley_clock_offset_seconds) > 0.25", 2 * time.Minute,
 			"The clock of {{ $labels.node }} is off by {{ $value | humanizeDuration }}", "At more than 500 ms the node is not ready and serves no clients."},
-		{"ParleyCertificateEnds", page, ends(3 * day), 0,
+		{"ParleyCertificateEnds", page, ends(3*day, 0.15), 0,
 			"The {{ $labels.certificate }} certificate of {{ $labels.node }} expires in {{ $value | humanizeDuration }}", "After that, other nodes or clients refuse its connections."},
-		{"ParleyCertificateEnds", ticket, ends(30 * day), day, // programs renew certificates earlier
+		{"ParleyCertificateEnds", ticket, ends(29*day, 0.3), 0,
 			"The {{ $labels.certificate }} certificate of {{ $labels.node }} expires in {{ $value | humanizeDuration }}", "After that, other nodes or clients refuse its connections."},
 		{"ParleyVersionsDiffer", ticket, "count(count by (version) (parley_build_info)) > 1", day,
 			"{{ $value }} versions have been running for a day", "An upgrade was not completed: parley status names the nodes."},
