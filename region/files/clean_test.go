@@ -21,11 +21,12 @@ func TestLastingFailureIsOneWarning(t *testing.T) {
 		defer cancel()
 		outages, start := []time.Duration{5 * time.Second, time.Hour, time.Hour}, time.Now()
 		f.repeat(ctx, "work", time.Second, func(context.Context) error {
-			if len(outages) == 0 {
+			switch {
+			case len(outages) == 0:
 				cancel()
-			} else if time.Since(start) < outages[0] {
+			case time.Since(start) < outages[0]:
 				return region.ErrUnavailable
-			} else {
+			default:
 				outages, start = outages[1:], time.Now()
 			}
 			return nil
