@@ -30,8 +30,6 @@ const (
 	maxPrefetches = 256
 	// maxFetchRetries is how often prefetch tries again to fetch a file.
 	maxFetchRetries = 5
-	// warnAfter is how long periodic work fails until that is a warning. A change of leader takes less.
-	warnAfter = time.Minute
 )
 
 // Run removes files that are no longer needed, and fetches the files of new messages from other regions. It works while this node
@@ -43,13 +41,13 @@ func (f *Files) Run(ctx context.Context, r *region.Region, leadership region.Lea
 	start := func(work func()) { go func() { work(); done <- struct{}{} }() }
 	start(func() { f.prefetch(ctx, prefetches) })
 	start(func() {
-		leadership.RunWhileLeader(ctx, 0, func(ctx context.Context) { f.repeat(ctx, "clean the store for files", cleanInterval, f.Clean) })
+		leadership.RunWhileLeader(ctx, 0, func(ctx context.Context) { f.repeat(ctx, "cannot clean the store for files", cleanInterval, f.Clean) })
 	})
 	for i, shard := range r.Shards() {
 		start(func() {
 			leadership.RunWhileLeader(ctx, i, func(ctx context.Context) {
 				go f.follow(ctx, shard, prefetches) // ends with ctx
-				f.repeat(ctx, "remove deleted files", deleteInterval, func(ctx context.Context) error { return f.removeDeleted(ctx, shard) })
+				f.repeat(ctx, "cannot remove deleted files", deleteInterval, func(ctx context.Context) error { return f.removeDeleted(ctx, shard) })
 			})
 		})
 	}
@@ -58,33 +56,19 @@ func (f *Files) Run(ctx context.Context, r *region.Region, leadership region.Lea
 	}
 }
 
-// repeat calls work at an interval, and less often while it fails, until ctx ends. what describes the work in the log. A failure
-// that lasts causes one warning.
-func (f *Files) repeat(ctx context.Context, what string, interval time.Duration, work func(context.Context) error) {
-	delays := retry.New(deleteInterval, time.Minute)
-	var failingSince time.Time // zero while work succeeds
-	hasWarned := false
+// repeat calls work at an interval, and less often while it fails, until ctx ends. failure is the message for the log.
+func (f *Files) repeat(ctx context.Context, failure string, interval time.Duration, work func(context.Context) error) {
+	delays, failures := retry.New(deleteInterval, time.Minute), retry.NewFailureLog(f.logger, failure)
 	for wait := deleteInterval; retry.Sleep(ctx, wait); {
 		err := work(ctx)
 		if ctx.Err() != nil {
 			return
 		}
-		if err == nil {
-			if hasWarned {
-				f.logger.Info("can " + what + " again")
-			}
+		failures.Record(err)
+		if wait = interval; err == nil {
 			delays.Reset()
-			wait, failingSince, hasWarned = interval, time.Time{}, false
-			continue
-		}
-		wait = delays.NextBackOff()
-		switch {
-		case failingSince.IsZero():
-			failingSince = time.Now()
-			f.logger.Info("cannot "+what+": trying again", "err", err)
-		case !hasWarned && time.Since(failingSince) >= warnAfter:
-			hasWarned = true
-			f.logger.Warn("cannot "+what+": trying again", "err", err, "since", failingSince)
+		} else {
+			wait = delays.NextBackOff()
 		}
 	}
 }

@@ -20,7 +20,7 @@ func TestLastingFailureIsOneWarning(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		outages, start := []time.Duration{5 * time.Second, time.Hour, time.Hour}, time.Now()
-		f.repeat(ctx, "work", time.Second, func(context.Context) error {
+		f.repeat(ctx, "cannot work", time.Second, func(context.Context) error {
 			switch {
 			case len(outages) == 0:
 				cancel()
@@ -32,6 +32,6 @@ func TestLastingFailureIsOneWarning(t *testing.T) {
 			return nil
 		})
 		require.Equal(t, 2, strings.Count(log.String(), `level=WARN msg="cannot work`), log.String())
-		require.Equal(t, 2, strings.Count(log.String(), "can work again"), log.String())
+		require.Equal(t, 2, strings.Count(log.String(), "resolved: cannot work"), log.String())
 	})
 }

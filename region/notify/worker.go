@@ -86,17 +86,18 @@ func newWorker(n *Notifier, number int, shard region.Shard) *worker {
 // run works until ctx ends with the leadership or the node.
 func (w *worker) run(ctx context.Context) {
 	delays := retry.New(100*time.Millisecond, 10*time.Second)
+	failures := retry.NewFailureLog(w.log, "cannot read the log for notifications")
 	for ctx.Err() == nil {
-		err := w.follow(ctx)
+		err := w.follow(ctx, func() { failures.Record(nil) })
 		if ctx.Err() == nil {
-			w.log.Info("notifications interrupted: trying again", "err", err)
+			failures.Record(err)
 			delays.Wait(ctx)
 		}
 	}
 }
 
-// follow reads the log from the stored position on, until an error occurs.
-func (w *worker) follow(ctx context.Context) error {
+// follow reads the log from the stored position on, until an error occurs. It calls onBatch after each successful read.
+func (w *worker) follow(ctx context.Context, onBatch func()) error {
 	if err := w.awaitUpgrade(ctx); err != nil {
 		return err
 	}
@@ -146,6 +147,7 @@ func (w *worker) follow(ctx context.Context) error {
 			return err
 		}
 		w.onRows(batch)
+		onBatch()
 	}
 }
 
