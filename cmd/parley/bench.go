@@ -258,7 +258,8 @@ func (o *benchOptions) watchingService(ctx context.Context, run *benchRun) (benc
 		return run.service, nil
 	}
 	watching := &bench.Watching{Parley: run.service, Watched: o.watch}
-	return watching, watching.Prepare(ctx, o.connections)
+	err := watching.Prepare(ctx, o.connections)
+	return watching, err
 }
 
 // writeReport prints a report, and writes the requested files.

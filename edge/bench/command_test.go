@@ -36,7 +36,8 @@ func runBench(t *testing.T, program, flags string) (r report, err error) {
 	if err != nil {
 		return r, fmt.Errorf("%w: %s", err, &errs)
 	}
-	return r, json.Unmarshal(out, &r)
+	err = json.Unmarshal(out, &r)
+	return r, err
 }
 
 // The subtests run one after the other: each takes free ports some time before its nodes listen there.
