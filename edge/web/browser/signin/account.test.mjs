@@ -66,6 +66,19 @@ test('a link with a token of another user asks before it changes the account', a
   await carol.leave();
 });
 
+test('a link signs the user in although the browser has a token that is refused', async () => {
+  const bob = await open('bob');
+  const { page } = bob;
+  await page.evaluate((link) => {
+    sessionStorage.setItem('parley.token', '"nobody"');
+    history.replaceState(null, '', link);
+  }, `/#token=${tokenOf('carol')}`);
+  await page.reload();
+  await page.locator('main.signin').getByRole('button', { name: 'Sign in as carol' }).click();
+  await page.locator('.me strong', { hasText: 'carol' }).waitFor();
+  await bob.leave();
+});
+
 test('a page whose version is no longer served reloads, but not endlessly', async () => {
   let served = 0;
   let old = 1; // how many times more the page is one of before

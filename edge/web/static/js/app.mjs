@@ -32,6 +32,7 @@ const tab = new Store(storage('sessionStorage'));
 const tokens = new Tokens(store, tab);
 moveFormer(tab, store);
 let running = null; // what the signed-in user has open
+let linked = null; // the token of a link, until the user has said whether to take it
 let asked = 0; // how often the server was asked who is signed in
 
 function storage(name) {
@@ -61,35 +62,50 @@ function arrive() {
   const told = tokenIn(location.hash, tab);
   settings.set('view', new URLSearchParams(location.hash.slice(1)).get('view')); // the links of parley dev turn the network view on
   if (told) history.replaceState(history.state, '', location.pathname + addressOf(running?.client.open));
-  const accept = () => {
-    tokens.set(told.token);
-    enter();
-  };
   if (told?.expected) {
-    accept();
+    accept(told.token);
     return;
   }
+  if (told) linked = told.token;
   if (!running) enter();
-  if (!told) return;
+  else if (told) askAboutLink();
+}
+
+function accept(token) {
+  linked = null;
+  tokens.set(token);
+  enter();
+}
+
+// askAboutLink asks whether to take the token of a link: in a dialog if a user is signed in, and otherwise in place of the page.
+function askAboutLink() {
+  const token = linked;
   const current = tokens.get();
-  const form = question(told.token, current && (userOf(current) || 'signed in'), accept, () => { if (!current) enter(); });
-  if (current) return;
+  const forget = () => { if (linked === token) linked = null; };
+  const form = question(token, current && (userOf(current) || 'signed in'), () => accept(token), () => {
+    forget();
+    if (!current) enter();
+  });
+  if (current) {
+    form.addEventListener('close', forget);
+    return;
+  }
   asked++; // no answer replaces the question
   root.replaceChildren(form);
   root.querySelector('[autofocus]').focus();
 }
 
 // enter begins with the token that is kept, or with the session of this browser, unless that was refused. Otherwise it asks for one.
+// An open question about a link stays: the token that is kept may be refused meanwhile.
 async function enter(message = '', refused = null) {
   running?.stop();
   running = null;
   for (const box of document.querySelectorAll('dialog')) box.remove();
   const token = tokens.get();
-  if (token) {
-    running = start(token);
-    return;
-  }
-  document.title = 'Parley';
+  if (token) running = start(token);
+  else document.title = 'Parley';
+  if (linked) askAboutLink();
+  if (token || linked) return;
   if (single) {
     const turn = ++asked;
     const found = await session();
@@ -100,10 +116,7 @@ async function enter(message = '', refused = null) {
       return;
     }
   }
-  root.replaceChildren(signIn(message, tab, (pasted) => {
-    tokens.set(pasted);
-    enter();
-  }));
+  root.replaceChildren(signIn(message, tab, accept));
   root.querySelector('[autofocus]').focus();
 }
 
