@@ -68,7 +68,7 @@ func (ix *indexer) run(ctx context.Context) {
 	for {
 		err := ix.update(ctx)
 		ix.close()
-		if ctx.Err() != nil || ix.replica.Read(func(state.Reader) error { return nil }) != nil {
+		if ix.hasEnded(ctx) {
 			return
 		}
 		if needsRebuild(err) {
@@ -83,6 +83,11 @@ func (ix *indexer) run(ctx context.Context) {
 			return
 		}
 	}
+}
+
+// hasEnded reports whether the indexer was stopped or its shard was closed, as when the voter is removed.
+func (ix *indexer) hasEnded(ctx context.Context) bool {
+	return ctx.Err() != nil || ix.replica.Read(func(state.Reader) error { return nil }) != nil
 }
 
 // reportFailure records why the index is not kept up to date, and logs it once.
@@ -153,9 +158,10 @@ func (ix *indexer) update(ctx context.Context) error {
 		case errors.Is(err, errStateBehind):
 			ix.failure.Store(&err)
 		default: // the disk or the database fails, or the state was replaced
-			if ctx.Err() == nil {
-				ix.reportFailure(err)
+			if ix.hasEnded(ctx) {
+				return err
 			}
+			ix.reportFailure(err)
 			retry.Sleep(ctx, pausedInterval)
 		}
 		if time.Since(flushed) > flushInterval && ix.checkDisk() == nil {
