@@ -26,7 +26,6 @@ func TestMessageIsInOneDigestWhicheverRegionServesTheUser(t *testing.T) {
 		// say sends a message, and waits until some regions know that it is for the next digest.
 		say := func(from, text string, knownIn ...string) event.ID {
 			t.Helper()
-			time.Sleep(time.Minute) // virtual time: a shard requests a user's digest once a minute
 			id := w.sites[from].say(w.tea.id, "cid", text)
 			for _, name := range knownIn {
 				w.waitForNotice(name, func(n *logpb.Notice) bool { return logpb.ToCursor(n.GetNotified()).Get(id.Origin) >= id.Seq })
@@ -45,7 +44,7 @@ func TestMessageIsInOneDigestWhicheverRegionServesTheUser(t *testing.T) {
 			}
 			require.Equal(t, "ann@example.net", digest.To)
 			require.Equal(t, want, texts)
-			time.Sleep(30 * time.Second) // virtual time, in which another region would repeat it
+			time.Sleep(2 * notify.Delay) // virtual time, in which another region would repeat it
 			require.Zero(t, server.Received(), "digests after the one with %s", want[0])
 		}
 

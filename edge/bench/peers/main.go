@@ -98,7 +98,7 @@ func parseLoads(workloads, rates string, duration time.Duration) (loads []load, 
 		case "fanout":
 			loads = append(loads, load{workload: workload, connections: 1000, members: 1000, rate: 10, duration: duration})
 		case "idle":
-			loads = append(loads, load{workload: workload, connections: 9500, rate: 2000, duration: duration})
+			loads = append(loads, load{workload: workload, connections: 9500, rate: 1000, duration: duration})
 		default:
 			return nil, fmt.Errorf("-workloads: %q: want rooms, fanout or idle", workload)
 		}
