@@ -211,7 +211,7 @@ func (p *processes) report(o *benchOptions, result *bench.Result) *serverUsage {
 	s := &serverUsage{CPUSeconds: cpu, Cores: cpu / p.measured.at.Sub(p.began.at).Seconds(), ResidentBytes: p.measured.resident}
 	if o.members > 0 {
 		s.CPUMicrosPerDelivery = s.CPUSeconds * 1e6 / float64(max(result.Delivered, 1))
-	} else {
+	} else if !o.kill { // the memory of the killed node is missing
 		s.BytesPerConnection = (p.measured.resident - p.idle.resident) / o.connections
 	}
 	return s

@@ -55,8 +55,8 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // so that a second signal ends the program at once
 	root := newRoot()
-	if c, _, err := root.Find(os.Args[1:]); err == nil && (c.Name() == "serve" || c.Name() == "dev") {
-		tuneRuntime() // here, because tests run commands in their own process
+	if c, _, err := root.Find(os.Args[1:]); err == nil {
+		tuneRuntime(c.Name()) // not in the commands, which tests run in their own process
 	}
 	os.Exit(execute(ctx, root))
 }

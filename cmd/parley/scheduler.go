@@ -16,10 +16,16 @@ const (
 	timerSlack = time.Millisecond
 )
 
-// tuneRuntime sets up the Go runtime for serving clients.
-func tuneRuntime() {
+// tuneRuntime sets up the Go runtime for a command, if that runs nodes.
+func tuneRuntime(command string) {
+	switch command {
+	case "serve":
+		setTimerSlack(timerSlack)
+	case "dev": // the slack would add to the delays that it simulates
+	default:
+		return
+	}
 	tuneGC()
-	setTimerSlack(timerSlack)
 	if n := procsFor(runtime.GOMAXPROCS(0), runtime.NumCPU(), os.Getenv("GOMAXPROCS") != ""); n > 0 {
 		runtime.GOMAXPROCS(n)
 	}

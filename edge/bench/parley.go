@@ -185,7 +185,7 @@ func (c *parleyConn) readFrame() error {
 		}
 		return fmt.Errorf("the service answers %s: %s", f.Code, f.Message)
 	case *wire.Gap:
-		return errors.New("the service does not replay the missed events: interrupt fewer connections at once")
+		return errors.New("the client is too far behind for the service to replay the missed events: want a lower --rate or --resumes")
 	case *wire.Goaway:
 		return fmt.Errorf("the service disconnects its clients: %s", f.Reason)
 	case *wire.OK:
