@@ -32,7 +32,7 @@ func tuneRuntime(command string) {
 }
 
 // procsFor returns the value for GOMAXPROCS, or 0 to keep the present one: if the operator has chosen it, or if the runtime has
-// lowered it for the quota of a control group, which more threads would use up in bursts.
+// set it below the number of processors for the quota of a control group, which more threads would use up in bursts.
 func procsFor(present, processors int, isChosen bool) int {
 	if isChosen || present < processors {
 		return 0

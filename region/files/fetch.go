@@ -105,7 +105,7 @@ func (f *Files) fetch(ctx context.Context, id string) (event.File, error) {
 	if err == nil {
 		err = f.checkNotDeleted(ctx, id)
 	}
-	if err != nil {
+	if err != nil { // also if the log does not answer: the copy may be that of a deleted file, and a later request fetches it again
 		return event.File{}, errors.Join(err, f.remove(context.WithoutCancel(ctx), id)) // Clean finds what remains of a deleted file
 	}
 	f.countCopy(ctx, file.Size)

@@ -5,17 +5,22 @@ import (
 	"time"
 )
 
-// warnAfter is how long an operation must fail before that is a warning. Restarts and elections take less.
-const warnAfter = time.Minute
+const (
+	// warnAfter is how long an operation must fail before that is a warning. Restarts and elections take less.
+	warnAfter = time.Minute
+	// lineInterval is the least time between two errors in the log. The text of some differs each time, such as by a port.
+	lineInterval = 30 * time.Second
+)
 
-// FailureLog logs the failures of an operation that is repeated. It logs each new error at INFO, warns once when the
+// FailureLog logs the failures of an operation that is repeated. It logs new errors at INFO, warns once when the
 // operation has failed for a minute, and logs the success after a warning. It is not safe for concurrent use.
 type FailureLog struct {
 	log     *slog.Logger
 	message string
 
 	since     time.Time // of the first failure after a success; zero while the operation succeeds
-	lastError string
+	lastError string    // in the log
+	loggedAt  time.Time
 	hasWarned bool
 }
 
@@ -33,18 +38,20 @@ func (f *FailureLog) Record(err error, args ...any) {
 		f.Reset()
 		return
 	}
-	isNew := f.since.IsZero() || err.Error() != f.lastError
+	isNew := f.since.IsZero() || err.Error() != f.lastError && time.Since(f.loggedAt) >= lineInterval
 	if f.since.IsZero() {
 		f.since = time.Now()
 	}
-	f.lastError = err.Error()
 	switch lasted := time.Since(f.since); {
 	case !f.hasWarned && lasted >= warnAfter:
 		f.hasWarned = true
 		f.log.With(args...).Warn(f.message, "err", err, "failing_for", lasted.Round(time.Second))
 	case isNew:
 		f.log.With(args...).Info(f.message, "err", err)
+	default:
+		return
 	}
+	f.lastError, f.loggedAt = err.Error(), time.Now()
 }
 
 // Reset forgets the failures, for a caller that no longer attempts the operation.

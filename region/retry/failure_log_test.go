@@ -22,7 +22,8 @@ func TestALastingFailureIsOneWarning(t *testing.T) {
 				Sleep(t.Context(), time.Second)
 			}
 		}
-		fail("brief", 50)
+		fail("brief", 5)
+		fail("the same, from another port", 20)
 		failures.Record(nil)
 		fail("refused", 30)
 		fail("timeout", 570)

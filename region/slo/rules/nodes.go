@@ -89,7 +89,7 @@ func (w *writer) disks() []nodeAlert {
 	}
 	// The leader of a shard exports its backlogs. An alert must outlast a change of the leader, and the time without one.
 	ofLeader := func(by, metric string) string {
-		return fmt.Sprintf("max by (region, %s) (max_over_time(%s[%s]))", by, metric, w.time(2*time.Minute))
+		return fmt.Sprintf("max by (region, %s) (last_over_time(%s[%s]))", by, metric, w.time(2*time.Minute))
 	}
 	behind := fmt.Sprint(" > ", 600/max(1, w.Shorten))
 	late := "time() - max by (region) (parley_backup_timestamp_seconds) > 2 * max by (region) (parley_backup_interval_seconds)"

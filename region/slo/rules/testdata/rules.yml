@@ -289,7 +289,7 @@ groups:
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleycommitslow"
           summary: Commits in {{ $labels.region }} take {{ $value | humanizeDuration }}
       - alert: ParleyStoreBehind
-        expr: max by (region, shard) (max_over_time(parley_store_lag_seconds[2m])) > 600
+        expr: max by (region, shard) (last_over_time(parley_store_lag_seconds[2m])) > 600
         for: 5m
         labels:
           severity: ticket
@@ -298,7 +298,7 @@ groups:
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleystorebehind"
           summary: The database of {{ $labels.region }} is {{ $value | humanizeDuration }} behind
       - alert: ParleyStoreNearLimit
-        expr: max by (region, shard) (max_over_time(parley_store_lag_bytes[2m])) / max by (region, shard) (max_over_time(parley_store_limit_bytes[2m])) > 0.7
+        expr: max by (region, shard) (last_over_time(parley_store_lag_bytes[2m])) / max by (region, shard) (last_over_time(parley_store_limit_bytes[2m])) > 0.7
         for: 1m
         labels:
           severity: page
@@ -307,7 +307,7 @@ groups:
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleystorenearlimit"
           summary: The database backlog of shard {{ $labels.shard }} of {{ $labels.region }} is {{ $value | humanizePercentage }} full
       - alert: ParleyExportBehind
-        expr: max by (region, target) (max_over_time(parley_export_lag_seconds[2m])) > 600
+        expr: max by (region, target) (last_over_time(parley_export_lag_seconds[2m])) > 600
         for: 5m
         labels:
           severity: ticket
