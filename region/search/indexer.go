@@ -117,7 +117,7 @@ func (ix *indexer) close() {
 }
 
 // errEmptyLog means that the region has not started yet, or that this voter is about to get its log.
-var errEmptyLog = fmt.Errorf("%w: the log is empty", commitlog.ErrUnavailable)
+var errEmptyLog = fmt.Errorf("%w: this voter waits for its copy of the log", commitlog.ErrUnavailable)
 
 // errOtherLog means that the index does not belong to the present log, or has an earlier format.
 var errOtherLog = errors.New("it does not belong to the present log")

@@ -79,6 +79,25 @@ test('a link signs the user in although the browser has a token that is refused'
   await bob.leave();
 });
 
+test('other tabs are signed out with the user, and not with a token that is refused', async () => {
+  const bob = await open('bob');
+  const { page } = bob;
+  const other = await page.context().newPage();
+  await other.goto(PAGE);
+  await other.locator('.me').waitFor();
+  await page.evaluate(() => {
+    window.removal = new Promise((resolve) => { window.addEventListener('storage', ({ key }) => { if (key === 'parley.token') resolve(); }); });
+  });
+  await other.evaluate(() => localStorage.removeItem('parley.token')); // as a tab does whose token is refused
+  await page.evaluate(() => window.removal);
+  assert.equal(await page.locator('.me strong').count(), 1);
+  await other.locator('.me').click();
+  await other.getByRole('button', { name: 'Sign out', exact: true }).click();
+  await page.getByRole('textbox', { name: 'Token' }).waitFor();
+  await other.close();
+  await bob.leave();
+});
+
 test('a page whose version is no longer served reloads, but not endlessly', async () => {
   let served = 0;
   let old = 1; // how many times more the page is one of before

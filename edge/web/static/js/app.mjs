@@ -12,7 +12,7 @@ import { uuid } from './random.mjs';
 import { endSession, isCookie, session } from './session.mjs';
 import * as settings from './settings.mjs';
 import { moveFormer, Store } from './store.mjs';
-import { tokenIn, Tokens, userOf } from './token.mjs';
+import { SIGNED_OUT, tokenIn, Tokens, userOf } from './token.mjs';
 import { invited } from './view_invitations.mjs';
 import { isControl, shortcuts } from './view_keys.mjs';
 import { ListView } from './view_list.mjs';
@@ -269,6 +269,7 @@ function start(token) {
         }
         client.forget();
         archive.remove();
+        tokens.tellSignOut(userOf(token));
         signedOut('');
       });
     },
@@ -328,7 +329,7 @@ function start(token) {
   });
   store.onRemoved((name, former) => {
     client.outbox.removed(name);
-    if (name === 'token' && userOf(former) === userOf(token)) signedOut('');
+    if (name === SIGNED_OUT && former === userOf(token)) signedOut('');
     else changed();
   }, stopped.signal);
   // The network view shows which regions can be reached by now.

@@ -34,6 +34,9 @@ export function tokenIn(fragment, store) {
   return { token, expected: state !== null && told.get('state') === state };
 }
 
+// SIGNED_OUT is the name in the store whose removal tells other tabs that the user in its value has signed out.
+export const SIGNED_OUT = 'signed-out';
+
 // Tokens keeps the user signed in: in all tabs of this browser, and after its next start. A tab keeps the user that it began with,
 // so that two tabs can have two users. A new tab has the user who signed in last.
 export class Tokens {
@@ -53,6 +56,12 @@ export class Tokens {
     this.tab.set('out', null);
     this.tab.set('token', token);
     this.store.set('token', token);
+  }
+
+  // tellSignOut signs a user out in the other tabs. The removal of a token does not: they may have a valid one.
+  tellSignOut(user) {
+    this.store.set(SIGNED_OUT, user);
+    this.store.set(SIGNED_OUT, null);
   }
 
   // forget removes a token that is not valid. A newer one of the same user stays, unless the user signs out.
