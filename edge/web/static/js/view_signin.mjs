@@ -43,7 +43,7 @@ function pasted(problem, onToken) {
       h('p', {}, 'Open the link that you were given, or paste its token here.'),
       h('label', { for: 'token' }, 'Token'),
       field,
-      h('p', { class: 'hint', id: 'token-hint' }, 'It stays in this tab.'),
+      h('p', { class: 'hint', id: 'token-hint' }, 'This browser keeps it until you sign out.'),
       problem,
       h('button', { class: 'primary', type: 'submit' }, 'Sign in'),
     ],
