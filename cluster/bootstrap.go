@@ -30,10 +30,10 @@ type shardBootstrap struct {
 // Bootstrap implements commitlog.Peers. Voters without a log wait for each other. When all are ready, the first by
 // name bootstraps the log, and the others join it. A voter that has lost its log could vote twice in a term, so the
 // others must admit it again.
-func (p raftPeers) Bootstrap(ctx context.Context, shard int) (commitlog.BootstrapPlan, error) {
+func (p raftPeers) Bootstrap(ctx context.Context, shard int) (_ commitlog.BootstrapPlan, err error) {
 	dir := filepath.Join(p.cluster.cfg.Log.Dir, "shard-"+strconv.Itoa(shard))
 	f := &shardBootstrap{markFile: filepath.Join(dir, "founded"), started: make(chan struct{})}
-	_, err := os.Stat(f.markFile)
+	_, err = os.Stat(f.markFile)
 	hasMark := err == nil
 	p.cluster.mu.Lock()
 	p.cluster.bootstrapping[shard] = f
@@ -42,6 +42,11 @@ func (p raftPeers) Bootstrap(ctx context.Context, shard int) (commitlog.Bootstra
 	var none commitlog.BootstrapPlan
 	p.cluster.cfg.Members.JoinNow() // a voter that has lost its disk may not know any other node yet
 	failures := retry.NewFailureLog(p.cluster.cfg.Logger.With("shard", shard), "waiting for other voters")
+	defer func() {
+		if err == nil {
+			failures.Record(nil)
+		}
+	}()
 	for {
 		othersHaveLog, missing := p.poll(ctx, shard, voters, false)
 		reason := "all voters must run to bootstrap the log"

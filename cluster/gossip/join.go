@@ -13,8 +13,8 @@ import (
 	"github.com/parley-chat/parley/region/retry"
 )
 
-// keepJoining joins repeatedly until ctx ends. It logs the addresses that do not answer, and the nodes with other keys, when
-// they change.
+// keepJoining joins repeatedly until ctx ends. It logs the addresses that do not answer as a FailureLog does, and the nodes
+// with other keys when they change.
 func (m *Members) keepJoining(ctx context.Context) {
 	var loggedKeys []string
 	failures := retry.NewFailureLog(m.log, "gossip.join: no answer: the nodes are down, unreachable, or of another region")

@@ -41,7 +41,10 @@ func (s *Store) Backlog(ctx context.Context, shard int) (b Backlog, known bool) 
 // resumeBacklog takes the backlog of the former leader from the log, because the database may be unavailable. The position
 // only describes the backlog: trimming and compaction wait for the database, which may have been restored meanwhile.
 func (w *writer) resumeBacklog(ctx context.Context) {
-	p, _ := w.shard.StorePosition(ctx) // after an error the backlog counts from the first row, and from now
+	p, err := w.shard.StorePosition(ctx)
+	if err != nil && ctx.Err() == nil {
+		w.log.Warn("cannot read the database's position from the log: the backlog may be wrong until the database answers", "err", err)
+	}
 	since := time.Now()
 	if p.UnstoredSince > 0 {
 		since = since.Add(-max(0, time.Since(time.UnixMilli(p.UnstoredSince))))
