@@ -44,7 +44,9 @@ auth: { keys: [ { alg: HS256, secret_file: %s } ] }
 	}
 	require.Contains(t, strings.SplitN(said, "\n", 2)[0], `"msg":"node starting"`)
 	start := lines["node starting"]
-	require.Equal(t, version(), start["version"])
+	printed, err := output(t, program(t, "version")) // unlike this test, the program may be built with its commit
+	require.NoError(t, err)
+	require.Contains(t, printed, fmt.Sprintf("parley %s,", start["version"]))
 	require.Equal(t, "us-east", start["region"])
 	require.Equal(t, "127.0.0.1:1/parley", start["database"])
 	require.NotContains(t, said, "hushhush")
