@@ -814,8 +814,11 @@ func (x *ForwardedQuery) GetAfter() []byte {
 
 // FilesQuery asks which messages use some files.
 type FilesQuery struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Ids           []string               `protobuf:"bytes,1,rep,name=ids,proto3" json:"ids,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Ids   []string               `protobuf:"bytes,1,rep,name=ids,proto3" json:"ids,omitempty"`
+	// With a limit, the reply instead has the IDs of that many files that messages use, in their order.
+	Limit         uint32 `protobuf:"varint,930,opt,name=limit,proto3" json:"limit,omitempty"`
+	After         string `protobuf:"bytes,931,opt,name=after,proto3" json:"after,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -855,6 +858,20 @@ func (x *FilesQuery) GetIds() []string {
 		return x.Ids
 	}
 	return nil
+}
+
+func (x *FilesQuery) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+func (x *FilesQuery) GetAfter() string {
+	if x != nil {
+		return x.After
+	}
+	return ""
 }
 
 // NotificationsQuery reads the settings for notifications of users, or the notices of one user.
@@ -2600,10 +2617,12 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\rasked_regions\x18\x9e\x05 \x03(\tR\faskedRegions\">\n" +
 	"\x0eForwardedQuery\x12\x16\n" +
 	"\x06author\x18\x01 \x01(\tR\x06author\x12\x14\n" +
-	"\x05after\x18\x02 \x01(\fR\x05after\"\x1e\n" +
+	"\x05after\x18\x02 \x01(\fR\x05after\"L\n" +
 	"\n" +
 	"FilesQuery\x12\x10\n" +
-	"\x03ids\x18\x01 \x03(\tR\x03ids\"I\n" +
+	"\x03ids\x18\x01 \x03(\tR\x03ids\x12\x15\n" +
+	"\x05limit\x18\xa2\a \x01(\rR\x05limit\x12\x15\n" +
+	"\x05after\x18\xa3\a \x01(\tR\x05after\"I\n" +
 	"\x12NotificationsQuery\x12\x14\n" +
 	"\x05users\x18\x01 \x03(\tR\x05users\x12\x1d\n" +
 	"\n" +

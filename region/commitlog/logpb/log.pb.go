@@ -322,12 +322,18 @@ func (x *File) GetPreview() []byte {
 
 // FileUse is the use of a file by a message.
 type FileUse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"` // of the file
-	Conv          []byte                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
-	Deleted       bool                   `protobuf:"varint,3,opt,name=deleted,proto3" json:"deleted,omitempty"` // the message was deleted
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Id      string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"` // of the file
+	Conv    []byte                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
+	Deleted bool                   `protobuf:"varint,3,opt,name=deleted,proto3" json:"deleted,omitempty"`  // the message was deleted
+	Message string                 `protobuf:"bytes,930,opt,name=message,proto3" json:"message,omitempty"` // its ID
+	// The following fields are set only for a message that is not deleted.
+	Owner          string   `protobuf:"bytes,931,opt,name=owner,proto3" json:"owner,omitempty"`                                         // who uploaded the file; empty if the message was dropped with its replica
+	Zone           string   `protobuf:"bytes,934,opt,name=zone,proto3" json:"zone,omitempty"`                                           // of a pinned room
+	AllowedRegions []string `protobuf:"bytes,932,rep,name=allowed_regions,json=allowedRegions,proto3" json:"allowed_regions,omitempty"` // likewise
+	HasMembers     bool     `protobuf:"varint,933,opt,name=has_members,json=hasMembers,proto3" json:"has_members,omitempty"`            // the conversation has a member whose home or next home is this region
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *FileUse) Reset() {
@@ -377,6 +383,41 @@ func (x *FileUse) GetConv() []byte {
 func (x *FileUse) GetDeleted() bool {
 	if x != nil {
 		return x.Deleted
+	}
+	return false
+}
+
+func (x *FileUse) GetMessage() string {
+	if x != nil {
+		return x.Message
+	}
+	return ""
+}
+
+func (x *FileUse) GetOwner() string {
+	if x != nil {
+		return x.Owner
+	}
+	return ""
+}
+
+func (x *FileUse) GetZone() string {
+	if x != nil {
+		return x.Zone
+	}
+	return ""
+}
+
+func (x *FileUse) GetAllowedRegions() []string {
+	if x != nil {
+		return x.AllowedRegions
+	}
+	return nil
+}
+
+func (x *FileUse) GetHasMembers() bool {
+	if x != nil {
+		return x.HasMembers
 	}
 	return false
 }
@@ -5328,11 +5369,17 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x04size\x18\x04 \x01(\x03R\x04size\x12\x14\n" +
 	"\x05width\x18\x05 \x01(\rR\x05width\x12\x16\n" +
 	"\x06height\x18\x06 \x01(\rR\x06height\x12\x18\n" +
-	"\apreview\x18\a \x01(\fR\apreview\"G\n" +
+	"\apreview\x18\a \x01(\fR\apreview\"\xda\x01\n" +
 	"\aFileUse\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\fR\x04conv\x12\x18\n" +
-	"\adeleted\x18\x03 \x01(\bR\adeleted\"D\n" +
+	"\adeleted\x18\x03 \x01(\bR\adeleted\x12\x19\n" +
+	"\amessage\x18\xa2\a \x01(\tR\amessage\x12\x15\n" +
+	"\x05owner\x18\xa3\a \x01(\tR\x05owner\x12\x13\n" +
+	"\x04zone\x18\xa6\a \x01(\tR\x04zone\x12(\n" +
+	"\x0fallowed_regions\x18\xa4\a \x03(\tR\x0eallowedRegions\x12 \n" +
+	"\vhas_members\x18\xa5\a \x01(\bR\n" +
+	"hasMembers\"D\n" +
 	"\x06Member\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x12\x12\n" +

@@ -105,6 +105,7 @@ type ReadRequest struct {
 	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	Offset        int64                  `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`                     // where the content begins
 	MaxBytes      int64                  `protobuf:"varint,3,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"` // of a larger file, send only the description; 0 for no limit
+	IsUsed        bool                   `protobuf:"varint,930,opt,name=is_used,json=isUsed,proto3" json:"is_used,omitempty"`     // the caller knows a message with the file, so a cached copy will do
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -158,6 +159,13 @@ func (x *ReadRequest) GetMaxBytes() int64 {
 		return x.MaxBytes
 	}
 	return 0
+}
+
+func (x *ReadRequest) GetIsUsed() bool {
+	if x != nil {
+		return x.IsUsed
+	}
+	return false
 }
 
 type UsedRequest struct {
@@ -376,6 +384,403 @@ func (x *FileList) GetOnlyDeleted() bool {
 	return false
 }
 
+type LocateRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Ids           []string               `protobuf:"bytes,1,rep,name=ids,proto3" json:"ids,omitempty"`
+	OnlyUses      bool                   `protobuf:"varint,2,opt,name=only_uses,json=onlyUses,proto3" json:"only_uses,omitempty"` // answer from the log, without asking the file storage
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LocateRequest) Reset() {
+	*x = LocateRequest{}
+	mi := &file_region_files_filespb_files_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LocateRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LocateRequest) ProtoMessage() {}
+
+func (x *LocateRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_region_files_filespb_files_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LocateRequest.ProtoReflect.Descriptor instead.
+func (*LocateRequest) Descriptor() ([]byte, []int) {
+	return file_region_files_filespb_files_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *LocateRequest) GetIds() []string {
+	if x != nil {
+		return x.Ids
+	}
+	return nil
+}
+
+func (x *LocateRequest) GetOnlyUses() bool {
+	if x != nil {
+		return x.OnlyUses
+	}
+	return false
+}
+
+type LocateReply struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Uses          []*logpb.FileUse       `protobuf:"bytes,1,rep,name=uses,proto3" json:"uses,omitempty"`
+	Holdings      []*Holding             `protobuf:"bytes,2,rep,name=holdings,proto3" json:"holdings,omitempty"`
+	StorageFailed bool                   `protobuf:"varint,3,opt,name=storage_failed,json=storageFailed,proto3" json:"storage_failed,omitempty"` // the holdings are unknown
+	Generation    string                 `protobuf:"bytes,4,opt,name=generation,proto3" json:"generation,omitempty"`                             // changes when the region's log or file storage is replaced
+	Zones         []string               `protobuf:"bytes,5,rep,name=zones,proto3" json:"zones,omitempty"`                                       // those whose rooms the region may hold
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LocateReply) Reset() {
+	*x = LocateReply{}
+	mi := &file_region_files_filespb_files_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LocateReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LocateReply) ProtoMessage() {}
+
+func (x *LocateReply) ProtoReflect() protoreflect.Message {
+	mi := &file_region_files_filespb_files_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LocateReply.ProtoReflect.Descriptor instead.
+func (*LocateReply) Descriptor() ([]byte, []int) {
+	return file_region_files_filespb_files_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *LocateReply) GetUses() []*logpb.FileUse {
+	if x != nil {
+		return x.Uses
+	}
+	return nil
+}
+
+func (x *LocateReply) GetHoldings() []*Holding {
+	if x != nil {
+		return x.Holdings
+	}
+	return nil
+}
+
+func (x *LocateReply) GetStorageFailed() bool {
+	if x != nil {
+		return x.StorageFailed
+	}
+	return false
+}
+
+func (x *LocateReply) GetGeneration() string {
+	if x != nil {
+		return x.Generation
+	}
+	return ""
+}
+
+func (x *LocateReply) GetZones() []string {
+	if x != nil {
+		return x.Zones
+	}
+	return nil
+}
+
+// Holding is a file in the file storage of a region.
+type Holding struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	File          *logpb.File            `protobuf:"bytes,1,opt,name=file,proto3" json:"file,omitempty"`
+	Owner         string                 `protobuf:"bytes,2,opt,name=owner,proto3" json:"owner,omitempty"`                  // empty in a copy that an earlier version has cached
+	IsKept        bool                   `protobuf:"varint,3,opt,name=is_kept,json=isKept,proto3" json:"is_kept,omitempty"` // otherwise it is only cached
+	Convs         [][]byte               `protobuf:"bytes,4,rep,name=convs,proto3" json:"convs,omitempty"`                  // the conversations in which the region last saw a message with it
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Holding) Reset() {
+	*x = Holding{}
+	mi := &file_region_files_filespb_files_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Holding) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Holding) ProtoMessage() {}
+
+func (x *Holding) ProtoReflect() protoreflect.Message {
+	mi := &file_region_files_filespb_files_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Holding.ProtoReflect.Descriptor instead.
+func (*Holding) Descriptor() ([]byte, []int) {
+	return file_region_files_filespb_files_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *Holding) GetFile() *logpb.File {
+	if x != nil {
+		return x.File
+	}
+	return nil
+}
+
+func (x *Holding) GetOwner() string {
+	if x != nil {
+		return x.Owner
+	}
+	return ""
+}
+
+func (x *Holding) GetIsKept() bool {
+	if x != nil {
+		return x.IsKept
+	}
+	return false
+}
+
+func (x *Holding) GetConvs() [][]byte {
+	if x != nil {
+		return x.Convs
+	}
+	return nil
+}
+
+type SettleRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SettleRequest) Reset() {
+	*x = SettleRequest{}
+	mi := &file_region_files_filespb_files_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SettleRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SettleRequest) ProtoMessage() {}
+
+func (x *SettleRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_region_files_filespb_files_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SettleRequest.ProtoReflect.Descriptor instead.
+func (*SettleRequest) Descriptor() ([]byte, []int) {
+	return file_region_files_filespb_files_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *SettleRequest) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+type SettleReply struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	IsKeeper      bool                   `protobuf:"varint,1,opt,name=is_keeper,json=isKeeper,proto3" json:"is_keeper,omitempty"` // the region has the file, and will keep it
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SettleReply) Reset() {
+	*x = SettleReply{}
+	mi := &file_region_files_filespb_files_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SettleReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SettleReply) ProtoMessage() {}
+
+func (x *SettleReply) ProtoReflect() protoreflect.Message {
+	mi := &file_region_files_filespb_files_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SettleReply.ProtoReflect.Descriptor instead.
+func (*SettleReply) Descriptor() ([]byte, []int) {
+	return file_region_files_filespb_files_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *SettleReply) GetIsKeeper() bool {
+	if x != nil {
+		return x.IsKeeper
+	}
+	return false
+}
+
+type DependingRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	LeavingRegion string                 `protobuf:"bytes,1,opt,name=leaving_region,json=leavingRegion,proto3" json:"leaving_region,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DependingRequest) Reset() {
+	*x = DependingRequest{}
+	mi := &file_region_files_filespb_files_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DependingRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DependingRequest) ProtoMessage() {}
+
+func (x *DependingRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_region_files_filespb_files_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DependingRequest.ProtoReflect.Descriptor instead.
+func (*DependingRequest) Descriptor() ([]byte, []int) {
+	return file_region_files_filespb_files_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *DependingRequest) GetLeavingRegion() string {
+	if x != nil {
+		return x.LeavingRegion
+	}
+	return ""
+}
+
+type DependingReply struct {
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Remaining      int64                  `protobuf:"varint,1,opt,name=remaining,proto3" json:"remaining,omitempty"`
+	RemainingBytes int64                  `protobuf:"varint,2,opt,name=remaining_bytes,json=remainingBytes,proto3" json:"remaining_bytes,omitempty"`
+	Lost           int64                  `protobuf:"varint,3,opt,name=lost,proto3" json:"lost,omitempty"`
+	LostExamples   []*logpb.FileUse       `protobuf:"bytes,4,rep,name=lost_examples,json=lostExamples,proto3" json:"lost_examples,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *DependingReply) Reset() {
+	*x = DependingReply{}
+	mi := &file_region_files_filespb_files_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DependingReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DependingReply) ProtoMessage() {}
+
+func (x *DependingReply) ProtoReflect() protoreflect.Message {
+	mi := &file_region_files_filespb_files_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DependingReply.ProtoReflect.Descriptor instead.
+func (*DependingReply) Descriptor() ([]byte, []int) {
+	return file_region_files_filespb_files_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *DependingReply) GetRemaining() int64 {
+	if x != nil {
+		return x.Remaining
+	}
+	return 0
+}
+
+func (x *DependingReply) GetRemainingBytes() int64 {
+	if x != nil {
+		return x.RemainingBytes
+	}
+	return 0
+}
+
+func (x *DependingReply) GetLost() int64 {
+	if x != nil {
+		return x.Lost
+	}
+	return 0
+}
+
+func (x *DependingReply) GetLostExamples() []*logpb.FileUse {
+	if x != nil {
+		return x.LostExamples
+	}
+	return nil
+}
+
 var File_region_files_filespb_files_proto protoreflect.FileDescriptor
 
 const file_region_files_filespb_files_proto_rawDesc = "" +
@@ -386,11 +791,12 @@ const file_region_files_filespb_files_proto_rawDesc = "" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x16\n" +
 	"\x06offset\x18\x03 \x01(\x03R\x06offset\x12\x1a\n" +
 	"\bfinished\x18\x04 \x01(\bR\bfinished\x12\x12\n" +
-	"\x04data\x18\x05 \x01(\fR\x04data\"R\n" +
+	"\x04data\x18\x05 \x01(\fR\x04data\"l\n" +
 	"\vReadRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x03R\x06offset\x12\x1b\n" +
-	"\tmax_bytes\x18\x03 \x01(\x03R\bmaxBytes\"W\n" +
+	"\tmax_bytes\x18\x03 \x01(\x03R\bmaxBytes\x12\x18\n" +
+	"\ais_used\x18\xa2\a \x01(\bR\x06isUsed\"W\n" +
 	"\vUsedRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\fR\x04conv\x12$\n" +
@@ -403,7 +809,34 @@ const file_region_files_filespb_files_proto_rawDesc = "" +
 	"\x06offset\x18\x03 \x01(\x03R\x06offset\"@\n" +
 	"\bFileList\x12\x10\n" +
 	"\x03ids\x18\x01 \x03(\tR\x03ids\x12\"\n" +
-	"\fonly_deleted\x18\xd2\x06 \x01(\bR\vonlyDeleted2\xf3\x03\n" +
+	"\fonly_deleted\x18\xd2\x06 \x01(\bR\vonlyDeleted\">\n" +
+	"\rLocateRequest\x12\x10\n" +
+	"\x03ids\x18\x01 \x03(\tR\x03ids\x12\x1b\n" +
+	"\tonly_uses\x18\x02 \x01(\bR\bonlyUses\"\xcc\x01\n" +
+	"\vLocateReply\x12*\n" +
+	"\x04uses\x18\x01 \x03(\v2\x16.parley.log.v1.FileUseR\x04uses\x124\n" +
+	"\bholdings\x18\x02 \x03(\v2\x18.parley.files.v1.HoldingR\bholdings\x12%\n" +
+	"\x0estorage_failed\x18\x03 \x01(\bR\rstorageFailed\x12\x1e\n" +
+	"\n" +
+	"generation\x18\x04 \x01(\tR\n" +
+	"generation\x12\x14\n" +
+	"\x05zones\x18\x05 \x03(\tR\x05zones\"w\n" +
+	"\aHolding\x12'\n" +
+	"\x04file\x18\x01 \x01(\v2\x13.parley.log.v1.FileR\x04file\x12\x14\n" +
+	"\x05owner\x18\x02 \x01(\tR\x05owner\x12\x17\n" +
+	"\ais_kept\x18\x03 \x01(\bR\x06isKept\x12\x14\n" +
+	"\x05convs\x18\x04 \x03(\fR\x05convs\"\x1f\n" +
+	"\rSettleRequest\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\"*\n" +
+	"\vSettleReply\x12\x1b\n" +
+	"\tis_keeper\x18\x01 \x01(\bR\bisKeeper\"9\n" +
+	"\x10DependingRequest\x12%\n" +
+	"\x0eleaving_region\x18\x01 \x01(\tR\rleavingRegion\"\xa8\x01\n" +
+	"\x0eDependingReply\x12\x1c\n" +
+	"\tremaining\x18\x01 \x01(\x03R\tremaining\x12'\n" +
+	"\x0fremaining_bytes\x18\x02 \x01(\x03R\x0eremainingBytes\x12\x12\n" +
+	"\x04lost\x18\x03 \x01(\x03R\x04lost\x12;\n" +
+	"\rlost_examples\x18\x04 \x03(\v2\x16.parley.log.v1.FileUseR\flostExamples2\xd4\x05\n" +
 	"\x05Files\x12:\n" +
 	"\x06Create\x12\x17.parley.files.v1.Upload\x1a\x17.parley.files.v1.Upload\x128\n" +
 	"\x04Find\x12\x17.parley.files.v1.Upload\x1a\x17.parley.files.v1.Upload\x12:\n" +
@@ -412,7 +845,10 @@ const file_region_files_filespb_files_proto_rawDesc = "" +
 	"\x06Remove\x12\x17.parley.files.v1.Upload\x1a\x17.parley.files.v1.Upload\x12=\n" +
 	"\x04Read\x12\x1c.parley.files.v1.ReadRequest\x1a\x15.parley.files.v1.Part0\x01\x12@\n" +
 	"\x04Used\x12\x1c.parley.files.v1.UsedRequest\x1a\x1a.parley.files.v1.UsedReply\x12?\n" +
-	"\aMissing\x12\x19.parley.files.v1.FileList\x1a\x19.parley.files.v1.FileListB4Z2github.com/parley-chat/parley/region/files/filespbb\x06proto3"
+	"\aMissing\x12\x19.parley.files.v1.FileList\x1a\x19.parley.files.v1.FileList\x12F\n" +
+	"\x06Locate\x12\x1e.parley.files.v1.LocateRequest\x1a\x1c.parley.files.v1.LocateReply\x12F\n" +
+	"\x06Settle\x12\x1e.parley.files.v1.SettleRequest\x1a\x1c.parley.files.v1.SettleReply\x12O\n" +
+	"\tDepending\x12!.parley.files.v1.DependingRequest\x1a\x1f.parley.files.v1.DependingReplyB4Z2github.com/parley-chat/parley/region/files/filespbb\x06proto3"
 
 var (
 	file_region_files_filespb_files_proto_rawDescOnce sync.Once
@@ -426,40 +862,58 @@ func file_region_files_filespb_files_proto_rawDescGZIP() []byte {
 	return file_region_files_filespb_files_proto_rawDescData
 }
 
-var file_region_files_filespb_files_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_region_files_filespb_files_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
 var file_region_files_filespb_files_proto_goTypes = []any{
-	(*Upload)(nil),      // 0: parley.files.v1.Upload
-	(*ReadRequest)(nil), // 1: parley.files.v1.ReadRequest
-	(*UsedRequest)(nil), // 2: parley.files.v1.UsedRequest
-	(*UsedReply)(nil),   // 3: parley.files.v1.UsedReply
-	(*Part)(nil),        // 4: parley.files.v1.Part
-	(*FileList)(nil),    // 5: parley.files.v1.FileList
-	(*logpb.File)(nil),  // 6: parley.log.v1.File
+	(*Upload)(nil),           // 0: parley.files.v1.Upload
+	(*ReadRequest)(nil),      // 1: parley.files.v1.ReadRequest
+	(*UsedRequest)(nil),      // 2: parley.files.v1.UsedRequest
+	(*UsedReply)(nil),        // 3: parley.files.v1.UsedReply
+	(*Part)(nil),             // 4: parley.files.v1.Part
+	(*FileList)(nil),         // 5: parley.files.v1.FileList
+	(*LocateRequest)(nil),    // 6: parley.files.v1.LocateRequest
+	(*LocateReply)(nil),      // 7: parley.files.v1.LocateReply
+	(*Holding)(nil),          // 8: parley.files.v1.Holding
+	(*SettleRequest)(nil),    // 9: parley.files.v1.SettleRequest
+	(*SettleReply)(nil),      // 10: parley.files.v1.SettleReply
+	(*DependingRequest)(nil), // 11: parley.files.v1.DependingRequest
+	(*DependingReply)(nil),   // 12: parley.files.v1.DependingReply
+	(*logpb.File)(nil),       // 13: parley.log.v1.File
+	(*logpb.FileUse)(nil),    // 14: parley.log.v1.FileUse
 }
 var file_region_files_filespb_files_proto_depIdxs = []int32{
-	6,  // 0: parley.files.v1.Upload.file:type_name -> parley.log.v1.File
-	6,  // 1: parley.files.v1.Part.file:type_name -> parley.log.v1.File
-	0,  // 2: parley.files.v1.Files.Create:input_type -> parley.files.v1.Upload
-	0,  // 3: parley.files.v1.Files.Find:input_type -> parley.files.v1.Upload
-	0,  // 4: parley.files.v1.Files.Append:input_type -> parley.files.v1.Upload
-	0,  // 5: parley.files.v1.Files.Finish:input_type -> parley.files.v1.Upload
-	0,  // 6: parley.files.v1.Files.Remove:input_type -> parley.files.v1.Upload
-	1,  // 7: parley.files.v1.Files.Read:input_type -> parley.files.v1.ReadRequest
-	2,  // 8: parley.files.v1.Files.Used:input_type -> parley.files.v1.UsedRequest
-	5,  // 9: parley.files.v1.Files.Missing:input_type -> parley.files.v1.FileList
-	0,  // 10: parley.files.v1.Files.Create:output_type -> parley.files.v1.Upload
-	0,  // 11: parley.files.v1.Files.Find:output_type -> parley.files.v1.Upload
-	0,  // 12: parley.files.v1.Files.Append:output_type -> parley.files.v1.Upload
-	0,  // 13: parley.files.v1.Files.Finish:output_type -> parley.files.v1.Upload
-	0,  // 14: parley.files.v1.Files.Remove:output_type -> parley.files.v1.Upload
-	4,  // 15: parley.files.v1.Files.Read:output_type -> parley.files.v1.Part
-	3,  // 16: parley.files.v1.Files.Used:output_type -> parley.files.v1.UsedReply
-	5,  // 17: parley.files.v1.Files.Missing:output_type -> parley.files.v1.FileList
-	10, // [10:18] is the sub-list for method output_type
-	2,  // [2:10] is the sub-list for method input_type
-	2,  // [2:2] is the sub-list for extension type_name
-	2,  // [2:2] is the sub-list for extension extendee
-	0,  // [0:2] is the sub-list for field type_name
+	13, // 0: parley.files.v1.Upload.file:type_name -> parley.log.v1.File
+	13, // 1: parley.files.v1.Part.file:type_name -> parley.log.v1.File
+	14, // 2: parley.files.v1.LocateReply.uses:type_name -> parley.log.v1.FileUse
+	8,  // 3: parley.files.v1.LocateReply.holdings:type_name -> parley.files.v1.Holding
+	13, // 4: parley.files.v1.Holding.file:type_name -> parley.log.v1.File
+	14, // 5: parley.files.v1.DependingReply.lost_examples:type_name -> parley.log.v1.FileUse
+	0,  // 6: parley.files.v1.Files.Create:input_type -> parley.files.v1.Upload
+	0,  // 7: parley.files.v1.Files.Find:input_type -> parley.files.v1.Upload
+	0,  // 8: parley.files.v1.Files.Append:input_type -> parley.files.v1.Upload
+	0,  // 9: parley.files.v1.Files.Finish:input_type -> parley.files.v1.Upload
+	0,  // 10: parley.files.v1.Files.Remove:input_type -> parley.files.v1.Upload
+	1,  // 11: parley.files.v1.Files.Read:input_type -> parley.files.v1.ReadRequest
+	2,  // 12: parley.files.v1.Files.Used:input_type -> parley.files.v1.UsedRequest
+	5,  // 13: parley.files.v1.Files.Missing:input_type -> parley.files.v1.FileList
+	6,  // 14: parley.files.v1.Files.Locate:input_type -> parley.files.v1.LocateRequest
+	9,  // 15: parley.files.v1.Files.Settle:input_type -> parley.files.v1.SettleRequest
+	11, // 16: parley.files.v1.Files.Depending:input_type -> parley.files.v1.DependingRequest
+	0,  // 17: parley.files.v1.Files.Create:output_type -> parley.files.v1.Upload
+	0,  // 18: parley.files.v1.Files.Find:output_type -> parley.files.v1.Upload
+	0,  // 19: parley.files.v1.Files.Append:output_type -> parley.files.v1.Upload
+	0,  // 20: parley.files.v1.Files.Finish:output_type -> parley.files.v1.Upload
+	0,  // 21: parley.files.v1.Files.Remove:output_type -> parley.files.v1.Upload
+	4,  // 22: parley.files.v1.Files.Read:output_type -> parley.files.v1.Part
+	3,  // 23: parley.files.v1.Files.Used:output_type -> parley.files.v1.UsedReply
+	5,  // 24: parley.files.v1.Files.Missing:output_type -> parley.files.v1.FileList
+	7,  // 25: parley.files.v1.Files.Locate:output_type -> parley.files.v1.LocateReply
+	10, // 26: parley.files.v1.Files.Settle:output_type -> parley.files.v1.SettleReply
+	12, // 27: parley.files.v1.Files.Depending:output_type -> parley.files.v1.DependingReply
+	17, // [17:28] is the sub-list for method output_type
+	6,  // [6:17] is the sub-list for method input_type
+	6,  // [6:6] is the sub-list for extension type_name
+	6,  // [6:6] is the sub-list for extension extendee
+	0,  // [0:6] is the sub-list for field type_name
 }
 
 func init() { file_region_files_filespb_files_proto_init() }
@@ -473,7 +927,7 @@ func file_region_files_filespb_files_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_files_filespb_files_proto_rawDesc), len(file_region_files_filespb_files_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   6,
+			NumMessages:   13,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -21,14 +21,17 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	Files_Create_FullMethodName  = "/parley.files.v1.Files/Create"
-	Files_Find_FullMethodName    = "/parley.files.v1.Files/Find"
-	Files_Append_FullMethodName  = "/parley.files.v1.Files/Append"
-	Files_Finish_FullMethodName  = "/parley.files.v1.Files/Finish"
-	Files_Remove_FullMethodName  = "/parley.files.v1.Files/Remove"
-	Files_Read_FullMethodName    = "/parley.files.v1.Files/Read"
-	Files_Used_FullMethodName    = "/parley.files.v1.Files/Used"
-	Files_Missing_FullMethodName = "/parley.files.v1.Files/Missing"
+	Files_Create_FullMethodName    = "/parley.files.v1.Files/Create"
+	Files_Find_FullMethodName      = "/parley.files.v1.Files/Find"
+	Files_Append_FullMethodName    = "/parley.files.v1.Files/Append"
+	Files_Finish_FullMethodName    = "/parley.files.v1.Files/Finish"
+	Files_Remove_FullMethodName    = "/parley.files.v1.Files/Remove"
+	Files_Read_FullMethodName      = "/parley.files.v1.Files/Read"
+	Files_Used_FullMethodName      = "/parley.files.v1.Files/Used"
+	Files_Missing_FullMethodName   = "/parley.files.v1.Files/Missing"
+	Files_Locate_FullMethodName    = "/parley.files.v1.Files/Locate"
+	Files_Settle_FullMethodName    = "/parley.files.v1.Files/Settle"
+	Files_Depending_FullMethodName = "/parley.files.v1.Files/Depending"
 )
 
 // FilesClient is the client API for Files service.
@@ -45,12 +48,18 @@ type FilesClient interface {
 	Finish(ctx context.Context, in *Upload, opts ...grpc.CallOption) (*Upload, error)
 	// Remove removes an upload that is not finished.
 	Remove(ctx context.Context, in *Upload, opts ...grpc.CallOption) (*Upload, error)
-	// Read returns a file that the region stores. The first part has the description.
+	// Read returns a file that the region keeps or has cached. The first part has the description.
 	Read(ctx context.Context, in *ReadRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[Part], error)
 	// Used reports whether a message of a conversation has a file.
 	Used(ctx context.Context, in *UsedRequest, opts ...grpc.CallOption) (*UsedReply, error)
-	// Missing returns those files that the region no longer stores.
+	// Missing returns those files that were deleted. Only earlier versions ask.
 	Missing(ctx context.Context, in *FileList, opts ...grpc.CallOption) (*FileList, error)
+	// Locate returns what the region knows of some files.
+	Locate(ctx context.Context, in *LocateRequest, opts ...grpc.CallOption) (*LocateReply, error)
+	// Settle makes the region fetch or remove a file, if its own findings call for that.
+	Settle(ctx context.Context, in *SettleRequest, opts ...grpc.CallOption) (*SettleReply, error)
+	// Depending settles the files that the region knows, and counts those that only a leaving region keeps.
+	Depending(ctx context.Context, in *DependingRequest, opts ...grpc.CallOption) (*DependingReply, error)
 }
 
 type filesClient struct {
@@ -150,6 +159,36 @@ func (c *filesClient) Missing(ctx context.Context, in *FileList, opts ...grpc.Ca
 	return out, nil
 }
 
+func (c *filesClient) Locate(ctx context.Context, in *LocateRequest, opts ...grpc.CallOption) (*LocateReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(LocateReply)
+	err := c.cc.Invoke(ctx, Files_Locate_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *filesClient) Settle(ctx context.Context, in *SettleRequest, opts ...grpc.CallOption) (*SettleReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(SettleReply)
+	err := c.cc.Invoke(ctx, Files_Settle_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *filesClient) Depending(ctx context.Context, in *DependingRequest, opts ...grpc.CallOption) (*DependingReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(DependingReply)
+	err := c.cc.Invoke(ctx, Files_Depending_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // FilesServer is the server API for Files service.
 // All implementations must embed UnimplementedFilesServer
 // for forward compatibility.
@@ -164,12 +203,18 @@ type FilesServer interface {
 	Finish(context.Context, *Upload) (*Upload, error)
 	// Remove removes an upload that is not finished.
 	Remove(context.Context, *Upload) (*Upload, error)
-	// Read returns a file that the region stores. The first part has the description.
+	// Read returns a file that the region keeps or has cached. The first part has the description.
 	Read(*ReadRequest, grpc.ServerStreamingServer[Part]) error
 	// Used reports whether a message of a conversation has a file.
 	Used(context.Context, *UsedRequest) (*UsedReply, error)
-	// Missing returns those files that the region no longer stores.
+	// Missing returns those files that were deleted. Only earlier versions ask.
 	Missing(context.Context, *FileList) (*FileList, error)
+	// Locate returns what the region knows of some files.
+	Locate(context.Context, *LocateRequest) (*LocateReply, error)
+	// Settle makes the region fetch or remove a file, if its own findings call for that.
+	Settle(context.Context, *SettleRequest) (*SettleReply, error)
+	// Depending settles the files that the region knows, and counts those that only a leaving region keeps.
+	Depending(context.Context, *DependingRequest) (*DependingReply, error)
 	mustEmbedUnimplementedFilesServer()
 }
 
@@ -203,6 +248,15 @@ func (UnimplementedFilesServer) Used(context.Context, *UsedRequest) (*UsedReply,
 }
 func (UnimplementedFilesServer) Missing(context.Context, *FileList) (*FileList, error) {
 	return nil, status.Error(codes.Unimplemented, "method Missing not implemented")
+}
+func (UnimplementedFilesServer) Locate(context.Context, *LocateRequest) (*LocateReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method Locate not implemented")
+}
+func (UnimplementedFilesServer) Settle(context.Context, *SettleRequest) (*SettleReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method Settle not implemented")
+}
+func (UnimplementedFilesServer) Depending(context.Context, *DependingRequest) (*DependingReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method Depending not implemented")
 }
 func (UnimplementedFilesServer) mustEmbedUnimplementedFilesServer() {}
 func (UnimplementedFilesServer) testEmbeddedByValue()               {}
@@ -362,6 +416,60 @@ func _Files_Missing_Handler(srv interface{}, ctx context.Context, dec func(inter
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Files_Locate_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(LocateRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(FilesServer).Locate(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Files_Locate_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(FilesServer).Locate(ctx, req.(*LocateRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Files_Settle_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(SettleRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(FilesServer).Settle(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Files_Settle_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(FilesServer).Settle(ctx, req.(*SettleRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Files_Depending_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(DependingRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(FilesServer).Depending(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Files_Depending_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(FilesServer).Depending(ctx, req.(*DependingRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // Files_ServiceDesc is the grpc.ServiceDesc for Files service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -396,6 +504,18 @@ var Files_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Missing",
 			Handler:    _Files_Missing_Handler,
+		},
+		{
+			MethodName: "Locate",
+			Handler:    _Files_Locate_Handler,
+		},
+		{
+			MethodName: "Settle",
+			Handler:    _Files_Settle_Handler,
+		},
+		{
+			MethodName: "Depending",
+			Handler:    _Files_Depending_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{
