@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"github.com/parley-chat/parley/region/clock"
 )
@@ -17,9 +19,11 @@ import (
 // client itself is paused for several intervals, they count as one.
 const (
 	heartbeatInterval = 500 * time.Millisecond
-	// maxMissedBeats is the number of intervals without data after which a connection is closed. The time of the
-	// round trips is added.
+	// maxMissedBeats is the number of intervals without data after which a connection is closed. Two round trips are
+	// added, in which TCP can repeat a lost packet.
 	maxMissedBeats = 3
+	// measureInterval is how often a round trip that adds to maxMissedBeats is measured again.
+	measureInterval = 5 * time.Second
 )
 
 // heartbeatService is the service by which a server sends heartbeats until the client ends the call.
@@ -58,9 +62,14 @@ func (emptyMessage) UnmarshalVT([]byte) error { return nil }
 type monitoredConn struct {
 	net.Conn
 	hasRead atomic.Bool
-	once    sync.Once
-	done    chan struct{} // closed together with the connection
+	// extraBeats is the number of intervals in two round trips, by the shortest one that was measured.
+	extraBeats atomic.Int64
+	once       sync.Once
+	done       chan struct{} // closed together with the connection
 }
+
+// extraBeats returns the number of whole intervals in two round trips.
+func extraBeats(roundTrip time.Duration) int64 { return int64(2 * roundTrip / heartbeatInterval) }
 
 // Read implements net.Conn.
 func (c *monitoredConn) Read(b []byte) (int, error) {
@@ -78,13 +87,14 @@ func (c *monitoredConn) Close() error {
 }
 
 // closeWhenSilent closes a connection that has received no data for too long. It returns when the connection is
-// closed. dialled is the time that it took to connect, which is one or more round trips.
+// closed. dialled is the time that it took to connect, which stands in for the round trip until that is measured.
 func closeWhenSilent(conn *grpc.ClientConn, w *monitoredConn, dialled time.Duration) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	go receiveHeartbeats(ctx, conn)
-	maxMissed := maxMissedBeats + int(2*dialled/heartbeatInterval)
-	for missed := -1; missed < maxMissed; { // the first interval is shorter
+	w.extraBeats.Store(extraBeats(dialled))
+	go measureRoundTrips(ctx, conn, w)
+	for missed := int64(-1); missed < maxMissedBeats+w.extraBeats.Load(); { // the first interval is shorter
 		select {
 		case <-clock.Tick(heartbeatInterval):
 		case <-w.done:
@@ -95,6 +105,24 @@ func closeWhenSilent(conn *grpc.ClientConn, w *monitoredConn, dialled time.Durat
 		}
 	}
 	_ = w.Close() // gRPC sees the closed connection and dials again
+}
+
+// measureRoundTrips lowers w.extraBeats until it is 0 or ctx ends. A dial also takes long if a packet is lost or the
+// first address does not answer, and a link may be slow only for a while.
+func measureRoundTrips(ctx context.Context, conn *grpc.ClientConn, w *monitoredConn) {
+	for w.extraBeats.Load() > 0 {
+		start := time.Now()
+		// No version of the server has this method, so all refuse it at once.
+		err := conn.Invoke(ctx, "/"+heartbeatService.ServiceName+"/None", emptyMessage{}, emptyMessage{}, grpc.WaitForReady(true))
+		if status.Code(err) == codes.Unimplemented {
+			w.extraBeats.Store(min(w.extraBeats.Load(), extraBeats(time.Since(start))))
+		}
+		select {
+		case <-clock.Tick(measureInterval):
+		case <-ctx.Done():
+			return
+		}
+	}
 }
 
 // receiveHeartbeats asks the server for heartbeats until ctx ends or the connection fails.
