@@ -106,6 +106,8 @@ func (c *clientFilter) isNeededLocked(r *state.Row) bool {
 	case *state.NotificationsChanged:
 		_, ok := c.users[change.Settings.GetUser()]
 		return ok
+	case *state.TokensRevoked:
+		return !state.IsForInvitation(change.Revocation)
 	case *state.BindingChanged: // for other regions
 		return false
 	case *state.UserHomeChanged:

@@ -9,7 +9,7 @@ import (
 
 // An invitation lets users join a room. It exists only in the region that made it, which counts the users who join, so
 // their number is exact. It ends when it expires, is used up or withdrawn, and when its maker leaves the room or is
-// deactivated.
+// deactivated. All regions record its uses and its end: see spent_invitations.go.
 
 const (
 	// maxInvitations is how many invitations to a room a region has.
@@ -28,12 +28,24 @@ func invitationKey(conv event.Conv, secret string) []byte {
 
 // Invitations returns the invitations to a conversation that this region has made, also those that have ended.
 func (r Reader) Invitations(conv event.Conv) ([]*logpb.Invitation, error) {
+	return r.invitations(conv, r.countSpent)
+}
+
+// Invitations is Reader.Invitations by the rules of the entry's version.
+func (t *txn) Invitations(conv event.Conv) ([]*logpb.Invitation, error) {
+	return t.invitations(conv, t.countSpent)
+}
+
+func (r Reader) invitations(conv event.Conv, countSpent func(*logpb.Invitation) error) ([]*logpb.Invitation, error) {
 	var all []*logpb.Invitation
 	prefix := invitationKey(conv, "")
 	err := r.scan(prefix, keyAfter(prefix), func(_, value []byte) (bool, error) {
 		x := &logpb.Invitation{}
 		all = append(all, x)
-		return true, x.UnmarshalVT(value)
+		if err := x.UnmarshalVT(value); err != nil {
+			return false, err
+		}
+		return true, countSpent(x)
 	})
 	return all, err
 }
@@ -107,7 +119,7 @@ func (t *txn) endInvitations(c *conversation, maker string) error {
 	all, err := t.Invitations(c.id)
 	for _, x := range all {
 		if x.GetBy() == maker {
-			err = errors.Join(err, t.delete(invitationKey(c.id, x.GetSecret())))
+			err = errors.Join(err, t.deleteInvitation(x))
 		}
 	}
 	return err
@@ -124,7 +136,7 @@ func (t *txn) backedInvitation(conv event.Conv, secret string) (*logpb.Invitatio
 	if err != nil || maker == nil || c.membersAt(t.s.region) == 0 {
 		return nil, nil, err // without a member here, this region does not learn who leaves the room
 	}
-	return x, c, nil
+	return x, c, t.countSpent(x)
 }
 
 // joinTogether adds several users to a room in one event. The result has the room's number of members in Progress.
@@ -184,7 +196,7 @@ func (t *txn) useInvitation(conv event.Conv, secret string, users ...*logpb.Memb
 	if x.Used += uint32(len(admitted)); len(admitted) < len(joining) { //nolint:gosec // at most the uses
 		result = ended
 	}
-	return result, t.put(invitationKey(conv, secret), x)
+	return result, errors.Join(t.put(invitationKey(conv, secret), x), t.spendInvitation(x, x.GetUsed()))
 }
 
 func (t *txn) withdrawInvitation(conv event.Conv, secret, by string) (Result, error) {
@@ -203,5 +215,5 @@ func (t *txn) withdrawInvitation(conv event.Conv, secret, by string) (Result, er
 	if x.GetBy() != by && member.GetRole() != event.RoleOwner {
 		return refuse(Forbidden, "token: only its maker or an owner of the room may withdraw an invitation"), nil
 	}
-	return Result{}, t.delete(invitationKey(conv, secret))
+	return Result{}, t.deleteInvitation(&x)
 }

@@ -1,0 +1,66 @@
+package state
+
+import (
+	"crypto/sha256"
+	"encoding/base64"
+	"strings"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// A log that is recovered from a backup has its invitations as they were then. So each use of an invitation, and its
+// end, is also written as a revocation of its first uses. Like all revocations, it is stored in every region and in the
+// database, is merged by the maximum, and is removed after its expiry. It names the invitation by a hash, from which
+// neither the secret nor the room can be told.
+
+// invitationIDPrefix begins the token ID in the revocation of an invitation.
+const invitationIDPrefix = "invitation:"
+
+// IsForInvitation reports whether a revocation is that of an invitation, and so concerns no session.
+func IsForInvitation(x *logpb.Revocation) bool {
+	return x.GetUpto() > 0 && strings.HasPrefix(x.GetTokenId(), invitationIDPrefix)
+}
+
+// invitationRevocation returns the revocation of the first uses of an invitation.
+func invitationRevocation(x *logpb.Invitation, uses uint32) *logpb.Revocation {
+	hash := sha256.Sum256(invitationKey(event.Conv(x.GetConv()), x.GetSecret()))
+	return &logpb.Revocation{
+		TokenId: invitationIDPrefix + base64.RawURLEncoding.EncodeToString(hash[:]),
+		Upto:    int64(uses),
+		Expires: x.GetExpires(),
+	}
+}
+
+// spendInvitation revokes the first uses of an invitation in all regions.
+func (t *txn) spendInvitation(x *logpb.Invitation, uses uint32) error {
+	if t.version < versionGrants || x.GetExpires() <= t.now {
+		return nil
+	}
+	return t.addRevocation(invitationRevocation(x, uses))
+}
+
+// deleteInvitation ends an invitation for good.
+func (t *txn) deleteInvitation(x *logpb.Invitation) error {
+	if err := t.spendInvitation(x, x.GetUses()); err != nil {
+		return err
+	}
+	return t.delete(invitationKey(event.Conv(x.GetConv()), x.GetSecret()))
+}
+
+// countSpent raises the count of an invitation's uses to those that were revoked.
+func (r Reader) countSpent(x *logpb.Invitation) error {
+	revocation, err := r.Revocation(invitationRevocation(x, 0))
+	if spent := min(revocation.GetUpto(), int64(x.GetUses())); spent > int64(x.GetUsed()) {
+		x.Used = uint32(spent) //nolint:gosec // at most the uses
+	}
+	return err
+}
+
+// countSpent is Reader.countSpent for an entry. Earlier versions store these revocations without applying them.
+func (t *txn) countSpent(x *logpb.Invitation) error {
+	if t.version < versionGrants {
+		return nil
+	}
+	return t.Reader.countSpent(x)
+}
