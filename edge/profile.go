@@ -38,6 +38,7 @@ func (s *session) setProfile(ctx context.Context, f *wire.SetProfile) (wire.Serv
 		return nil, err
 	}
 	x := &logpb.Profile{User: s.user, Name: old.GetName(), Picture: old.GetPicture(), PictureType: old.GetPictureType()}
+	x.KeepsName, x.KeepsPicture = f.Name == nil, f.Picture == nil // another device may change them meanwhile
 	if f.Name != nil {
 		x.Name = strings.TrimSpace(*f.Name)
 		if strings.ContainsFunc(x.Name, isInvisible) {

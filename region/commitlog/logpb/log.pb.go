@@ -1194,13 +1194,14 @@ func (x *ReadMark) GetRaisedAfter() uint64 {
 	return 0
 }
 
-// DMSettings are a user's settings for a direct conversation. The latest ones count.
+// DMSettings are a user's settings for a direct conversation. The latest change of each counts.
 type DMSettings struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Blocks        bool                   `protobuf:"varint,1,opt,name=blocks,proto3" json:"blocks,omitempty"` // the user blocks the other one
 	Left          []*Pos                 `protobuf:"bytes,2,rep,name=left,proto3" json:"left,omitempty"`      // the heads when the user left it; none while they are in it
 	Ts            int64                  `protobuf:"varint,3,opt,name=ts,proto3" json:"ts,omitempty"`
 	N             uint32                 `protobuf:"varint,4,opt,name=n,proto3" json:"n,omitempty"`
+	Stamps        *FieldStamps           `protobuf:"bytes,970,opt,name=stamps,proto3" json:"stamps,omitempty"` // from version 4 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1261,6 +1262,13 @@ func (x *DMSettings) GetN() uint32 {
 		return x.N
 	}
 	return 0
+}
+
+func (x *DMSettings) GetStamps() *FieldStamps {
+	if x != nil {
+		return x.Stamps
+	}
+	return nil
 }
 
 type Entry struct {
@@ -1781,7 +1789,8 @@ func (x *Command) GetRequestId() []byte {
 	return nil
 }
 
-// Revocation revokes one token by its ID, or all tokens that a user was issued up to a time.
+// Revocation revokes one token by its ID, or all tokens that a user was issued up to a time. With the token ID of an
+// invitation, it revokes as many of its uses as upto says: see state/spent_invitations.go.
 type Revocation struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
@@ -3012,11 +3021,14 @@ type Profile struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	Name          string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
-	Picture       []byte                 `protobuf:"bytes,3,opt,name=picture,proto3" json:"picture,omitempty"`                            // stored apart
-	PictureType   string                 `protobuf:"bytes,4,opt,name=picture_type,json=pictureType,proto3" json:"picture_type,omitempty"` // such as image/png
-	PictureHash   []byte                 `protobuf:"bytes,5,opt,name=picture_hash,json=pictureHash,proto3" json:"picture_hash,omitempty"` // set by the state
-	Words         []string               `protobuf:"bytes,6,rep,name=words,proto3" json:"words,omitempty"`                                // by which the user is found, in lower case and without accents
-	Ts            int64                  `protobuf:"varint,7,opt,name=ts,proto3" json:"ts,omitempty"`                                     // the latest profile counts; set by the state
+	Picture       []byte                 `protobuf:"bytes,3,opt,name=picture,proto3" json:"picture,omitempty"`                                  // stored apart
+	PictureType   string                 `protobuf:"bytes,4,opt,name=picture_type,json=pictureType,proto3" json:"picture_type,omitempty"`       // such as image/png
+	PictureHash   []byte                 `protobuf:"bytes,5,opt,name=picture_hash,json=pictureHash,proto3" json:"picture_hash,omitempty"`       // set by the state
+	Words         []string               `protobuf:"bytes,6,rep,name=words,proto3" json:"words,omitempty"`                                      // by which the user is found, in lower case and without accents
+	Ts            int64                  `protobuf:"varint,7,opt,name=ts,proto3" json:"ts,omitempty"`                                           // of the latest change; set by the state
+	Stamps        *FieldStamps           `protobuf:"bytes,970,opt,name=stamps,proto3" json:"stamps,omitempty"`                                  // set by the state, from version 4 on
+	KeepsName     bool                   `protobuf:"varint,971,opt,name=keeps_name,json=keepsName,proto3" json:"keeps_name,omitempty"`          // in a command, from version 4 on: the stored name stays
+	KeepsPicture  bool                   `protobuf:"varint,972,opt,name=keeps_picture,json=keepsPicture,proto3" json:"keeps_picture,omitempty"` // likewise
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3100,6 +3112,27 @@ func (x *Profile) GetTs() int64 {
 	return 0
 }
 
+func (x *Profile) GetStamps() *FieldStamps {
+	if x != nil {
+		return x.Stamps
+	}
+	return nil
+}
+
+func (x *Profile) GetKeepsName() bool {
+	if x != nil {
+		return x.KeepsName
+	}
+	return false
+}
+
+func (x *Profile) GetKeepsPicture() bool {
+	if x != nil {
+		return x.KeepsPicture
+	}
+	return false
+}
+
 // NotificationSettings are a user's settings for conversations, and say when and how the user is notified without an active client. The
 // regions that may serve the user have them.
 type NotificationSettings struct {
@@ -3112,11 +3145,12 @@ type NotificationSettings struct {
 	None          []byte                 `protobuf:"bytes,6,opt,name=none,proto3" json:"none,omitempty"`
 	Quiet         *QuietHours            `protobuf:"bytes,7,opt,name=quiet,proto3" json:"quiet,omitempty"`
 	Email         string                 `protobuf:"bytes,8,opt,name=email,proto3" json:"email,omitempty"`
-	Ts            int64                  `protobuf:"varint,9,opt,name=ts,proto3" json:"ts,omitempty"`                                 // the latest settings count; set by the state
+	Ts            int64                  `protobuf:"varint,9,opt,name=ts,proto3" json:"ts,omitempty"`                                 // of the latest change; set by the state
 	EmailCode     *EmailCode             `protobuf:"bytes,650,opt,name=email_code,json=emailCode,proto3" json:"email_code,omitempty"` // until the address is confirmed
 	Favourites    []byte                 `protobuf:"bytes,800,opt,name=favourites,proto3" json:"favourites,omitempty"`                // conversations, as in all
 	MarkedUnread  []byte                 `protobuf:"bytes,801,opt,name=marked_unread,json=markedUnread,proto3" json:"marked_unread,omitempty"`
 	EmailIssued   int64                  `protobuf:"varint,820,opt,name=email_issued,json=emailIssued,proto3" json:"email_issued,omitempty"` // when the token was issued with which email was set, Unix seconds; from version 4 on
+	Stamps        *FieldStamps           `protobuf:"bytes,970,opt,name=stamps,proto3" json:"stamps,omitempty"`                               // set by the state, from version 4 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3240,6 +3274,13 @@ func (x *NotificationSettings) GetEmailIssued() int64 {
 		return x.EmailIssued
 	}
 	return 0
+}
+
+func (x *NotificationSettings) GetStamps() *FieldStamps {
+	if x != nil {
+		return x.Stamps
+	}
+	return nil
 }
 
 // EmailCode confirms an e-mail address to which it was sent.
@@ -5336,7 +5377,7 @@ var File_region_commitlog_logpb_log_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
-	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a$region/commitlog/logpb/binding.proto\x1a)region/commitlog/logpb/measurements.proto\"\xc3\x04\n" +
+	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a$region/commitlog/logpb/binding.proto\x1a#region/commitlog/logpb/fields.proto\x1a)region/commitlog/logpb/measurements.proto\"\xc3\x04\n" +
 	"\x05Event\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -5448,13 +5489,14 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"dmSettings\x12\x19\n" +
 	"\aprivate\x18\x96\x01 \x01(\bR\aprivate\x12\x17\n" +
 	"\x06others\x18\xac\x02 \x03(\tR\x06others\x12\"\n" +
-	"\fraised_after\x18\x98\x02 \x01(\x04R\vraisedAfter\"j\n" +
+	"\fraised_after\x18\x98\x02 \x01(\x04R\vraisedAfter\"\x9f\x01\n" +
 	"\n" +
 	"DMSettings\x12\x16\n" +
 	"\x06blocks\x18\x01 \x01(\bR\x06blocks\x12&\n" +
 	"\x04left\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x04left\x12\x0e\n" +
 	"\x02ts\x18\x03 \x01(\x03R\x02ts\x12\f\n" +
-	"\x01n\x18\x04 \x01(\rR\x01n\"\x81\x02\n" +
+	"\x01n\x18\x04 \x01(\rR\x01n\x123\n" +
+	"\x06stamps\x18\xca\a \x01(\v2\x1a.parley.log.v1.FieldStampsR\x06stamps\"\x81\x02\n" +
 	"\x05Entry\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x10\n" +
 	"\x03now\x18\x02 \x01(\x03R\x03now\x126\n" +
@@ -5628,7 +5670,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\rnotifications\x18\x88\x04 \x01(\v2#.parley.log.v1.NotificationSettingsR\rnotifications\x12%\n" +
 	"\x03bot\x18\xb0\x04 \x01(\v2\x12.parley.log.v1.BotR\x03bot\x121\n" +
 	"\aaccount\x18\xb4\x06 \x01(\v2\x16.parley.log.v1.AccountR\aaccount\x121\n" +
-	"\anotices\x18\xee\x05 \x01(\v2\x16.parley.log.v1.NoticesR\anotices\"\xb7\x01\n" +
+	"\anotices\x18\xee\x05 \x01(\v2\x16.parley.log.v1.NoticesR\anotices\"\xb2\x02\n" +
 	"\aProfile\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x18\n" +
@@ -5636,7 +5678,11 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\fpicture_type\x18\x04 \x01(\tR\vpictureType\x12!\n" +
 	"\fpicture_hash\x18\x05 \x01(\fR\vpictureHash\x12\x14\n" +
 	"\x05words\x18\x06 \x03(\tR\x05words\x12\x0e\n" +
-	"\x02ts\x18\a \x01(\x03R\x02ts\"\xc5\x03\n" +
+	"\x02ts\x18\a \x01(\x03R\x02ts\x123\n" +
+	"\x06stamps\x18\xca\a \x01(\v2\x1a.parley.log.v1.FieldStampsR\x06stamps\x12\x1e\n" +
+	"\n" +
+	"keeps_name\x18\xcb\a \x01(\bR\tkeepsName\x12$\n" +
+	"\rkeeps_picture\x18\xcc\a \x01(\bR\fkeepsPicture\"\xfa\x03\n" +
 	"\x14NotificationSettings\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12E\n" +
 	"\rsubscriptions\x18\x02 \x03(\v2\x1f.parley.log.v1.PushSubscriptionR\rsubscriptions\x12\x14\n" +
@@ -5653,7 +5699,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"favourites\x18\xa0\x06 \x01(\fR\n" +
 	"favourites\x12$\n" +
 	"\rmarked_unread\x18\xa1\x06 \x01(\fR\fmarkedUnread\x12\"\n" +
-	"\femail_issued\x18\xb4\x06 \x01(\x03R\vemailIssued\"U\n" +
+	"\femail_issued\x18\xb4\x06 \x01(\x03R\vemailIssued\x123\n" +
+	"\x06stamps\x18\xca\a \x01(\v2\x1a.parley.log.v1.FieldStampsR\x06stamps\"U\n" +
 	"\tEmailCode\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x18\n" +
 	"\aexpires\x18\x02 \x01(\x03R\aexpires\x12\x1a\n" +
@@ -5922,10 +5969,11 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*LinkPosition)(nil),         // 54: parley.log.v1.LinkPosition
 	(*Row)(nil),                  // 55: parley.log.v1.Row
 	(*ConversationInfo)(nil),     // 56: parley.log.v1.ConversationInfo
-	(*Measurements)(nil),         // 57: parley.log.v1.Measurements
-	(*Binding)(nil),              // 58: parley.log.v1.Binding
-	(*Account)(nil),              // 59: parley.log.v1.Account
-	(*DeliveryTrace)(nil),        // 60: parley.log.v1.DeliveryTrace
+	(*FieldStamps)(nil),          // 57: parley.log.v1.FieldStamps
+	(*Measurements)(nil),         // 58: parley.log.v1.Measurements
+	(*Binding)(nil),              // 59: parley.log.v1.Binding
+	(*Account)(nil),              // 60: parley.log.v1.Account
+	(*DeliveryTrace)(nil),        // 61: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	3,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
@@ -5943,105 +5991,108 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	4,   // 12: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
 	12,  // 13: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
 	4,   // 14: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	14,  // 15: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
-	15,  // 16: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
-	44,  // 17: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
-	0,   // 18: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
-	30,  // 19: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
-	30,  // 20: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
-	30,  // 21: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
-	31,  // 22: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
-	11,  // 23: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
-	29,  // 24: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
-	31,  // 25: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
-	27,  // 26: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
-	28,  // 27: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
-	26,  // 28: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	57,  // 29: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	16,  // 30: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	58,  // 31: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	58,  // 32: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	11,  // 33: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
-	30,  // 34: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	20,  // 35: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	24,  // 36: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
-	21,  // 37: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
-	22,  // 38: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
-	23,  // 39: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	59,  // 40: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
-	17,  // 41: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
-	25,  // 42: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	32,  // 43: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	43,  // 44: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	38,  // 45: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	40,  // 46: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	31,  // 47: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	35,  // 48: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	42,  // 49: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	31,  // 50: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	31,  // 51: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	4,   // 52: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	8,   // 53: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	4,   // 54: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	0,   // 55: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	4,   // 56: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	3,   // 57: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	4,   // 58: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	16,  // 59: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	32,  // 60: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	58,  // 61: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	33,  // 62: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	17,  // 63: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	59,  // 64: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	40,  // 65: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	36,  // 66: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	37,  // 67: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	34,  // 68: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	36,  // 69: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	37,  // 70: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	34,  // 71: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	4,   // 72: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	4,   // 73: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	4,   // 74: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	39,  // 75: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	39,  // 76: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	39,  // 77: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	39,  // 78: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	3,   // 79: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	41,  // 80: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 81: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	46,  // 82: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	45,  // 83: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 84: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	6,   // 85: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	47,  // 86: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	11,  // 87: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	60,  // 88: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	31,  // 89: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	4,   // 90: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	4,   // 91: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	4,   // 92: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	51,  // 93: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	50,  // 94: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	10,  // 95: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	8,   // 96: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	4,   // 97: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	14,  // 98: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	19,  // 99: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	56,  // 100: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	6,   // 101: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	11,  // 102: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	60,  // 103: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	31,  // 104: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	11,  // 105: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	4,   // 106: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	3,   // 107: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	11,  // 108: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	109, // [109:109] is the sub-list for method output_type
-	109, // [109:109] is the sub-list for method input_type
-	109, // [109:109] is the sub-list for extension type_name
-	109, // [109:109] is the sub-list for extension extendee
-	0,   // [0:109] is the sub-list for field type_name
+	57,  // 15: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	14,  // 16: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
+	15,  // 17: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
+	44,  // 18: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
+	0,   // 19: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
+	30,  // 20: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
+	30,  // 21: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
+	30,  // 22: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
+	31,  // 23: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
+	11,  // 24: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
+	29,  // 25: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
+	31,  // 26: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
+	27,  // 27: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
+	28,  // 28: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
+	26,  // 29: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
+	58,  // 30: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	16,  // 31: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
+	59,  // 32: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	59,  // 33: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	11,  // 34: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
+	30,  // 35: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	20,  // 36: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
+	24,  // 37: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	21,  // 38: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
+	22,  // 39: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
+	23,  // 40: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
+	60,  // 41: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	17,  // 42: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
+	25,  // 43: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	32,  // 44: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	43,  // 45: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	38,  // 46: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	40,  // 47: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	31,  // 48: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	35,  // 49: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	42,  // 50: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	31,  // 51: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	31,  // 52: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	4,   // 53: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	8,   // 54: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	4,   // 55: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	0,   // 56: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	4,   // 57: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	3,   // 58: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	4,   // 59: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	16,  // 60: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	32,  // 61: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	59,  // 62: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	33,  // 63: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	17,  // 64: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	60,  // 65: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	40,  // 66: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	57,  // 67: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	36,  // 68: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	37,  // 69: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	34,  // 70: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	57,  // 71: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	36,  // 72: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	37,  // 73: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	34,  // 74: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	4,   // 75: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	4,   // 76: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	4,   // 77: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	39,  // 78: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	39,  // 79: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	39,  // 80: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	39,  // 81: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	3,   // 82: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	41,  // 83: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 84: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	46,  // 85: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	45,  // 86: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 87: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	6,   // 88: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	47,  // 89: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	11,  // 90: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	61,  // 91: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	31,  // 92: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	4,   // 93: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	4,   // 94: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	4,   // 95: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	51,  // 96: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	50,  // 97: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	10,  // 98: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	8,   // 99: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	4,   // 100: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	14,  // 101: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	19,  // 102: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	56,  // 103: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	6,   // 104: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	11,  // 105: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	61,  // 106: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	31,  // 107: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	11,  // 108: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	4,   // 109: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	3,   // 110: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	11,  // 111: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	112, // [112:112] is the sub-list for method output_type
+	112, // [112:112] is the sub-list for method input_type
+	112, // [112:112] is the sub-list for extension type_name
+	112, // [112:112] is the sub-list for extension extendee
+	0,   // [0:112] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -6051,6 +6102,7 @@ func file_region_commitlog_logpb_log_proto_init() {
 	}
 	file_region_commitlog_logpb_access_proto_init()
 	file_region_commitlog_logpb_binding_proto_init()
+	file_region_commitlog_logpb_fields_proto_init()
 	file_region_commitlog_logpb_measurements_proto_init()
 	file_region_commitlog_logpb_log_proto_msgTypes[38].OneofWrappers = []any{}
 	type x struct{}

@@ -1163,6 +1163,18 @@ func (m *DMSettings) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.Stamps != nil {
+		size, err := m.Stamps.MarshalToSizedBufferVT(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(size))
+		i--
+		dAtA[i] = 0x3c
+		i--
+		dAtA[i] = 0xd2
+	}
 	if m.N != 0 {
 		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.N))
 		i--
@@ -3003,6 +3015,42 @@ func (m *Profile) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.KeepsPicture {
+		i--
+		if m.KeepsPicture {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x3c
+		i--
+		dAtA[i] = 0xe0
+	}
+	if m.KeepsName {
+		i--
+		if m.KeepsName {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x3c
+		i--
+		dAtA[i] = 0xd8
+	}
+	if m.Stamps != nil {
+		size, err := m.Stamps.MarshalToSizedBufferVT(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(size))
+		i--
+		dAtA[i] = 0x3c
+		i--
+		dAtA[i] = 0xd2
+	}
 	if m.Ts != 0 {
 		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.Ts))
 		i--
@@ -3084,6 +3132,18 @@ func (m *NotificationSettings) MarshalToSizedBufferVT(dAtA []byte) (int, error) 
 	if m.unknownFields != nil {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
+	}
+	if m.Stamps != nil {
+		size, err := m.Stamps.MarshalToSizedBufferVT(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(size))
+		i--
+		dAtA[i] = 0x3c
+		i--
+		dAtA[i] = 0xd2
 	}
 	if m.EmailIssued != 0 {
 		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.EmailIssued))
@@ -5729,6 +5789,10 @@ func (m *DMSettings) SizeVT() (n int) {
 	if m.N != 0 {
 		n += 1 + protohelpers.SizeOfVarint(uint64(m.N))
 	}
+	if m.Stamps != nil {
+		l = m.Stamps.SizeVT()
+		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
 	n += len(m.unknownFields)
 	return n
 }
@@ -6459,6 +6523,16 @@ func (m *Profile) SizeVT() (n int) {
 	if m.Ts != 0 {
 		n += 1 + protohelpers.SizeOfVarint(uint64(m.Ts))
 	}
+	if m.Stamps != nil {
+		l = m.Stamps.SizeVT()
+		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	if m.KeepsName {
+		n += 3
+	}
+	if m.KeepsPicture {
+		n += 3
+	}
 	n += len(m.unknownFields)
 	return n
 }
@@ -6520,6 +6594,10 @@ func (m *NotificationSettings) SizeVT() (n int) {
 	}
 	if m.EmailIssued != 0 {
 		n += 2 + protohelpers.SizeOfVarint(uint64(m.EmailIssued))
+	}
+	if m.Stamps != nil {
+		l = m.Stamps.SizeVT()
+		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -10582,6 +10660,42 @@ func (m *DMSettings) UnmarshalVT(dAtA []byte) error {
 					break
 				}
 			}
+		case 970:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Stamps", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if m.Stamps == nil {
+				m.Stamps = &FieldStamps{}
+			}
+			if err := m.Stamps.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
@@ -15631,6 +15745,82 @@ func (m *Profile) UnmarshalVT(dAtA []byte) error {
 					break
 				}
 			}
+		case 970:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Stamps", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if m.Stamps == nil {
+				m.Stamps = &FieldStamps{}
+			}
+			if err := m.Stamps.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 971:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field KeepsName", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.KeepsName = bool(v != 0)
+		case 972:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field KeepsPicture", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.KeepsPicture = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
@@ -16092,6 +16282,42 @@ func (m *NotificationSettings) UnmarshalVT(dAtA []byte) error {
 					break
 				}
 			}
+		case 970:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Stamps", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if m.Stamps == nil {
+				m.Stamps = &FieldStamps{}
+			}
+			if err := m.Stamps.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

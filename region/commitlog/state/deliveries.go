@@ -88,8 +88,7 @@ func (t *txn) endDeliveries(revocation *logpb.Revocation) error {
 		if !t.removeRevoked(x, revocation) {
 			continue
 		}
-		x.Ts++ // so that no earlier copy replaces these settings
-		if err := t.storeNotifications(x, former); err != nil {
+		if err := t.storeWithoutRevoked(x, former); err != nil {
 			return err
 		}
 	}

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"math"
 	"slices"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -9,7 +10,7 @@ import (
 
 // The members of a direct conversation never change. Each of the two can leave it, which hides it from their list
 // until there is a new message, and can block the other one. These settings travel with the user's read mark, and the
-// other user is not told. The latest by stamp counts.
+// other user is not told. The latest change of each setting counts: see fields.go.
 
 // changeDMSettings changes a member's settings: leave or reopen the conversation, block or unblock the other user.
 func (t *txn) changeDMSettings(c *conversation, user, kind string) (Result, error) {
@@ -19,13 +20,14 @@ func (t *txn) changeDMSettings(c *conversation, user, kind string) (Result, erro
 	}
 	old := have.GetDmSettings()
 	settings := &logpb.DMSettings{Blocks: old.GetBlocks(), Left: old.GetLeft()}
+	changed := fieldLeft
 	switch kind {
 	case LeaveDM:
 		settings.Left = logpb.FromCursor(c.heads)
 	case ReopenDM:
 		settings.Left = nil
 	case BlockUser, UnblockUser:
-		settings.Blocks = kind == BlockUser
+		settings.Blocks, changed = kind == BlockUser, fieldBlocks
 	default:
 		return refuse(BadRequest, "kind: %q, want %s, %s, %s or %s", kind, LeaveDM, ReopenDM, BlockUser, UnblockUser), nil
 	}
@@ -34,6 +36,11 @@ func (t *txn) changeDMSettings(c *conversation, user, kind string) (Result, erro
 		at = before.Next()
 	}
 	settings.Ts, settings.N = at.Packed(), uint32(at.N)
+	if t.version >= versionFields {
+		s, values := dmFields(old), dmFields(settings)
+		s.update(values, values.latest, changed)
+		settings = dmSettingsOf(s)
+	}
 	return Result{}, t.applyAndSendDMSettings(c, user, settings, nil)
 }
 
@@ -47,6 +54,42 @@ const (
 
 func dmSettingsStamp(s *logpb.DMSettings) event.Stamp { return logpb.ToStamp(s.GetTs(), s.GetN()) }
 
+// The names of the fields of DMSettings.
+const (
+	fieldBlocks = "blocks"
+	fieldLeft   = "left"
+)
+
+// dmFields takes settings apart. The stamp of a field is their time, followed by the 16 bits of their counter.
+func dmFields(x *logpb.DMSettings) *fieldSet[logpb.DMSettings] {
+	s := newFieldSet[logpb.DMSettings](min(x.GetTs(), math.MaxInt64>>16)<<16|int64(x.GetN()&math.MaxUint16), x.GetStamps())
+	s.add(fieldBlocks, flagValue(x.GetBlocks()), func(to *logpb.DMSettings) { to.Blocks = true })
+	s.add(fieldLeft, messageValue(&logpb.DMSettings{Left: x.GetLeft()}), func(to *logpb.DMSettings) { to.Left = x.GetLeft() })
+	return s
+}
+
+// dmSettingsOf is the inverse of dmFields.
+func dmSettingsOf(s *fieldSet[logpb.DMSettings]) *logpb.DMSettings {
+	x := &logpb.DMSettings{Ts: s.latest >> 16, N: uint32(s.latest & math.MaxUint16)} //nolint:gosec // 16 bits
+	x.Stamps = s.writeTo(x)
+	return x
+}
+
+// mergeDMSettings returns what received settings make of stored ones, or nil if they change nothing.
+func (t *txn) mergeDMSettings(stored, received *logpb.DMSettings) *logpb.DMSettings {
+	switch {
+	case stored == nil:
+		return received
+	case t.version >= versionFields:
+		if s := dmFields(stored); s.merge(dmFields(received)) {
+			return dmSettingsOf(s)
+		}
+	case dmSettingsStamp(received).Compare(dmSettingsStamp(stored)) > 0:
+		return received
+	}
+	return nil
+}
+
 // applyAndSendDMSettings applies settings, and sends them to the regions with a replica. It skips the regions in
 // except, which have the settings already.
 func (t *txn) applyAndSendDMSettings(c *conversation, user string, settings *logpb.DMSettings, except []string) error {
@@ -58,14 +101,17 @@ func (t *txn) applyAndSendDMSettings(c *conversation, user string, settings *log
 }
 
 // applyDMSettings applies a member's settings, and returns the member's read mark with the new settings. It returns nil
-// if the state has later settings.
+// if they change nothing.
 func (t *txn) applyDMSettings(c *conversation, user string, settings *logpb.DMSettings) (*logpb.ReadMark, error) {
 	if settings == nil || t.version < 3 || c.kind != event.ConvDM {
 		return nil, nil
 	}
 	m, err := t.readMark(c.id, user)
-	if err != nil || m.GetDmSettings() != nil && dmSettingsStamp(settings).Compare(dmSettingsStamp(m.GetDmSettings())) <= 0 {
+	if err != nil {
 		return nil, err
+	}
+	if settings = t.mergeDMSettings(m.GetDmSettings(), settings); settings == nil {
+		return nil, nil
 	}
 	m.User, m.DmSettings = user, settings
 	if settings.GetBlocks() && !c.hasBlocks {

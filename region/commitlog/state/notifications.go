@@ -12,7 +12,8 @@ import (
 )
 
 // The settings for notifications are in the shard of their user, in the user's home region. The region to which the
-// user moves, or which is their standby, has a copy.
+// user moves, or which is their standby, has a copy. The copies are merged field by field: see
+// notification_fields.go.
 
 const (
 	// MaxSubscriptions is how many browsers of a user are notified. A further one replaces the oldest.
@@ -104,6 +105,7 @@ func (t *txn) changeNotifications(x *logpb.NotificationChange) (Result, error) {
 		return Result{}, err
 	}
 	before, issued := settings.GetTs(), emailIssued(settings)
+	former := notificationFields(settings)
 	if x.GetErase() {
 		settings = &logpb.NotificationSettings{}
 	}
@@ -116,7 +118,7 @@ func (t *txn) changeNotifications(x *logpb.NotificationChange) (Result, error) {
 		settings.Subscriptions = settings.GetSubscriptions()[max(0, len(settings.GetSubscriptions())-MaxSubscriptions):]
 	}
 	if len(x.GetConv()) > 0 {
-		if refusal := changeConvSettings(settings, x); refusal != nil {
+		if refusal := t.changeConvSettings(settings, x); refusal != nil {
 			return Result{Refusal: refusal}, nil
 		}
 	}
@@ -143,6 +145,9 @@ func (t *txn) changeNotifications(x *logpb.NotificationChange) (Result, error) {
 	if x.GetCode() != "" {
 		result = confirmEmail(settings, x.GetCode(), t.now)
 	}
+	if t.version >= versionFields {
+		return result, t.mergeNotifications(stampNotifications(former, settings, x), t.s.region)
+	}
 	if err := t.putNotifications(settings); err != nil {
 		return Result{}, err
 	}
@@ -164,7 +169,7 @@ func (t *txn) changeNotifications(x *logpb.NotificationChange) (Result, error) {
 }
 
 // changeConvSettings changes the settings of the conversation in x.
-func changeConvSettings(settings *logpb.NotificationSettings, x *logpb.NotificationChange) *Refusal {
+func (t *txn) changeConvSettings(settings *logpb.NotificationSettings, x *logpb.NotificationChange) *Refusal {
 	conv := x.GetConv()
 	if x.GetLevel() != "" {
 		lists := map[string]*[]byte{NotifyAll: &settings.All, NotifyMentions: &settings.Mentions, NotifyNone: &settings.None}
@@ -188,7 +193,8 @@ func changeConvSettings(settings *logpb.NotificationSettings, x *logpb.Notificat
 		if change.on == nil {
 			continue
 		}
-		if setListed(change.list, conv, *change.on); len(*change.list)/len(conv) > maxConvsWithSetting {
+		isLimited := *change.on || t.version < versionFields // a merge may have exceeded the limit
+		if setListed(change.list, conv, *change.on); isLimited && len(*change.list)/len(conv) > maxConvsWithSetting {
 			return refuse(Conflict, "%s: %d conversations have this setting, want at most that many: remove it from another one first", change.name, maxConvsWithSetting).Refusal
 		}
 	}
@@ -206,13 +212,10 @@ func setListed(list *[]byte, conv []byte, isListed bool) {
 	}
 }
 
-// putNotifications stores settings unless there are later ones.
+// putNotifications stores settings unless there are later ones, before versionFields.
 func (t *txn) putNotifications(x *logpb.NotificationSettings) error {
 	old := &logpb.NotificationSettings{}
 	known, err := t.get(notificationsKey(x.GetUser()), old)
-	if known && (x.GetEmail() != old.GetEmail() || len(x.GetSubscriptions()) < len(old.GetSubscriptions())) {
-		t.recordDeletion()
-	}
 	if err != nil || known && old.GetTs() >= x.GetTs() {
 		return err
 	}
@@ -256,7 +259,11 @@ func (p *itemPlan) planNotifications(x *logpb.NotificationSettings) *Refusal {
 	if err := event.CheckUser(x.GetUser()); err != nil {
 		return refuse(BadRequest, "%v", err).Refusal
 	}
-	p.add(func() error { return p.t.putNotifications(x) })
+	if p.t.version < versionFields {
+		p.add(func() error { return p.t.putNotifications(x) })
+	} else {
+		p.add(func() error { return p.t.mergeNotifications(x, p.from) })
+	}
 	return nil
 }
 

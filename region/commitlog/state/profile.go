@@ -3,12 +3,10 @@ package state
 import (
 	"bytes"
 	"cmp"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -17,7 +15,7 @@ import (
 
 // A profile is a user's name and picture for others. Every region stores all profiles, so that names are shown and
 // found while other regions are away. Pictures and the index of words have tables of their own, so that reading many
-// names is cheap.
+// names is cheap. The copies are merged field by field: see profile_fields.go.
 //
 // A user who has set neither has a profile too, which only contains the words of their user name. Its Ts is 0, so that any
 // other profile replaces it, also an erased one.
@@ -134,9 +132,7 @@ func (t *txn) addUserName(u *logpb.UserHome) error {
 	if t.version < 3 || !isHere || event.UserShard(u.GetUser(), max(1, int(b.GetShards()))) != int(b.GetShard()) {
 		return nil
 	}
-	words := strings.FieldsFunc(strings.ToLower(u.GetUser()), func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsNumber(c) })
-	slices.Sort(words)
-	return t.addProfile(&logpb.Profile{User: u.GetUser(), Words: slices.Compact(words)})
+	return t.addProfile(&logpb.Profile{User: u.GetUser(), Words: userNameWords(u.GetUser())})
 }
 
 // indexUserNames calls addUserName for the users whom the log knew before version 3, from a database key on. The result is
@@ -163,6 +159,9 @@ func (t *txn) putProfile(x *logpb.Profile) (Result, error) {
 	if err := checkProfile(x); err != nil {
 		return refuse(BadRequest, "%v", err), nil
 	}
+	if t.version >= versionFields {
+		return Result{}, t.changeProfile(x)
+	}
 	var old logpb.Profile
 	if _, err := t.get(profileKey(x.GetUser()), &old); err != nil {
 		return Result{}, err
@@ -175,25 +174,22 @@ func (t *txn) putProfile(x *logpb.Profile) (Result, error) {
 // addProfile stores a profile unless there is a later one, and writes a row for the destinations, or for all regions if
 // there are none.
 func (t *txn) addProfile(x *logpb.Profile, destinations ...string) error {
-	x.PictureHash = nil
-	if len(x.GetPicture()) > 0 {
-		sum := sha256.Sum256(x.GetPicture())
-		x.PictureHash = sum[:16]
+	if t.version >= versionFields {
+		return t.mergeProfile(x, destinations...)
 	}
+	x.PictureHash = pictureHash(x.GetPicture())
 	var old logpb.Profile
 	known, err := t.get(profileKey(x.GetUser()), &old)
 	isNewer := cmp.Or(cmp.Compare(x.GetTs(), old.GetTs()), cmp.Compare(x.GetName(), old.GetName()), bytes.Compare(x.GetPictureHash(), old.GetPictureHash())) > 0
-	replaced := &old
-	if !isNewer {
-		replaced = x
-	}
-	if known && x.GetTs() != old.GetTs() && (replaced.GetName() != "" || len(replaced.GetPictureHash()) > 0) {
-		t.recordDeletion()
-	}
 	if err != nil || known && !isNewer {
 		return err
 	}
-	for _, word := range old.GetWords() {
+	return t.storeProfile(x, old.GetWords(), nil, destinations)
+}
+
+// storeProfile replaces a profile that had formerWords, and writes its row. Earlier versions store no stamps.
+func (t *txn) storeProfile(x *logpb.Profile, formerWords []string, stamps *logpb.FieldStamps, destinations []string) (err error) {
+	for _, word := range formerWords {
 		for _, ending := range wordEndings(word) {
 			if err := t.delete(profileWordKey(ending, x.GetUser())); err != nil {
 				return err
@@ -216,6 +212,7 @@ func (t *txn) addProfile(x *logpb.Profile, destinations ...string) error {
 		return err
 	}
 	stored := &logpb.Profile{User: x.GetUser(), Name: x.GetName(), PictureType: x.GetPictureType(), PictureHash: x.GetPictureHash(), Words: x.GetWords(), Ts: x.GetTs()}
+	stored.Stamps = stamps
 	if err := t.put(profileKey(x.GetUser()), stored); err != nil {
 		return err
 	}

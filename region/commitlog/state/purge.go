@@ -66,7 +66,7 @@ func removeContent(x *logpb.Row) {
 }
 
 // addContent is the inverse of removeContent. It adds the current content, which may be newer than the row. That is harmless:
-// the latest profile, settings and topic count everywhere, in whatever order they arrive.
+// profiles, settings and topics are merged to the same result everywhere, in whatever order they arrive.
 func (r Reader) addContent(x *logpb.Row) error {
 	if p := x.GetUserHome().GetProfile(); p != nil {
 		if _, err := r.get(profileKey(p.GetUser()), p); err != nil {

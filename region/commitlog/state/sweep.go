@@ -50,8 +50,7 @@ func (t *txn) sweepDeliveries(key []byte) error {
 		return err
 	}
 	if len(x.GetSubscriptions()) < len(former) || x.GetEmail() != email {
-		x.Ts++ // so that no earlier copy replaces these settings
-		t.recordDeletion()
+		return t.storeWithoutRevoked(x, former)
 	}
 	return t.storeNotifications(x, former)
 }

@@ -1,0 +1,113 @@
+package state
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+)
+
+// profileFields takes a profile with its picture apart: see fields.go. The words belong to the name. A user without a
+// name is found by their user name, unless the profile was erased.
+func profileFields(x *logpb.Profile) *fieldSet[logpb.Profile] {
+	s := newFieldSet[logpb.Profile](x.GetTs(), x.GetStamps())
+	if x.GetName() != "" {
+		s.add("name", messageValue(&logpb.Profile{Name: x.GetName(), Words: x.GetWords()}), func(to *logpb.Profile) {
+			to.Name, to.Words = x.GetName(), x.GetWords()
+		})
+	}
+	s.add("listed", flagValue(len(x.GetWords()) > 0), func(to *logpb.Profile) {
+		if to.GetName() == "" {
+			to.Words = userNameWords(to.GetUser())
+		}
+	})
+	if hash := pictureHash(x.GetPicture()); hash != nil {
+		s.add("picture", string(hash)+x.GetPictureType(), func(to *logpb.Profile) {
+			to.Picture, to.PictureType, to.PictureHash = x.GetPicture(), x.GetPictureType(), hash
+		})
+	}
+	return s
+}
+
+// profileOf is the inverse of profileFields.
+func profileOf(user string, s *fieldSet[logpb.Profile]) *logpb.Profile {
+	x := &logpb.Profile{User: user, Ts: s.latest}
+	x.Stamps = s.writeTo(x)
+	return x
+}
+
+func pictureHash(picture []byte) []byte {
+	if len(picture) == 0 {
+		return nil
+	}
+	sum := sha256.Sum256(picture)
+	return sum[:16]
+}
+
+// userNameWords returns the words of a user name.
+func userNameWords(user string) []string {
+	words := strings.FieldsFunc(strings.ToLower(user), func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsNumber(c) })
+	slices.Sort(words)
+	return slices.Compact(words)
+}
+
+// profile returns a user's profile with its picture, or nil.
+func (r Reader) profile(user string) (*logpb.Profile, error) {
+	x := &logpb.Profile{}
+	if isKnown, err := r.get(profileKey(user), x); err != nil || !isKnown {
+		return nil, err
+	}
+	return x, r.AddPictures([]*logpb.Profile{x})
+}
+
+// changeProfile is putProfile from versionFields on. Only the fields that differ from the stored ones count as changed.
+func (t *txn) changeProfile(x *logpb.Profile) error {
+	old, err := t.profile(x.GetUser())
+	if err != nil {
+		return err
+	}
+	changed := &logpb.Profile{Name: x.GetName(), Words: x.GetWords(), Picture: x.GetPicture(), PictureType: x.GetPictureType()}
+	if x.GetKeepsName() {
+		if changed.Name = old.GetName(); changed.GetName() != "" {
+			changed.Words = old.GetWords()
+		}
+	}
+	if x.GetKeepsPicture() {
+		changed.Picture, changed.PictureType = old.GetPicture(), old.GetPictureType()
+	}
+	s, stamp := profileFields(old), max(t.now, old.GetTs()+1)
+	if changed.SizeVT() == 0 {
+		s.erase(stamp)
+	} else {
+		s.update(profileFields(changed), stamp)
+	}
+	return t.mergeProfile(profileOf(x.GetUser(), s))
+}
+
+// mergeProfile is addProfile from versionFields on.
+func (t *txn) mergeProfile(x *logpb.Profile, destinations ...string) error {
+	old, err := t.profile(x.GetUser())
+	if err != nil {
+		return err
+	}
+	s, hasChanged := profileFields(x), true
+	if old != nil {
+		received := s
+		s = profileFields(old)
+		hasChanged = s.merge(received)
+	}
+	merged := profileOf(x.GetUser(), s)
+	for _, former := range []*logpb.Profile{old, x} {
+		if former.GetName() != "" && former.GetName() != merged.GetName() ||
+			len(former.GetPicture()) > 0 && !bytes.Equal(former.GetPicture(), merged.GetPicture()) {
+			t.recordDeletion()
+		}
+	}
+	if !hasChanged {
+		return nil
+	}
+	return t.storeProfile(merged, old.GetWords(), merged.GetStamps(), destinations)
+}
