@@ -92,6 +92,17 @@ func (w *WAN) Cut(a, b string) error {
 	return nil
 }
 
+// CutOneWay interrupts the direction from one region to another until Reset.
+func (w *WAN) CutOneWay(from, to string) error {
+	forward, _, err := w.routesBetween(from, to)
+	if err != nil {
+		return err
+	}
+	forward.setCut()
+	w.cfg.Logger.Info("emulated network: cut in one direction", "from", from, "to", to)
+	return nil
+}
+
 // Reset restores the delays of the table between two regions, and ends a cut.
 func (w *WAN) Reset(a, b string) error {
 	forward, backward, err := w.routesBetween(a, b)

@@ -194,6 +194,22 @@ func TestACutIsAPartition(t *testing.T) {
 	})
 }
 
+func TestAOneWayCutHoldsBackOnlyItsDirection(t *testing.T) {
+	runVirtual(t, "50ms", wan.Config{}, func(t *testing.T, w *wan.WAN) {
+		c := echo(t, w, us, eu)
+		require.NoError(t, w.CutOneWay(eu, us))
+		send(t, c, "echo")
+		require.NoError(t, c.SetReadDeadline(time.Now().Add(time.Hour)))
+		_, err := c.Read(make([]byte, 1))
+		require.Error(t, err)
+
+		require.NoError(t, c.SetReadDeadline(time.Time{}))
+		require.NoError(t, w.Reset(us, eu))
+		require.Equal(t, 50*time.Millisecond, took(func() { receive(t, c, "echo") }), "only the answer was held back")
+		require.NoError(t, c.Close())
+	})
+}
+
 func TestCloseReturnsAtOnceAndLosesNothing(t *testing.T) {
 	runVirtual(t, "50ms", wan.Config{}, func(t *testing.T, w *wan.WAN) {
 		here, there := connect(t, w, us, eu, "127.0.0.1:7000")
