@@ -46,6 +46,7 @@ func (r *reader) check(c *Config) {
 	r.checkVoters(c)
 	r.checkLinks(c)
 	r.checkStandby(c)
+	r.checkZones(c)
 	r.checkKeys(c.Auth.Keys)
 	r.checkSignIn(c.Auth.SignInURL)
 	r.checkOIDC(c)

@@ -23,8 +23,10 @@ type Config struct {
 	// StandbyAfter is after how long without an answer a region counts as lost. Its standby then serves its users, and new
 	// users are registered without asking it.
 	StandbyAfter time.Duration `yaml:"standby_after"`
-	Store        Store         `yaml:"store"`
-	Backup       Backup        `yaml:"backup"`
+	// Zones has the regions of each zone to which rooms can be pinned.
+	Zones  map[string][]string `yaml:"zones"`
+	Store  Store               `yaml:"store"`
+	Backup Backup              `yaml:"backup"`
 	// Export are the systems that receive the region's events.
 	Export        []ExportTarget `yaml:"export"`
 	Recover       Recover        `yaml:"recover"`

@@ -69,6 +69,7 @@ links:  { eu-west: ["203.0.113.7:7946"], ap-south: ["198.51.100.9:7946", "[2001:
 search: false
 standby: eu-west
 standby_after: 20s
+zones: { eu: [eu-west, eu-central] }
 notifications: { push_key_file: push.key, contact: ops@example.net, push_hosts: ["push.example.net:8443"], content: false, smtp: { url: "smtps://parley@mail.example.net", secret_file: mail, from: chat@example.net, after: 1h }, webhook: { url: "https://example.net/notify", secret_file: hook } }
 auth:   { keys: [ { id: k1, alg: HS256, secret_file: /secret } ], leeway: 1m, oidc: { issuer: "https://accounts.example.net", client_id: parley, secret_file: client, scopes: [email], user_claim: email, audiences: [chat], session_life: 24h,
   subject_claim: oid, require_verified_email: true, domains: [example.net], groups: [staff], groups_claim: roles } }
@@ -98,6 +99,7 @@ func TestEveryKey(t *testing.T) {
 		Backup:  Backup{To: "s3://backups/us-east", Every: 6 * time.Hour, Keep: 48 * time.Hour, Endpoint: "https://s3.example.net", CredentialsFile: at("s3")},
 		Export:  []ExportTarget{{Name: "data", URL: "kafkas://parley@a.example.net:9093,b.example.net:9093", Topic: "chat", SecretFile: at("kafka"), CAFile: at("kafka.pem")}},
 		Standby: "eu-west", StandbyAfter: 20 * time.Second,
+		Zones: map[string][]string{"eu": {"eu-west", "eu-central"}},
 		Files: Files{To: at("files"), FileBytes: 1000, UserBytes: 3_000_000, Types: []string{"image/*", "application/pdf"}, CopyBytes: 2_000_000, CDNURL: "https://files.example.net"},
 		Notifications: Notifications{
 			PushKeyFile: at("push.key"), Contact: "ops@example.net", PushHosts: []string{"push.example.net:8443"},

@@ -784,6 +784,7 @@ components:
         name: { type: string, maxLength: 256 }
         members: { type: array, maxItems: 200, items: { $ref: '#/components/schemas/user' } }
         key: { $ref: '#/components/schemas/key' }
+        zone: { type: string, pattern: '^[a-z][a-z0-9-]{0,31}$', description: 'Pins a room to one of the `zones` in `welcome`, for good.' }
     client.members:
       type: object
       required: [t, id, conv]
@@ -1050,6 +1051,7 @@ components:
         limits: { $ref: '#/components/schemas/limits' }
         better: { $ref: '#/components/schemas/place' }
         push_key: { type: string, description: 'The public key for `PushManager.subscribe`, in base64url. Absent if the server sends no notifications.' }
+        zones: { type: array, items: { type: string }, description: The zones to which this user can pin a new room. }
     server.conversations:
       type: object
       required: [t, re, conversations, more]
@@ -1068,6 +1070,7 @@ components:
         kind: { $ref: '#/components/schemas/convKind' }
         name: { type: string }
         topic: { type: string, description: Of a room. }
+        zone: { type: string, description: The zone to which the room is pinned. Only its regions store the room. }
         members: { type: array, items: { $ref: '#/components/schemas/member' } }
         member_count: { $ref: '#/components/schemas/count' }
         head: { $ref: '#/components/schemas/cursor' }

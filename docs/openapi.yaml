@@ -54,6 +54,7 @@ paths:
                 kind: { type: string, enum: [room, dm], default: room }
                 name: { type: string, maxLength: 256 }
                 members: { type: array, maxItems: 200, items: { $ref: '#/components/schemas/user' }, description: The other members }
+                zone: { type: string, pattern: '^[a-z][a-z0-9-]{0,31}$', description: 'Pins a room to this zone, for good' }
             examples:
               room: { value: { name: Tea, members: [bob, carol] } }
               direct: { value: { kind: dm, members: [bob] } }

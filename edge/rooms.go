@@ -26,12 +26,16 @@ func (s *session) create(ctx context.Context, f *wire.Create) (wire.ServerFrame,
 	if f.Kind == event.ConvRoom {
 		members[0].Role = event.RoleOwner
 	}
+	command, err := s.createCommand(f.Zone, &logpb.ConversationChange{
+		Conv: conv[:], By: s.user, Kind: f.Kind, Name: f.Name, Members: logpb.FromMembers(members),
+	})
+	if err != nil {
+		return nil, err
+	}
 	if !s.requestsOnly {
 		s.addCreateRequest(conv, f.ID)
 	}
-	_, err = s.srv.region.ShardOf(conv).Execute(ctx, &logpb.Command{CreateConversation: &logpb.ConversationChange{
-		Conv: conv[:], By: s.user, Kind: f.Kind, Name: f.Name, Members: logpb.FromMembers(members),
-	}})
+	_, err = s.srv.region.ShardOf(conv).Execute(ctx, command)
 	if !s.requestsOnly && !s.cancelCreateRequest(conv, f.ID, err == nil) {
 		return nil, nil //nolint:nilnil // the announcement is the answer, and may have been sent already
 	}
@@ -53,6 +57,9 @@ func (s *session) conversationOf(f *wire.Create) (event.Conv, []string, error) {
 			return event.Direct(s.user, others[0]), names, nil
 		}
 		return event.Conv{}, nil, &state.Refusal{Code: state.BadRequest, Message: "members: want one other user for a direct conversation, or a room"}
+	}
+	if f.Zone != "" {
+		return event.PinnedRoom(s.user, f.Key, f.Zone), names, nil
 	}
 	if f.Key != "" {
 		return event.KeyedRoom(s.user, f.Key), names, nil
@@ -177,6 +184,7 @@ func (s *session) runCommand(ctx context.Context, id uint64, conv event.Conv, cm
 func announcement(id event.Conv, info *state.ConversationInfo, user string) *wire.Conversation {
 	c := &wire.Conversation{
 		ID: id, Kind: info.Kind, Name: info.Name, Topic: info.Topic, Members: wireMembers(info.DirectMembers), MemberCount: info.Members, Head: info.Head,
+		Zone: info.Zone.GetName(),
 	}
 	if info.Kind == event.ConvRoom {
 		c.Role = event.RoleMember
@@ -205,6 +213,7 @@ func conversations(views []*state.View) []*wire.Conversation {
 	for i, v := range views {
 		out[i] = &wire.Conversation{
 			ID: v.ID, Kind: v.Kind, Name: v.Name, Topic: v.Topic, Members: wireMembers(v.DirectMembers), MemberCount: v.MemberCount, Head: v.Head, Read: v.Read, Last: v.Last, Role: v.Role, Blocked: v.HasBlocked,
+			Zone: v.Zone.GetName(),
 		}
 		if v.Unread != nil {
 			out[i].Unread = &wire.Unread{Messages: v.Unread.Messages, Mentions: v.Unread.Mentions, More: v.Unread.More}

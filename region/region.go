@@ -66,6 +66,7 @@ type Region struct {
 	failovers atomic.Pointer[[]*logpb.Failover] // the regions whose standby this region is; nil until WatchFailovers has read them
 	noticed   noticedLost
 	joins     joinBatches
+	zones     zones
 	progress  atomic.Pointer[countedProgress] // nil before the first count
 }
 

@@ -58,6 +58,7 @@ type nodeConfig struct {
 	adminRules      *adminRules          // of the admin listener; nil for the rules of one without credentials
 	control         func(*http.ServeMux) // adds actions to the admin listener; may be nil
 	links           map[string][]string  // the other regions' peer addresses
+	zones           map[string][]string  // those whose rooms the region may hold, with their regions
 	standby         string               // the region that serves this one's users while it is lost, or ""
 	standbyAfter    time.Duration        // after how long without an answer a region counts as lost
 	network         transport.Network
@@ -230,6 +231,7 @@ func (n *nodeStart) startRegion(ctx context.Context) (err error) {
 	n.cluster.UseRegionClocks(ctx, n.links.Clocks)
 	n.region = region.New(cfg.log.Region, n.cluster.Shards(), n.links)
 	n.region.SetStandby(cfg.standby)
+	n.region.SetZones(cfg.zones)
 	if n.files != nil {
 		n.region.SetUploads(n.files)
 	}

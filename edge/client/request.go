@@ -168,7 +168,7 @@ func (c *Client) Info(ctx context.Context, conv event.Conv) (*wire.Conversation,
 }
 
 // Create creates a room, or returns the direct conversation with a user. A request for a room with a key may be
-// repeated, and returns the same room.
+// repeated, and returns the same room. With a zone, only the regions of that zone store the room.
 func (c *Client) Create(ctx context.Context, f wire.Create) (*wire.Conversation, error) {
 	f.ID = c.newID()
 	return replyAs[*wire.Conversation](c.roundTrip(ctx, &f))

@@ -93,6 +93,7 @@ type Create struct {
 	Name    string
 	Members []string // without duplicates; the sender is always added
 	Key     string   // the same user and key always result in the same room; "" for none
+	Zone    string   // pins the room to one of Welcome.Zones, for good; "" for none
 }
 
 // Members requests the members of a conversation.

@@ -226,10 +226,14 @@ func (r *reader) create() *Create {
 		Kind: r.str("kind", anySize),
 		Name: r.optStr("name", event.MaxName),
 		Key:  parsed(r, "key", func(s string) (string, error) { return s, event.CheckKey(s) }),
+		Zone: parsed(r, "zone", func(s string) (string, error) { return s, event.CheckZone(s) }),
 	}
 	switch f.Kind {
 	case event.ConvDM:
 		f.Members = r.users("members", 1, 2)
+		if f.Zone != "" {
+			r.fail("zone", CodeBadRequest, "only a room can be pinned to a zone, want none for a direct conversation")
+		}
 	case event.ConvRoom:
 		f.Members = r.users("members", 0, MaxUsers)
 	default:

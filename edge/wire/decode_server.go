@@ -142,7 +142,7 @@ func (r *reader) welcome() *Welcome {
 		More:          r.boolean("more"),
 		Limits:        object(r, "limits", r.opt("limits"), (*reader).limits),
 	}
-	w.PushKey = r.optStr("push_key", anySize)
+	w.PushKey, w.Zones = r.optStr("push_key", anySize), r.strings("zones")
 	if better := r.opt("better"); better != nil {
 		place := object(r, "better", better, (*reader).place)
 		w.Better = &place
@@ -168,6 +168,7 @@ func (r *reader) conversation() *Conversation {
 		Kind:        r.str("kind", anySize),
 		Name:        r.optStr("name", anySize),
 		Topic:       r.optStr("topic", anySize),
+		Zone:        r.optStr("zone", anySize),
 		Members:     objects(r, "members", (*reader).member),
 		MemberCount: int(r.number("member_count")),
 		Head:        r.cursor("head"),

@@ -102,6 +102,7 @@ func (f *Create) appendTo(dst []byte) []byte {
 	dst = optStrField(dst, "name", f.Name)
 	dst = listField(dst, "members", f.Members, appendString)
 	dst = optStrField(dst, "key", f.Key)
+	dst = optStrField(dst, "zone", f.Zone)
 	return append(dst, '}')
 }
 

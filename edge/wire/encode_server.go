@@ -25,6 +25,9 @@ func (f *Welcome) appendTo(dst []byte) []byte {
 	dst = optIntField(dst, "file_bytes", f.Limits.FileBytes)
 	dst = append(dst, '}')
 	dst = optStrField(dst, "push_key", f.PushKey)
+	if len(f.Zones) > 0 {
+		dst = listField(dst, "zones", f.Zones, appendString)
+	}
 	if f.Better != nil {
 		dst = appendPlace(appendName(dst, "better"), *f.Better)
 	}
@@ -49,6 +52,7 @@ func (f *Conversation) appendTo(dst []byte) []byte {
 	dst = strField(dst, "kind", f.Kind)
 	dst = strField(dst, "name", f.Name)
 	dst = optStrField(dst, "topic", f.Topic)
+	dst = optStrField(dst, "zone", f.Zone)
 	if len(f.Members) > 0 {
 		dst = listField(dst, "members", f.Members, appendMember)
 	}

@@ -39,8 +39,9 @@ type Welcome struct {
 	Conversations []*Conversation // the 200 latest active ones
 	More          bool
 	Limits        Limits
-	Better        *Place // a region that is closer to the client, or nil
-	PushKey       string // the server's public key for Web Push, in base64url; "" without notifications
+	Better        *Place   // a region that is closer to the client, or nil
+	PushKey       string   // the server's public key for Web Push, in base64url; "" without notifications
+	Zones         []string // those to which this user can pin a new room
 }
 
 // Conversations answers a list.
@@ -58,6 +59,7 @@ type Conversation struct {
 	Kind        string // event.ConvDM or event.ConvRoom
 	Name        string
 	Topic       string   // of a room
+	Zone        string   // to which the room is pinned; "" for none
 	Members     []Member // only for a direct conversation, without roles
 	MemberCount int
 	Head        event.Cursor // live events continue after it

@@ -2307,6 +2307,7 @@ type View struct {
 	IsBlocked      bool                   `protobuf:"varint,63,opt,name=is_blocked,json=isBlocked,proto3" json:"is_blocked,omitempty"`
 	Unread         *Unread                `protobuf:"bytes,800,opt,name=unread,proto3" json:"unread,omitempty"`
 	Topic          string                 `protobuf:"bytes,830,opt,name=topic,proto3" json:"topic,omitempty"`
+	Zone           *logpb.Zone            `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -2495,6 +2496,13 @@ func (x *View) GetTopic() string {
 	return ""
 }
 
+func (x *View) GetZone() *logpb.Zone {
+	if x != nil {
+		return x.Zone
+	}
+	return nil
+}
+
 // Unread is as in package state.
 type Unread struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -2560,7 +2568,7 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\"\xc2\x0e\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a!region/commitlog/logpb/zone.proto\"\xc2\x0e\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -2746,7 +2754,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
 	"knows_user\x18\x03 \x01(\bR\tknowsUser\x12\x1d\n" +
 	"\n" +
-	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\xfb\x05\n" +
+	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\xa5\x06\n" +
 	"\x04View\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -2772,7 +2780,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
 	"is_blocked\x18? \x01(\bR\tisBlocked\x120\n" +
 	"\x06unread\x18\xa0\x06 \x01(\v2\x17.parley.query.v1.UnreadR\x06unread\x12\x15\n" +
-	"\x05topic\x18\xbe\x06 \x01(\tR\x05topic\"T\n" +
+	"\x05topic\x18\xbe\x06 \x01(\tR\x05topic\x12(\n" +
+	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"T\n" +
 	"\x06Unread\x12\x1a\n" +
 	"\bmessages\x18\x01 \x01(\rR\bmessages\x12\x1a\n" +
 	"\bmentions\x18\x02 \x01(\rR\bmentions\x12\x12\n" +
@@ -2836,6 +2845,7 @@ var file_region_querypb_query_proto_goTypes = []any{
 	(*logpb.ExportPosition)(nil),       // 41: parley.log.v1.ExportPosition
 	(*logpb.NotificationSettings)(nil), // 42: parley.log.v1.NotificationSettings
 	(*logpb.Notice)(nil),               // 43: parley.log.v1.Notice
+	(*logpb.Zone)(nil),                 // 44: parley.log.v1.Zone
 }
 var file_region_querypb_query_proto_depIdxs = []int32{
 	13, // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
@@ -2892,11 +2902,12 @@ var file_region_querypb_query_proto_depIdxs = []int32{
 	30, // 51: parley.query.v1.View.last:type_name -> parley.log.v1.Event
 	26, // 52: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
 	23, // 53: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	54, // [54:54] is the sub-list for method output_type
-	54, // [54:54] is the sub-list for method input_type
-	54, // [54:54] is the sub-list for extension type_name
-	54, // [54:54] is the sub-list for extension extendee
-	0,  // [0:54] is the sub-list for field type_name
+	44, // 54: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	55, // [55:55] is the sub-list for method output_type
+	55, // [55:55] is the sub-list for method input_type
+	55, // [55:55] is the sub-list for extension type_name
+	55, // [55:55] is the sub-list for extension extendee
+	0,  // [0:55] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }

@@ -1707,6 +1707,7 @@ type Create struct {
 	Name          *string                `protobuf:"bytes,3,opt,name=name,proto3,oneof" json:"name,omitempty"`
 	Members       []string               `protobuf:"bytes,4,rep,name=members,proto3" json:"members,omitempty"`
 	Key           *string                `protobuf:"bytes,5,opt,name=key,proto3,oneof" json:"key,omitempty"`
+	Zone          *string                `protobuf:"bytes,1000,opt,name=zone,proto3,oneof" json:"zone,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1772,6 +1773,13 @@ func (x *Create) GetMembers() []string {
 func (x *Create) GetKey() string {
 	if x != nil && x.Key != nil {
 		return *x.Key
+	}
+	return ""
+}
+
+func (x *Create) GetZone() string {
+	if x != nil && x.Zone != nil {
+		return *x.Zone
 	}
 	return ""
 }
@@ -4177,6 +4185,7 @@ type Welcome struct {
 	Limits        *Limits                `protobuf:"bytes,10,opt,name=limits,proto3" json:"limits,omitempty"`
 	Better        *Place                 `protobuf:"bytes,11,opt,name=better,proto3,oneof" json:"better,omitempty"`
 	PushKey       *string                `protobuf:"bytes,520,opt,name=push_key,json=pushKey,proto3,oneof" json:"push_key,omitempty"`
+	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4293,6 +4302,13 @@ func (x *Welcome) GetPushKey() string {
 		return *x.PushKey
 	}
 	return ""
+}
+
+func (x *Welcome) GetZones() []string {
+	if x != nil {
+		return x.Zones
+	}
+	return nil
 }
 
 type Limits struct {
@@ -4506,6 +4522,7 @@ type Conversation struct {
 	Blocked       *bool                  `protobuf:"varint,61,opt,name=blocked,proto3,oneof" json:"blocked,omitempty"`
 	Unread        *Unread                `protobuf:"bytes,800,opt,name=unread,proto3,oneof" json:"unread,omitempty"`
 	Topic         *string                `protobuf:"bytes,830,opt,name=topic,proto3,oneof" json:"topic,omitempty"`
+	Zone          *string                `protobuf:"bytes,1000,opt,name=zone,proto3,oneof" json:"zone,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4627,6 +4644,13 @@ func (x *Conversation) GetUnread() *Unread {
 func (x *Conversation) GetTopic() string {
 	if x != nil && x.Topic != nil {
 		return *x.Topic
+	}
+	return ""
+}
+
+func (x *Conversation) GetZone() string {
+	if x != nil && x.Zone != nil {
+		return *x.Zone
 	}
 	return ""
 }
@@ -5937,15 +5961,17 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x06_limit\"*\n" +
 	"\x04Info\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
-	"\x04conv\x18\x02 \x01(\tR\x04conv\"\x87\x01\n" +
+	"\x04conv\x18\x02 \x01(\tR\x04conv\"\xaa\x01\n" +
 	"\x06Create\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x17\n" +
 	"\x04name\x18\x03 \x01(\tH\x00R\x04name\x88\x01\x01\x12\x18\n" +
 	"\amembers\x18\x04 \x03(\tR\amembers\x12\x15\n" +
-	"\x03key\x18\x05 \x01(\tH\x01R\x03key\x88\x01\x01B\a\n" +
+	"\x03key\x18\x05 \x01(\tH\x01R\x03key\x88\x01\x01\x12\x18\n" +
+	"\x04zone\x18\xe8\a \x01(\tH\x02R\x04zone\x88\x01\x01B\a\n" +
 	"\x05_nameB\x06\n" +
-	"\x04_key\"~\n" +
+	"\x04_keyB\a\n" +
+	"\x05_zone\"~\n" +
 	"\x0eMembersRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x19\n" +
@@ -6164,7 +6190,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\a_access\"A\n" +
 	"\x04Bots\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12)\n" +
-	"\x04bots\x18\x02 \x03(\v2\x15.parley.client.v1.BotR\x04bots\"\xa5\x03\n" +
+	"\x04bots\x18\x02 \x03(\v2\x15.parley.client.v1.BotR\x04bots\"\xbc\x03\n" +
 	"\aWelcome\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x18\n" +
@@ -6178,7 +6204,8 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x06limits\x18\n" +
 	" \x01(\v2\x18.parley.client.v1.LimitsR\x06limits\x124\n" +
 	"\x06better\x18\v \x01(\v2\x17.parley.client.v1.PlaceH\x00R\x06better\x88\x01\x01\x12\x1f\n" +
-	"\bpush_key\x18\x88\x04 \x01(\tH\x01R\apushKey\x88\x01\x01B\t\n" +
+	"\bpush_key\x18\x88\x04 \x01(\tH\x01R\apushKey\x88\x01\x01\x12\x15\n" +
+	"\x05zones\x18\xe8\a \x03(\tR\x05zonesB\t\n" +
 	"\a_betterB\v\n" +
 	"\t_push_key\"\xe4\x01\n" +
 	"\x06Limits\x12\x1f\n" +
@@ -6200,7 +6227,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\rConversations\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12D\n" +
 	"\rconversations\x18\x02 \x03(\v2\x1e.parley.client.v1.ConversationR\rconversations\x12\x12\n" +
-	"\x04more\x18\x03 \x01(\bR\x04more\"\xd2\x03\n" +
+	"\x04more\x18\x03 \x01(\bR\x04more\"\xf5\x03\n" +
 	"\fConversation\x12\x13\n" +
 	"\x02re\x18\x01 \x01(\x04H\x00R\x02re\x88\x01\x01\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x12\n" +
@@ -6214,14 +6241,16 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x04role\x18< \x01(\tH\x02R\x04role\x88\x01\x01\x12\x1d\n" +
 	"\ablocked\x18= \x01(\bH\x03R\ablocked\x88\x01\x01\x126\n" +
 	"\x06unread\x18\xa0\x06 \x01(\v2\x18.parley.client.v1.UnreadH\x04R\x06unread\x88\x01\x01\x12\x1a\n" +
-	"\x05topic\x18\xbe\x06 \x01(\tH\x05R\x05topic\x88\x01\x01B\x05\n" +
+	"\x05topic\x18\xbe\x06 \x01(\tH\x05R\x05topic\x88\x01\x01\x12\x18\n" +
+	"\x04zone\x18\xe8\a \x01(\tH\x06R\x04zone\x88\x01\x01B\x05\n" +
 	"\x03_reB\a\n" +
 	"\x05_lastB\a\n" +
 	"\x05_roleB\n" +
 	"\n" +
 	"\b_blockedB\t\n" +
 	"\a_unreadB\b\n" +
-	"\x06_topic\"\x96\x01\n" +
+	"\x06_topicB\a\n" +
+	"\x05_zone\"\x96\x01\n" +
 	"\x06Unread\x12\x1a\n" +
 	"\bmessages\x18\x01 \x01(\x04R\bmessages\x12\x1f\n" +
 	"\bmentions\x18\x02 \x01(\x04H\x00R\bmentions\x88\x01\x01\x12\x17\n" +

@@ -648,6 +648,7 @@ type ConversationSnapshot struct {
 	Roles         []*Role                `protobuf:"bytes,63,rep,name=roles,proto3" json:"roles,omitempty"`
 	Topic         *Topic                 `protobuf:"bytes,830,opt,name=topic,proto3" json:"topic,omitempty"` // none if it was never set
 	Pins          []*Pin                 `protobuf:"bytes,831,rep,name=pins,proto3" json:"pins,omitempty"`
+	Zone          *Zone                  `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"` // of a pinned room, in every snapshot of it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -797,6 +798,13 @@ func (x *ConversationSnapshot) GetTopic() *Topic {
 func (x *ConversationSnapshot) GetPins() []*Pin {
 	if x != nil {
 		return x.Pins
+	}
+	return nil
+}
+
+func (x *ConversationSnapshot) GetZone() *Zone {
+	if x != nil {
+		return x.Zone
 	}
 	return nil
 }
@@ -1453,6 +1461,7 @@ type Command struct {
 	state               protoimpl.MessageState `protogen:"open.v1"`
 	PostEvent           *Event                 `protobuf:"bytes,1,opt,name=post_event,json=postEvent,proto3" json:"post_event,omitempty"` // conv, from, key, kind, text, data and ref
 	CreateConversation  *ConversationChange    `protobuf:"bytes,2,opt,name=create_conversation,json=createConversation,proto3" json:"create_conversation,omitempty"`
+	CreatePinnedRoom    *ConversationChange    `protobuf:"bytes,1000,opt,name=create_pinned_room,json=createPinnedRoom,proto3" json:"create_pinned_room,omitempty"` // from version 4 on
 	AddMembers          *ConversationChange    `protobuf:"bytes,3,opt,name=add_members,json=addMembers,proto3" json:"add_members,omitempty"`
 	RemoveMembers       *ConversationChange    `protobuf:"bytes,4,opt,name=remove_members,json=removeMembers,proto3" json:"remove_members,omitempty"`
 	RegisterUser        *UserHome              `protobuf:"bytes,5,opt,name=register_user,json=registerUser,proto3" json:"register_user,omitempty"`
@@ -1533,6 +1542,13 @@ func (x *Command) GetPostEvent() *Event {
 func (x *Command) GetCreateConversation() *ConversationChange {
 	if x != nil {
 		return x.CreateConversation
+	}
+	return nil
+}
+
+func (x *Command) GetCreatePinnedRoom() *ConversationChange {
+	if x != nil {
+		return x.CreatePinnedRoom
 	}
 	return nil
 }
@@ -2806,6 +2822,7 @@ type ConversationChange struct {
 	Members       []*Member              `protobuf:"bytes,5,rep,name=members,proto3" json:"members,omitempty"`
 	Topic         string                 `protobuf:"bytes,830,opt,name=topic,proto3" json:"topic,omitempty"`
 	Event         *Pos                   `protobuf:"bytes,831,opt,name=event,proto3" json:"event,omitempty"` // to pin or unpin
+	Zone          *Zone                  `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"`  // with create_pinned_room
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2885,6 +2902,13 @@ func (x *ConversationChange) GetTopic() string {
 func (x *ConversationChange) GetEvent() *Pos {
 	if x != nil {
 		return x.Event
+	}
+	return nil
+}
+
+func (x *ConversationChange) GetZone() *Zone {
+	if x != nil {
+		return x.Zone
 	}
 	return nil
 }
@@ -4199,7 +4223,8 @@ func (x *ReplicationBatch) GetDatabase() bool {
 // Reconciliation marks the batches by which a region without a usable position in another log finds the events that it lacks.
 type Reconciliation struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Done          bool                   `protobuf:"varint,1,opt,name=done,proto3" json:"done,omitempty"` // the last batch: read the log from upto on
+	Done          bool                   `protobuf:"varint,1,opt,name=done,proto3" json:"done,omitempty"`     // the last batch: read the log from upto on
+	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"` // with done: the zones whose rooms were requested; from version 4 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4239,6 +4264,13 @@ func (x *Reconciliation) GetDone() bool {
 		return x.Done
 	}
 	return false
+}
+
+func (x *Reconciliation) GetZones() []string {
+	if x != nil {
+		return x.Zones
+	}
+	return nil
 }
 
 type ReplicationItem struct {
@@ -4417,6 +4449,7 @@ type Conversation struct {
 	SuccessorKnown bool                   `protobuf:"varint,64,opt,name=successor_known,json=successorKnown,proto3" json:"successor_known,omitempty"` // successor is valid; it is empty if the room has another owner
 	Described      bool                   `protobuf:"varint,280,opt,name=described,proto3" json:"described,omitempty"`                                // the rows describe all members and read marks that this region has
 	Topic          *Topic                 `protobuf:"bytes,830,opt,name=topic,proto3" json:"topic,omitempty"`
+	Zone           *Zone                  `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"` // of a pinned room
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -4594,6 +4627,13 @@ func (x *Conversation) GetDescribed() bool {
 func (x *Conversation) GetTopic() *Topic {
 	if x != nil {
 		return x.Topic
+	}
+	return nil
+}
+
+func (x *Conversation) GetZone() *Zone {
+	if x != nil {
+		return x.Zone
 	}
 	return nil
 }
@@ -5036,6 +5076,7 @@ type LinkPosition struct {
 	Origin        string                 `protobuf:"bytes,1,opt,name=origin,proto3" json:"origin,omitempty"`
 	Row           uint64                 `protobuf:"varint,2,opt,name=row,proto3" json:"row,omitempty"`
 	Reconcile     bool                   `protobuf:"varint,3,opt,name=reconcile,proto3" json:"reconcile,omitempty"` // reconcile before reading on
+	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`       // of the last reconciliation: the rooms of other zones may be missing
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5089,6 +5130,13 @@ func (x *LinkPosition) GetReconcile() bool {
 		return x.Reconcile
 	}
 	return false
+}
+
+func (x *LinkPosition) GetZones() []string {
+	if x != nil {
+		return x.Zones
+	}
+	return nil
 }
 
 // Row is one change of the state, in the order of the log.
@@ -5269,6 +5317,7 @@ type ConversationInfo struct {
 	ReadMarks     []*ReadMark            `protobuf:"bytes,8,rep,name=read_marks,json=readMarks,proto3" json:"read_marks,omitempty"`             // of the new members who have read something before
 	Owners        []string               `protobuf:"bytes,60,rep,name=owners,proto3" json:"owners,omitempty"`                                   // the new members who own the room
 	Topic         string                 `protobuf:"bytes,830,opt,name=topic,proto3" json:"topic,omitempty"`
+	Zone          *Zone                  `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"` // of a pinned room
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5373,11 +5422,18 @@ func (x *ConversationInfo) GetTopic() string {
 	return ""
 }
 
+func (x *ConversationInfo) GetZone() *Zone {
+	if x != nil {
+		return x.Zone
+	}
+	return nil
+}
+
 var File_region_commitlog_logpb_log_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
-	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a$region/commitlog/logpb/binding.proto\x1a#region/commitlog/logpb/fields.proto\x1a)region/commitlog/logpb/measurements.proto\"\xc3\x04\n" +
+	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a$region/commitlog/logpb/binding.proto\x1a#region/commitlog/logpb/fields.proto\x1a)region/commitlog/logpb/measurements.proto\x1a!region/commitlog/logpb/zone.proto\"\xc3\x04\n" +
 	"\x05Event\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -5436,7 +5492,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x01n\x18\x04 \x01(\rR\x01n\x12\x16\n" +
 	"\x06origin\x18\x05 \x01(\tR\x06origin\x12\x1b\n" +
 	"\tnext_home\x18\x06 \x01(\tR\bnextHome\x12\x14\n" +
-	"\x05moves\x18\a \x01(\rR\x05moves\"\xbb\x04\n" +
+	"\x05moves\x18\a \x01(\rR\x05moves\"\xe5\x04\n" +
 	"\x14ConversationSnapshot\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -5457,7 +5513,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"nameOrigin\x12)\n" +
 	"\x05roles\x18? \x03(\v2\x13.parley.log.v1.RoleR\x05roles\x12+\n" +
 	"\x05topic\x18\xbe\x06 \x01(\v2\x14.parley.log.v1.TopicR\x05topic\x12'\n" +
-	"\x04pins\x18\xbf\x06 \x03(\v2\x12.parley.log.v1.PinR\x04pins\"\x7f\n" +
+	"\x04pins\x18\xbf\x06 \x03(\v2\x12.parley.log.v1.PinR\x04pins\x12(\n" +
+	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\x7f\n" +
 	"\x03Pin\x12(\n" +
 	"\x05event\x18\x01 \x01(\v2\x12.parley.log.v1.PosR\x05event\x12\x18\n" +
 	"\aremoved\x18\x02 \x01(\bR\aremoved\x12\x0e\n" +
@@ -5514,11 +5571,12 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\ffirst_origin\x18\x04 \x01(\tR\vfirstOrigin\x12\x18\n" +
 	"\aversion\x18\x05 \x01(\rR\aversion\x12\x15\n" +
 	"\x06in_use\x18Z \x01(\rR\x05inUse\x12%\n" +
-	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\"\xfd\x10\n" +
+	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\"\xcf\x11\n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
-	"\x13create_conversation\x18\x02 \x01(\v2!.parley.log.v1.ConversationChangeR\x12createConversation\x12B\n" +
+	"\x13create_conversation\x18\x02 \x01(\v2!.parley.log.v1.ConversationChangeR\x12createConversation\x12P\n" +
+	"\x12create_pinned_room\x18\xe8\a \x01(\v2!.parley.log.v1.ConversationChangeR\x10createPinnedRoom\x12B\n" +
 	"\vadd_members\x18\x03 \x01(\v2!.parley.log.v1.ConversationChangeR\n" +
 	"addMembers\x12H\n" +
 	"\x0eremove_members\x18\x04 \x01(\v2!.parley.log.v1.ConversationChangeR\rremoveMembers\x12<\n" +
@@ -5648,7 +5706,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x04upto\x18\x03 \x03(\v2\x12.parley.log.v1.PosR\x04upto\"9\n" +
 	"\vTrimContent\x12\x12\n" +
 	"\x04upto\x18\x01 \x01(\x04R\x04upto\x12\x16\n" +
-	"\x06before\x18\x02 \x01(\x03R\x06before\"\xd3\x01\n" +
+	"\x06before\x18\x02 \x01(\x03R\x06before\"\xfd\x01\n" +
 	"\x12ConversationChange\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x0e\n" +
 	"\x02by\x18\x02 \x01(\tR\x02by\x12\x12\n" +
@@ -5656,7 +5714,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x04name\x18\x04 \x01(\tR\x04name\x12/\n" +
 	"\amembers\x18\x05 \x03(\v2\x15.parley.log.v1.MemberR\amembers\x12\x15\n" +
 	"\x05topic\x18\xbe\x06 \x01(\tR\x05topic\x12)\n" +
-	"\x05event\x18\xbf\x06 \x01(\v2\x12.parley.log.v1.PosR\x05event\"\xdf\x03\n" +
+	"\x05event\x18\xbf\x06 \x01(\v2\x12.parley.log.v1.PosR\x05event\x12(\n" +
+	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\xdf\x03\n" +
 	"\bUserHome\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x12\x1b\n" +
@@ -5782,9 +5841,10 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x04upto\x18\x04 \x01(\x04R\x04upto\x124\n" +
 	"\x05items\x18\x05 \x03(\v2\x1e.parley.log.v1.ReplicationItemR\x05items\x12E\n" +
 	"\x0ereconciliation\x18\x06 \x01(\v2\x1d.parley.log.v1.ReconciliationR\x0ereconciliation\x12\x1b\n" +
-	"\bdatabase\x18\xe1\x01 \x01(\bR\bdatabase\"$\n" +
+	"\bdatabase\x18\xe1\x01 \x01(\bR\bdatabase\";\n" +
 	"\x0eReconciliation\x12\x12\n" +
-	"\x04done\x18\x01 \x01(\bR\x04done\"\x8f\x03\n" +
+	"\x04done\x18\x01 \x01(\bR\x04done\x12\x15\n" +
+	"\x05zones\x18\xe8\a \x03(\tR\x05zones\"\x8f\x03\n" +
 	"\x0fReplicationItem\x12*\n" +
 	"\x05event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\x05event\x12?\n" +
 	"\bsnapshot\x18\x02 \x01(\v2#.parley.log.v1.ConversationSnapshotR\bsnapshot\x12\"\n" +
@@ -5797,7 +5857,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"LostEvents\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12(\n" +
-	"\x05heads\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\xe3\x05\n" +
+	"\x05heads\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\x8d\x06\n" +
 	"\fConversation\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12(\n" +
@@ -5822,7 +5882,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"has_blocks\x18A \x01(\bR\thasBlocks\x12'\n" +
 	"\x0fsuccessor_known\x18@ \x01(\bR\x0esuccessorKnown\x12\x1d\n" +
 	"\tdescribed\x18\x98\x02 \x01(\bR\tdescribed\x12+\n" +
-	"\x05topic\x18\xbe\x06 \x01(\v2\x14.parley.log.v1.TopicR\x05topic\"\"\n" +
+	"\x05topic\x18\xbe\x06 \x01(\v2\x14.parley.log.v1.TopicR\x05topic\x12(\n" +
+	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\"\n" +
 	"\x06Thread\x12\x18\n" +
 	"\areplies\x18\x01 \x01(\rR\areplies\"R\n" +
 	"\bEventRef\x12\x16\n" +
@@ -5860,11 +5921,12 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\tunindexed\x18\xfc\x02 \x01(\fR\tunindexed\x12%\n" +
 	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12$\n" +
 	"\rlast_deletion\x18\xd2\x06 \x01(\x04R\flastDeletion\x122\n" +
-	"\x15last_row_with_content\x18\xd3\x06 \x01(\x04R\x12lastRowWithContent\"V\n" +
+	"\x15last_row_with_content\x18\xd3\x06 \x01(\x04R\x12lastRowWithContent\"m\n" +
 	"\fLinkPosition\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x10\n" +
 	"\x03row\x18\x02 \x01(\x04R\x03row\x12\x1c\n" +
-	"\treconcile\x18\x03 \x01(\bR\treconcile\"\xf9\x04\n" +
+	"\treconcile\x18\x03 \x01(\bR\treconcile\x12\x15\n" +
+	"\x05zones\x18\xe8\a \x03(\tR\x05zones\"\xf9\x04\n" +
 	"\x03Row\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -5884,7 +5946,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x05bytes\x18\r \x01(\x04R\x05bytes\x126\n" +
 	"\n" +
 	"read_marks\x182 \x03(\v2\x17.parley.log.v1.ReadMarkR\treadMarks\x12$\n" +
-	"\rlacks_content\x18\xd2\x06 \x01(\bR\flacksContent\"\xcd\x02\n" +
+	"\rlacks_content\x18\xd2\x06 \x01(\bR\flacksContent\"\xf7\x02\n" +
 	"\x10ConversationInfo\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12&\n" +
@@ -5896,7 +5958,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"read_marks\x18\b \x03(\v2\x17.parley.log.v1.ReadMarkR\treadMarks\x12\x16\n" +
 	"\x06owners\x18< \x03(\tR\x06owners\x12\x15\n" +
-	"\x05topic\x18\xbe\x06 \x01(\tR\x05topicB6Z4github.com/parley-chat/parley/region/commitlog/logpbb\x06proto3"
+	"\x05topic\x18\xbe\x06 \x01(\tR\x05topic\x12(\n" +
+	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zoneB6Z4github.com/parley-chat/parley/region/commitlog/logpbb\x06proto3"
 
 var (
 	file_region_commitlog_logpb_log_proto_rawDescOnce sync.Once
@@ -5969,11 +6032,12 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*LinkPosition)(nil),         // 54: parley.log.v1.LinkPosition
 	(*Row)(nil),                  // 55: parley.log.v1.Row
 	(*ConversationInfo)(nil),     // 56: parley.log.v1.ConversationInfo
-	(*FieldStamps)(nil),          // 57: parley.log.v1.FieldStamps
-	(*Measurements)(nil),         // 58: parley.log.v1.Measurements
-	(*Binding)(nil),              // 59: parley.log.v1.Binding
-	(*Account)(nil),              // 60: parley.log.v1.Account
-	(*DeliveryTrace)(nil),        // 61: parley.log.v1.DeliveryTrace
+	(*Zone)(nil),                 // 57: parley.log.v1.Zone
+	(*FieldStamps)(nil),          // 58: parley.log.v1.FieldStamps
+	(*Measurements)(nil),         // 59: parley.log.v1.Measurements
+	(*Binding)(nil),              // 60: parley.log.v1.Binding
+	(*Account)(nil),              // 61: parley.log.v1.Account
+	(*DeliveryTrace)(nil),        // 62: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	3,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
@@ -5987,112 +6051,117 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	9,   // 8: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
 	8,   // 9: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
 	7,   // 10: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
-	4,   // 11: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
-	4,   // 12: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
-	12,  // 13: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
-	4,   // 14: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	57,  // 15: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	14,  // 16: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
-	15,  // 17: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
-	44,  // 18: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
-	0,   // 19: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
-	30,  // 20: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
-	30,  // 21: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
-	30,  // 22: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
-	31,  // 23: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
-	11,  // 24: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
-	29,  // 25: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
-	31,  // 26: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
-	27,  // 27: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
-	28,  // 28: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
-	26,  // 29: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	58,  // 30: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	16,  // 31: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	59,  // 32: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	59,  // 33: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	11,  // 34: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
-	30,  // 35: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	20,  // 36: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	24,  // 37: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
-	21,  // 38: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
-	22,  // 39: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
-	23,  // 40: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	60,  // 41: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
-	17,  // 42: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
-	25,  // 43: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	32,  // 44: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	43,  // 45: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	38,  // 46: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	40,  // 47: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	31,  // 48: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	35,  // 49: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	42,  // 50: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	31,  // 51: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	31,  // 52: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	4,   // 53: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	8,   // 54: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	4,   // 55: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	0,   // 56: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	4,   // 57: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	3,   // 58: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	4,   // 59: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	16,  // 60: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	32,  // 61: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	59,  // 62: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	33,  // 63: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	17,  // 64: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	60,  // 65: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	40,  // 66: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	57,  // 67: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	36,  // 68: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	37,  // 69: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	34,  // 70: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	57,  // 71: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	36,  // 72: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	37,  // 73: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	34,  // 74: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	4,   // 75: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	4,   // 76: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	4,   // 77: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	39,  // 78: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	39,  // 79: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	39,  // 80: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	39,  // 81: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	3,   // 82: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	41,  // 83: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 84: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	46,  // 85: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	45,  // 86: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 87: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	6,   // 88: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	47,  // 89: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	11,  // 90: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	61,  // 91: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	31,  // 92: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	4,   // 93: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	4,   // 94: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	4,   // 95: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	51,  // 96: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	50,  // 97: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	10,  // 98: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	8,   // 99: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	4,   // 100: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	14,  // 101: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	19,  // 102: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	56,  // 103: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	6,   // 104: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	11,  // 105: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	61,  // 106: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	31,  // 107: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	11,  // 108: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	4,   // 109: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	3,   // 110: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	11,  // 111: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	112, // [112:112] is the sub-list for method output_type
-	112, // [112:112] is the sub-list for method input_type
-	112, // [112:112] is the sub-list for extension type_name
-	112, // [112:112] is the sub-list for extension extendee
-	0,   // [0:112] is the sub-list for field type_name
+	57,  // 11: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
+	4,   // 12: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
+	4,   // 13: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
+	12,  // 14: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
+	4,   // 15: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
+	58,  // 16: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	14,  // 17: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
+	15,  // 18: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
+	44,  // 19: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
+	0,   // 20: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
+	30,  // 21: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
+	30,  // 22: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
+	30,  // 23: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
+	30,  // 24: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
+	31,  // 25: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
+	11,  // 26: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
+	29,  // 27: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
+	31,  // 28: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
+	27,  // 29: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
+	28,  // 30: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
+	26,  // 31: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
+	59,  // 32: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	16,  // 33: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
+	60,  // 34: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	60,  // 35: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	11,  // 36: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
+	30,  // 37: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	20,  // 38: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
+	24,  // 39: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	21,  // 40: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
+	22,  // 41: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
+	23,  // 42: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
+	61,  // 43: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	17,  // 44: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
+	25,  // 45: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	32,  // 46: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	43,  // 47: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	38,  // 48: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	40,  // 49: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	31,  // 50: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	35,  // 51: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	42,  // 52: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	31,  // 53: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	31,  // 54: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	4,   // 55: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	8,   // 56: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	4,   // 57: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	0,   // 58: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	4,   // 59: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	3,   // 60: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	4,   // 61: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	57,  // 62: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	16,  // 63: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	32,  // 64: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	60,  // 65: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	33,  // 66: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	17,  // 67: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	61,  // 68: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	40,  // 69: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	58,  // 70: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	36,  // 71: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	37,  // 72: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	34,  // 73: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	58,  // 74: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	36,  // 75: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	37,  // 76: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	34,  // 77: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	4,   // 78: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	4,   // 79: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	4,   // 80: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	39,  // 81: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	39,  // 82: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	39,  // 83: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	39,  // 84: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	3,   // 85: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	41,  // 86: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 87: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	46,  // 88: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	45,  // 89: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 90: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	6,   // 91: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	47,  // 92: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	11,  // 93: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	62,  // 94: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	31,  // 95: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	4,   // 96: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	4,   // 97: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	4,   // 98: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	51,  // 99: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	50,  // 100: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	10,  // 101: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	8,   // 102: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	57,  // 103: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	4,   // 104: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	14,  // 105: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	19,  // 106: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	56,  // 107: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	6,   // 108: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	11,  // 109: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	62,  // 110: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	31,  // 111: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	11,  // 112: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	4,   // 113: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	3,   // 114: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	11,  // 115: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	57,  // 116: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	117, // [117:117] is the sub-list for method output_type
+	117, // [117:117] is the sub-list for method input_type
+	117, // [117:117] is the sub-list for extension type_name
+	117, // [117:117] is the sub-list for extension extendee
+	0,   // [0:117] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -6104,6 +6173,7 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_binding_proto_init()
 	file_region_commitlog_logpb_fields_proto_init()
 	file_region_commitlog_logpb_measurements_proto_init()
+	file_region_commitlog_logpb_zone_proto_init()
 	file_region_commitlog_logpb_log_proto_msgTypes[38].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

@@ -7,7 +7,8 @@ import "github.com/parley-chat/parley/region/commitlog/logpb"
 // so PostEvent comes first.
 var commands = []command{
 	field(1, (*logpb.Command).GetPostEvent, (*txn).postEvent),
-	field(1, (*logpb.Command).GetCreateConversation, (*txn).createConversation),
+	field(1, (*logpb.Command).GetCreateConversation, (*txn).createUnpinned),
+	field(VersionZones, (*logpb.Command).GetCreatePinnedRoom, (*txn).createPinnedRoom),
 	field(1, (*logpb.Command).GetAddMembers, (*txn).addMembers),
 	field(1, (*logpb.Command).GetRemoveMembers, (*txn).removeMembers),
 	field(1, (*logpb.Command).GetRegisterUser, (*txn).registerUser),

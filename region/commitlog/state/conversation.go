@@ -13,6 +13,7 @@ type conversation struct {
 	id                event.Conv
 	kind              string
 	name              string
+	zone              *logpb.Zone  // nil unless the room is pinned: see zone.go
 	heads             event.Cursor // changed in place: clone it before handing it out
 	historyStart      event.Cursor
 	historyRegion     string
@@ -50,7 +51,7 @@ func (r replica) isNeeded() bool { return r.members+r.moving > 0 }
 
 func decodeConversation(id event.Conv, x *logpb.Conversation) *conversation {
 	c := &conversation{
-		id: id, kind: x.GetKind(), name: x.GetName(),
+		id: id, kind: x.GetKind(), name: x.GetName(), zone: x.GetZone(),
 		heads: logpb.ToCursor(x.GetHeads()), historyStart: logpb.ToCursor(x.GetHistoryStart()), historyRegion: x.GetHistoryRegion(),
 		historyStartStamp: logpb.ToStamp(x.GetHistoryStartTs(), x.GetHistoryStartN()),
 		gaps:              toGaps(x.GetGaps()),
@@ -72,7 +73,7 @@ func (c *conversation) encode() *logpb.Conversation {
 	x := &logpb.Conversation{
 		Kind: c.kind, Name: c.name, Heads: logpb.FromCursor(c.heads), HistoryStart: logpb.FromCursor(c.historyStart), HistoryRegion: c.historyRegion,
 		HistoryStartTs: c.historyStartStamp.Packed(), HistoryStartN: uint32(c.historyStartStamp.N), Ts: c.latestStamp.Packed(), N: uint32(c.latestStamp.N),
-		Gaps: fromGaps(c.gaps), NeedsBackfill: c.needsBackfill,
+		Gaps: fromGaps(c.gaps), NeedsBackfill: c.needsBackfill, Zone: c.zone,
 		NameTs: c.namedAt.Stamp.Packed(), NameN: uint32(c.namedAt.Stamp.N), NameOrigin: c.namedAt.Origin, Successor: c.successor, SuccessorKnown: c.successorKnown, HasBlocks: c.hasBlocks, Described: c.isDescribed, Topic: c.topic,
 	}
 	if !c.lastListed.IsZero() {
@@ -96,10 +97,10 @@ func (c *conversation) raiseHead(origin string, seq uint64) {
 	c.heads[i].Seq = seq
 }
 
-// membersAt returns the number of members who need a replica in region.
+// membersAt returns the number of members who need a replica in region. It is 0 outside the zone of a pinned room.
 func (c *conversation) membersAt(region string) uint32 {
 	for _, r := range c.replicas {
-		if r.region == region {
+		if r.region == region && c.zone.Allows(region) {
 			return r.members + r.moving
 		}
 	}
@@ -141,7 +142,7 @@ func (c *conversation) replicaRegions(self string) []string {
 	if c.otherReplicas == nil {
 		c.otherReplicas = make([]string, 0, len(c.replicas))
 		for _, r := range c.replicas {
-			if r.region != self && r.isNeeded() {
+			if r.region != self && r.isNeeded() && c.zone.Allows(r.region) {
 				c.otherReplicas = append(c.otherReplicas, r.region)
 			}
 		}
@@ -154,7 +155,7 @@ func (c *conversation) replicaRegions(self string) []string {
 func (c *conversation) regionsWithEvents(self string) []string {
 	var regions []string
 	add := func(region string) {
-		if region != self && !slices.Contains(regions, region) {
+		if region != self && c.zone.Allows(region) && !slices.Contains(regions, region) {
 			regions = append(regions, region)
 		}
 	}

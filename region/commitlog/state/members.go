@@ -10,8 +10,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// createConversation creates a conversation, or finds the existing one.
-func (t *txn) createConversation(m *logpb.ConversationChange) (Result, error) {
+// createConversation creates a conversation, or finds the existing one. zone is nil unless it is a pinned room.
+func (t *txn) createConversation(m *logpb.ConversationChange, zone *logpb.Zone) (Result, error) {
 	id, err := event.ConvFromBytes(m.GetConv())
 	if err != nil {
 		return refuse(BadRequest, "conv: %v", err), nil
@@ -44,7 +44,7 @@ func (t *txn) createConversation(m *logpb.ConversationChange) (Result, error) {
 		return Result{}, err
 	}
 	if c == nil {
-		c = &conversation{id: id, kind: m.GetKind(), name: m.GetName()}
+		c = &conversation{id: id, kind: m.GetKind(), name: m.GetName(), zone: zone}
 	}
 	members, hasCreator := uniqueMembers(m.GetMembers()), false
 	for i := range members {
@@ -172,13 +172,18 @@ func (t *txn) changeMembers(c *conversation, by, kind string, changed []event.Me
 	if len(e.Text) > event.MaxText {
 		return refuse(BadRequest, "users: %d at once: want fewer, with names of at most %d bytes in total", len(changed), event.MaxText), nil
 	}
+	if kind == event.KindJoin {
+		if refusal, err := t.checkHomesInZone(c, e); refusal != nil || err != nil {
+			return Result{Refusal: refusal}, err
+		}
+	}
 	return t.writeServerEvent(c, e)
 }
 
 // applyMemberEvent applies a join or leave to the memberships, and describes the result in the event's row. The
 // latest membership of each user by stamp counts, in whatever order the events arrive.
 func (t *txn) applyMemberEvent(c *conversation, e *event.Event, row *EventAdded) error {
-	info := &ConversationInfo{Kind: c.kind, Name: c.name, Topic: c.topic.GetText(), Head: slices.Clone(c.heads)}
+	info := &ConversationInfo{Kind: c.kind, Name: c.name, Topic: c.topic.GetText(), Zone: c.zone, Head: slices.Clone(c.heads)}
 	row.Info = info
 	received := membershipsIn(e)
 	if e.Kind == event.KindJoin {

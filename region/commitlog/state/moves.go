@@ -265,7 +265,7 @@ func (t *txn) replaceHome(c *conversation, old, membership *logpb.Membership) er
 			return err
 		}
 	}
-	info := &ConversationInfo{Kind: c.kind, Name: c.name, Topic: c.topic.GetText(), Head: slices.Clone(c.heads), Joined: []string{membership.GetMember().GetUser()}}
+	info := &ConversationInfo{Kind: c.kind, Name: c.name, Topic: c.topic.GetText(), Zone: c.zone, Head: slices.Clone(c.heads), Joined: []string{membership.GetMember().GetUser()}}
 	if err := t.describeMembers(info, c); err != nil {
 		return err
 	}

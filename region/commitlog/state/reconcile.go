@@ -161,7 +161,7 @@ func (r Reader) reconcileSnapshot(c *conversation, region string) (*logpb.Conver
 	if !slices.Contains(c.regionsWithEvents(""), region) {
 		return nil, nil
 	}
-	snapshot := &logpb.ConversationSnapshot{Conv: c.id[:], Kind: c.kind, Name: c.name}
+	snapshot := &logpb.ConversationSnapshot{Conv: c.id[:], Kind: c.kind, Name: c.name, Zone: c.zone}
 	err := r.eachMembership(c.id, "", func(membership *logpb.Membership) bool {
 		if hasHomeIn(membership, region) {
 			snapshot.Memberships = append(snapshot.Memberships, membership)
@@ -193,7 +193,11 @@ func (t *txn) applyReconciliation(from string, batch *logpb.ReplicationBatch) (R
 			return Result{}, err
 		}
 	}
-	return Result{}, t.put(linkKey(from), &logpb.LinkPosition{Origin: batch.GetOrigin(), Row: batch.GetUpto()})
+	p = &logpb.LinkPosition{Origin: batch.GetOrigin(), Row: batch.GetUpto()}
+	if t.version >= VersionZones {
+		p.Zones = batch.GetReconciliation().GetZones()
+	}
+	return Result{}, t.put(linkKey(from), p)
 }
 
 // restoreFromDatabase writes what the region's database holds of a lost log. It skips what the log has already. The
@@ -293,7 +297,7 @@ func (t *txn) mergeSnapshot(from string, c *conversation, snapshot *logpb.Conver
 	if err := t.mergeAttributes(c, snapshot); err != nil {
 		return err
 	}
-	info := &ConversationInfo{Kind: c.kind, Name: c.name, Topic: c.topic.GetText(), Head: slices.Clone(c.heads)}
+	info := &ConversationInfo{Kind: c.kind, Name: c.name, Topic: c.topic.GetText(), Zone: c.zone, Head: slices.Clone(c.heads)}
 	later, replaced, err := t.laterMemberships(c, snapshot.GetMemberships())
 	if err != nil {
 		return err

@@ -138,6 +138,9 @@ func (p *itemPlan) planSnapshot(snapshot *logpb.ConversationSnapshot) (*Refusal,
 	if err != nil {
 		return refuse(BadRequest, "%v", err).Refusal, nil
 	}
+	if refusal := p.t.checkZone(id, snapshot.GetZone()); refusal != nil {
+		return refusal, nil
+	}
 	want := logpb.ToCursor(snapshot.GetHeads())
 	have, known, err := p.head(id)
 	switch {
@@ -312,7 +315,7 @@ func (p *itemPlan) refuseMissing(conv event.Conv, want event.Cursor) (*Refusal, 
 // others may use it as their history region.
 func (t *txn) startReplica(from string, conv event.Conv, snapshot *logpb.ConversationSnapshot, reconciling bool) error {
 	c := &conversation{
-		id: conv, kind: snapshot.GetKind(), name: snapshot.GetName(),
+		id: conv, kind: snapshot.GetKind(), name: snapshot.GetName(), zone: t.zoneOf(snapshot),
 		heads: logpb.ToCursor(snapshot.GetHeads()), historyStart: logpb.ToCursor(snapshot.GetHeads()), latestStamp: logpb.ToStamp(snapshot.GetTs(), snapshot.GetN()),
 	}
 	if reconciling {
@@ -325,7 +328,7 @@ func (t *txn) startReplica(from string, conv event.Conv, snapshot *logpb.Convers
 	if err := t.mergeAttributes(c, snapshot); err != nil {
 		return err
 	}
-	info := &ConversationInfo{Kind: c.kind, Name: c.name, Topic: c.topic.GetText(), Head: slices.Clone(c.heads)}
+	info := &ConversationInfo{Kind: c.kind, Name: c.name, Topic: c.topic.GetText(), Zone: c.zone, Head: slices.Clone(c.heads)}
 	memberships, err := t.addMemberships(c, snapshot)
 	if err != nil {
 		return err

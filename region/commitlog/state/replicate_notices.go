@@ -62,11 +62,7 @@ func (t *txn) sendNotices(x *logpb.Notices, homes map[string]*logpb.UserHome) er
 	delete(regions, "")
 	delete(regions, t.s.region)
 	for _, region := range slices.Sorted(maps.Keys(regions)) {
-		changes := noticesIn(region, x, homes)
-		if changes.SizeVT() == 0 {
-			continue
-		}
-		if err := t.addRow(&NoticesChanged{changes}, region); err != nil {
+		if err := t.addNoticesRow(noticesIn(region, x, homes), region); err != nil {
 			return err
 		}
 	}
@@ -84,7 +80,7 @@ func (t *txn) moveNotices(old, u *logpb.UserHome) error {
 	isSender := formerHome == t.s.region || old.GetNextHome() == t.s.region && !mayServe(formerHome, u) // the home region was lost
 	for _, region := range []string{u.GetHome(), u.GetNextHome()} {
 		if isSender && region != "" && region != t.s.region && region != formerHome && region != old.GetNextHome() {
-			if err := t.addRow(&NoticesChanged{&logpb.Notices{Put: notices}}, region); err != nil {
+			if err := t.addNoticesRow(&logpb.Notices{Put: notices}, region); err != nil {
 				return err
 			}
 		}
@@ -155,7 +151,10 @@ func (r Reader) noticesFor(region string, add func(*logpb.ReplicationItem)) func
 		if u, err := r.UserHome(n.GetUser()); err != nil || !mayServe(region, u) {
 			return err
 		}
-		add(NoticesItem(&logpb.Notices{Put: []*logpb.Notice{n}}))
-		return nil
+		x, err := r.noticesAllowedIn(region, &logpb.Notices{Put: []*logpb.Notice{n}})
+		if len(x.GetPut()) > 0 {
+			add(NoticesItem(x))
+		}
+		return err
 	}
 }

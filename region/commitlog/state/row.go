@@ -106,6 +106,7 @@ type ConversationInfo struct {
 	Kind          string
 	Name          string
 	Topic         string
+	Zone          *logpb.Zone  // nil unless the room is pinned
 	Head          event.Cursor // before the event
 	Members       int          // number of members after the event
 	Joined        []string     // users in the event who are members after it
@@ -290,6 +291,7 @@ func (a *ConversationInfo) encode() *logpb.ConversationInfo {
 	return &logpb.ConversationInfo{
 		Kind: a.Kind, Name: a.Name, Topic: a.Topic, Head: logpb.FromCursor(a.Head), Members: uint32(a.Members), //nolint:gosec // a count
 		Joined: a.Joined, Left: a.Left, DirectMembers: logpb.FromMembers(a.DirectMembers), ReadMarks: a.ReadMarks, Owners: a.Owners,
+		Zone: a.Zone,
 	}
 }
 
@@ -300,6 +302,7 @@ func decodeInfo(a *logpb.ConversationInfo) *ConversationInfo {
 	return &ConversationInfo{
 		Kind: a.GetKind(), Name: a.GetName(), Topic: a.GetTopic(), Head: logpb.ToCursor(a.GetHead()), Members: int(a.GetMembers()),
 		Joined: a.GetJoined(), Left: a.GetLeft(), DirectMembers: logpb.ToMembers(a.GetDirectMembers()), ReadMarks: a.GetReadMarks(), Owners: a.GetOwners(),
+		Zone: a.GetZone(),
 	}
 }
 
@@ -391,7 +394,7 @@ func (r Reader) snapshotForDropped(conv event.Conv, id event.ID) (*logpb.Convers
 	if c == nil || c.historyStart.Get(id.Origin) < id.Seq && !c.isInGap(id) {
 		return nil, fmt.Errorf("event %s of %s is missing", id, conv)
 	}
-	return &logpb.ConversationSnapshot{Conv: conv[:], Kind: c.kind, Name: c.name, Heads: logpb.FromCursor(event.Cursor{{Origin: id.Origin, Seq: id.Seq}}), Brief: true}, nil
+	return &logpb.ConversationSnapshot{Conv: conv[:], Kind: c.kind, Name: c.name, Zone: c.zone, Heads: logpb.FromCursor(event.Cursor{{Origin: id.Origin, Seq: id.Seq}}), Brief: true}, nil
 }
 
 // BytesAfter estimates the size of all rows after row, or after the last row that the database is known to have if

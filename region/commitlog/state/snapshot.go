@@ -17,7 +17,8 @@ func (t *txn) regionsToJoin(c *conversation, memberships ...*logpb.Membership) [
 	var to []string
 	for _, membership := range memberships {
 		for _, region := range regionsOf(membership) {
-			if region != "" && region != t.s.region && c.membersAt(region) == 0 && !slices.Contains(to, region) {
+			if region != "" && region != t.s.region && c.membersAt(region) == 0 && c.zone.Allows(region) &&
+				!slices.Contains(to, region) {
 				to = append(to, region)
 			}
 		}
@@ -105,6 +106,7 @@ func (c *conversation) isComplete() bool { return len(c.historyStart) == 0 && le
 func (c *conversation) briefSnapshot() *logpb.ConversationSnapshot {
 	return &logpb.ConversationSnapshot{
 		Conv: c.id[:], Kind: c.kind, Name: c.name, Heads: logpb.FromCursor(c.heads), Ts: c.latestStamp.Packed(), N: uint32(c.latestStamp.N), Brief: true,
+		Zone: c.zone,
 	}
 }
 
@@ -112,7 +114,7 @@ func (c *conversation) briefSnapshot() *logpb.ConversationSnapshot {
 func (r Reader) conversationSnapshot(c *conversation) (*logpb.ConversationSnapshot, error) {
 	snapshot := &logpb.ConversationSnapshot{
 		Conv: c.id[:], Kind: c.kind, Name: c.name, Heads: logpb.FromCursor(c.heads), Ts: c.latestStamp.Packed(), N: uint32(c.latestStamp.N),
-		Gaps: fromGaps(c.gaps), Complete: c.isComplete(),
+		Gaps: fromGaps(c.gaps), Complete: c.isComplete(), Zone: c.zone,
 	}
 	err := r.eachMembership(c.id, "", func(membership *logpb.Membership) bool {
 		snapshot.Memberships = append(snapshot.Memberships, membership)

@@ -20,6 +20,7 @@ type View struct {
 	Kind              string
 	Name              string
 	Topic             string
+	Zone              *logpb.Zone // nil unless the room is pinned
 	MemberCount       int
 	DirectMembers     []event.Member // of a direct conversation
 	Head              event.Cursor
@@ -113,7 +114,7 @@ func (r Reader) CheckMember(conv event.Conv, user string) error {
 func (c *conversation) view(region string) *View {
 	return &View{
 		ID: c.id, Kind: c.kind, Name: c.name, Topic: c.topic.GetText(), MemberCount: c.memberCount(), Head: c.heads, HistoryStart: c.historyStart, HistoryRegion: c.historyRegion, HistoryStartStamp: c.historyStartStamp,
-		NeedsBackfill: c.needsBackfill, NeedsReplica: c.membersAt(region) > 0, Active: c.lastListedAt.Stamp,
+		NeedsBackfill: c.needsBackfill, NeedsReplica: c.membersAt(region) > 0, Active: c.lastListedAt.Stamp, Zone: c.zone,
 	}
 }
 

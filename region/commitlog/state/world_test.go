@@ -170,7 +170,8 @@ func (s *testRegion) append(commands ...*logpb.Command) []Result {
 			require.NoError(s.w.t, err)
 			e.Thread = own.Thread
 		} else {
-			change := cmp.Or(commands[i].GetCreateConversation(), commands[i].GetAddMembers(), commands[i].GetRemoveMembers())
+			change := cmp.Or(commands[i].GetCreateConversation(), commands[i].GetCreatePinnedRoom(),
+				commands[i].GetAddMembers(), commands[i].GetRemoveMembers())
 			conv := event.Conv(slices.Concat( // one of them is set
 				change.GetConv(), commands[i].GetInvitation().GetInvitation().GetConv(), commands[i].GetJoins().GetConv(),
 			))

@@ -144,6 +144,7 @@ type ReadRequest struct {
 	Shards        uint32                 `protobuf:"varint,3,opt,name=shards,proto3" json:"shards,omitempty"` // of the reader's log: both regions need the same number
 	Origin        string                 `protobuf:"bytes,4,opt,name=origin,proto3" json:"origin,omitempty"`  // the log to which the position belongs; if the region has another one, the answer names it and ends
 	After         uint64                 `protobuf:"varint,5,opt,name=after,proto3" json:"after,omitempty"`
+	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"` // those that the reader holds: it gets nothing of the rooms of other zones
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -211,6 +212,13 @@ func (x *ReadRequest) GetAfter() uint64 {
 		return x.After
 	}
 	return 0
+}
+
+func (x *ReadRequest) GetZones() []string {
+	if x != nil {
+		return x.Zones
+	}
+	return nil
 }
 
 type Rows struct {
@@ -468,6 +476,7 @@ type CompareRequest struct {
 	Shard         uint32                 `protobuf:"varint,2,opt,name=shard,proto3" json:"shard,omitempty"`
 	Shards        uint32                 `protobuf:"varint,3,opt,name=shards,proto3" json:"shards,omitempty"`
 	Origin        *string                `protobuf:"bytes,50,opt,name=origin,proto3,oneof" json:"origin,omitempty"` // of the reader's position, or empty; unset in earlier versions
+	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`       // as in ReadRequest
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -528,6 +537,13 @@ func (x *CompareRequest) GetOrigin() string {
 		return *x.Origin
 	}
 	return ""
+}
+
+func (x *CompareRequest) GetZones() []string {
+	if x != nil {
+		return x.Zones
+	}
+	return nil
 }
 
 // ReconcileBatch is a part of the state. All parts together cover at least the log up to a row.
@@ -663,6 +679,7 @@ type GreetReply struct {
 	Failovers     []*logpb.Failover      `protobuf:"bytes,281,rep,name=failovers,proto3" json:"failovers,omitempty"`                       // the regions whose standby it is
 	ReadRows      []uint64               `protobuf:"varint,282,rep,packed,name=read_rows,json=readRows,proto3" json:"read_rows,omitempty"` // by shard: up to which row it has read the log of the region that asks
 	Reachable     []*ReachableRegion     `protobuf:"bytes,760,rep,name=reachable,proto3" json:"reachable,omitempty"`
+	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"` // those whose rooms its configuration lets it hold
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -763,6 +780,13 @@ func (x *GreetReply) GetReadRows() []uint64 {
 func (x *GreetReply) GetReachable() []*ReachableRegion {
 	if x != nil {
 		return x.Reachable
+	}
+	return nil
+}
+
+func (x *GreetReply) GetZones() []string {
+	if x != nil {
+		return x.Zones
 	}
 	return nil
 }
@@ -935,6 +959,8 @@ type PageRequest struct {
 	ThreadSeq     uint64                 `protobuf:"varint,381,opt,name=thread_seq,json=threadSeq,proto3" json:"thread_seq,omitempty"`
 	CountReplies  bool                   `protobuf:"varint,382,opt,name=count_replies,json=countReplies,proto3" json:"count_replies,omitempty"`
 	Messages      []*logpb.Pos           `protobuf:"bytes,830,rep,name=messages,proto3" json:"messages,omitempty"` // only these, with their latest text; earlier versions ignore it
+	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`      // as in ReadRequest
+	Region        string                 `protobuf:"bytes,1001,opt,name=region,proto3" json:"region,omitempty"`    // the region that asks
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1088,6 +1114,20 @@ func (x *PageRequest) GetMessages() []*logpb.Pos {
 	return nil
 }
 
+func (x *PageRequest) GetZones() []string {
+	if x != nil {
+		return x.Zones
+	}
+	return nil
+}
+
+func (x *PageRequest) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
 type PageReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Events        []*logpb.Event         `protobuf:"bytes,1,rep,name=events,proto3" json:"events,omitempty"`
@@ -1191,6 +1231,8 @@ func (x *PageReply) GetReplies() []uint32 {
 type IntroduceRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Conv          []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
+	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`   // as in ReadRequest
+	Region        string                 `protobuf:"bytes,1001,opt,name=region,proto3" json:"region,omitempty"` // the region that asks
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1230,6 +1272,20 @@ func (x *IntroduceRequest) GetConv() []byte {
 		return x.Conv
 	}
 	return nil
+}
+
+func (x *IntroduceRequest) GetZones() []string {
+	if x != nil {
+		return x.Zones
+	}
+	return nil
+}
+
+func (x *IntroduceRequest) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
 }
 
 type EraseRequest struct {
@@ -1643,13 +1699,14 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\vInviteReply\x12;\n" +
 	"\vinvitations\x18\x01 \x03(\v2\x19.parley.log.v1.InvitationR\vinvitations\x12\x12\n" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x12\x18\n" +
-	"\amessage\x18\x03 \x01(\tR\amessage\"\x81\x01\n" +
+	"\amessage\x18\x03 \x01(\tR\amessage\"\x98\x01\n" +
 	"\vReadRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
 	"\x06shards\x18\x03 \x01(\rR\x06shards\x12\x16\n" +
 	"\x06origin\x18\x04 \x01(\tR\x06origin\x12\x14\n" +
-	"\x05after\x18\x05 \x01(\x04R\x05after\"\xb1\x01\n" +
+	"\x05after\x18\x05 \x01(\x04R\x05after\x12\x15\n" +
+	"\x05zones\x18\xe8\a \x03(\tR\x05zones\"\xb1\x01\n" +
 	"\x04Rows\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x124\n" +
 	"\x05items\x18\x02 \x03(\v2\x1e.parley.log.v1.ReplicationItemR\x05items\x12\x14\n" +
@@ -1666,12 +1723,13 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x06shards\x18\x03 \x01(\rR\x06shards\x12\x16\n" +
 	"\x06origin\x18\x04 \x01(\tR\x06origin\x12\x10\n" +
 	"\x03row\x18\x05 \x01(\x04R\x03row\"\x0e\n" +
-	"\fReachedReply\"~\n" +
+	"\fReachedReply\"\x95\x01\n" +
 	"\x0eCompareRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
 	"\x06shards\x18\x03 \x01(\rR\x06shards\x12\x1b\n" +
-	"\x06origin\x182 \x01(\tH\x00R\x06origin\x88\x01\x01B\t\n" +
+	"\x06origin\x182 \x01(\tH\x00R\x06origin\x88\x01\x01\x12\x15\n" +
+	"\x05zones\x18\xe8\a \x03(\tR\x05zonesB\t\n" +
 	"\a_origin\"p\n" +
 	"\x0eReconcileBatch\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x10\n" +
@@ -1680,7 +1738,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\fGreetRequest\x12\x1b\n" +
 	"\tlast_rows\x18\x01 \x01(\bR\blastRows\x12\x18\n" +
 	"\aversion\x18Z \x01(\bR\aversion\x12\x17\n" +
-	"\x06region\x18\x98\x02 \x01(\tR\x06region\"\xe5\x02\n" +
+	"\x06region\x18\x98\x02 \x01(\tR\x06region\"\xfc\x02\n" +
 	"\n" +
 	"GreetReply\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x12\n" +
@@ -1692,7 +1750,8 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\astandby\x18\x98\x02 \x01(\tR\astandby\x126\n" +
 	"\tfailovers\x18\x99\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x1c\n" +
 	"\tread_rows\x18\x9a\x02 \x03(\x04R\breadRows\x12>\n" +
-	"\treachable\x18\xf8\x05 \x03(\v2\x1f.parley.link.v1.ReachableRegionR\treachable\"A\n" +
+	"\treachable\x18\xf8\x05 \x03(\v2\x1f.parley.link.v1.ReachableRegionR\treachable\x12\x15\n" +
+	"\x05zones\x18\xe8\a \x03(\tR\x05zones\"A\n" +
 	"\x0fReachableRegion\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x16\n" +
 	"\x06serves\x18\x02 \x03(\tR\x06serves\"9\n" +
@@ -1700,7 +1759,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06assign\x18\x02 \x01(\tR\x06assign\"\x1f\n" +
 	"\tHomeReply\x12\x12\n" +
-	"\x04home\x18\x01 \x01(\tR\x04home\"\xbd\x04\n" +
+	"\x04home\x18\x01 \x01(\tR\x04home\"\xed\x04\n" +
 	"\vPageRequest\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x18\n" +
 	"\aforward\x18\x02 \x01(\bR\aforward\x12(\n" +
@@ -1721,7 +1780,9 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\n" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
 	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\x12/\n" +
-	"\bmessages\x18\xbe\x06 \x03(\v2\x12.parley.log.v1.PosR\bmessages\"\x8b\x02\n" +
+	"\bmessages\x18\xbe\x06 \x03(\v2\x12.parley.log.v1.PosR\bmessages\x12\x15\n" +
+	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12\x17\n" +
+	"\x06region\x18\xe9\a \x01(\tR\x06region\"\x8b\x02\n" +
 	"\tPageReply\x12,\n" +
 	"\x06events\x18\x01 \x03(\v2\x14.parley.log.v1.EventR\x06events\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x1b\n" +
@@ -1731,9 +1792,11 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\rthread_origin\x18\xfc\x02 \x01(\tR\fthreadOrigin\x12\x1e\n" +
 	"\n" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12\x19\n" +
-	"\areplies\x18\xfe\x02 \x03(\rR\areplies\"&\n" +
+	"\areplies\x18\xfe\x02 \x03(\rR\areplies\"V\n" +
 	"\x10IntroduceRequest\x12\x12\n" +
-	"\x04conv\x18\x01 \x01(\fR\x04conv\"A\n" +
+	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x15\n" +
+	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12\x17\n" +
+	"\x06region\x18\xe9\a \x01(\tR\x06region\"A\n" +
 	"\fEraseRequest\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1d\n" +
 	"\n" +

@@ -1,0 +1,133 @@
+package state
+
+import (
+	"slices"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// A room may be pinned to a zone when it is created. It then stores the regions that may hold it, and no row,
+// snapshot or reconciliation addresses another one, whatever the configuration says later.
+//
+// A user whose home is outside cannot be added. But a home can change during a join, and users of a removed region
+// can be taken over anywhere. Such a user stays a member without a replica, like one whose standby is outside: their
+// region knows nothing of the room. They have it again, with its history, when they move into the zone.
+
+// VersionZones is the first version of entries with pinned rooms.
+const VersionZones = 4
+
+// createUnpinned creates a conversation without a zone, or finds the existing one.
+func (t *txn) createUnpinned(m *logpb.ConversationChange) (Result, error) {
+	if id, err := event.ConvFromBytes(m.GetConv()); err == nil && id.IsPinned() && t.version >= VersionZones {
+		return refuse(BadRequest, "conv: %s is the ID of a pinned room: want a zone", id), nil
+	}
+	return t.createConversation(m, nil)
+}
+
+// createPinnedRoom creates a room that is pinned to a zone, or finds the existing one.
+func (t *txn) createPinnedRoom(m *logpb.ConversationChange) (Result, error) {
+	id, err := event.ConvFromBytes(m.GetConv())
+	if err != nil || !id.IsPinned() || m.GetKind() != event.ConvRoom {
+		return refuse(BadRequest, "conv: %s %x: want a room with an ID from event.PinnedRoom", m.GetKind(), m.GetConv()), nil
+	}
+	if refusal := t.checkZone(id, m.GetZone()); refusal != nil {
+		return Result{Refusal: refusal}, nil
+	}
+	return t.createConversation(m, m.GetZone())
+}
+
+// checkZone refuses a conversation that this region may not store, and a zone that contradicts the ID.
+func (t *txn) checkZone(id event.Conv, zone *logpb.Zone) *Refusal {
+	if t.version < VersionZones || zone == nil && !id.IsPinned() {
+		return nil
+	}
+	if !id.IsPinned() {
+		return refuse(BadRequest, "zone: %s is not the ID of a pinned room: want no zone", id).Refusal
+	}
+	if err := zone.Check(); err != nil {
+		return refuse(BadRequest, "%v", err).Refusal
+	}
+	if !zone.Allows(t.s.region) {
+		return refuse(Forbidden, "Rooms in the %s zone can't be stored in %s.", zone.GetName(), t.s.region).Refusal
+	}
+	return nil
+}
+
+// zoneOf returns the zone of a snapshot. Earlier versions do not know it.
+func (t *txn) zoneOf(snapshot *logpb.ConversationSnapshot) *logpb.Zone {
+	if t.version < VersionZones {
+		return nil
+	}
+	return snapshot.GetZone()
+}
+
+// checkHomesInZone refuses a join to a pinned room if the latest known home of one of its users is outside the zone.
+func (t *txn) checkHomesInZone(c *conversation, join *event.Event) (*Refusal, error) {
+	if c.zone == nil {
+		return nil, nil
+	}
+	memberships := membershipsIn(join)
+	if err := t.updateHomes(memberships, nil); err != nil {
+		return nil, err
+	}
+	for _, membership := range memberships {
+		if m := membership.GetMember(); !c.zone.Allows(m.GetHome()) {
+			return OutsideZone(m, c.zone), nil
+		}
+	}
+	return nil, nil
+}
+
+// OutsideZone is the refusal for a new member whose home region may not store the room.
+func OutsideZone(m *logpb.Member, zone *logpb.Zone) *Refusal {
+	return refuse(Forbidden, "%s can't join this room. It's stored only in the %s zone, and their home region, %s, can't store it.",
+		m.GetUser(), zone.GetName(), m.GetHome()).Refusal
+}
+
+// noticesAllowedIn returns the changes of notices that a region may store.
+func (r Reader) noticesAllowedIn(region string, x *logpb.Notices) (allowed *logpb.Notices, err error) {
+	return FilterNotices(x, func(conv event.Conv) (bool, error) {
+		c, err := r.conversation(conv)
+		return c != nil && c.zone.Allows(region), err
+	})
+}
+
+// FilterNotices returns changes of notices without those in pinned rooms for which isAllowed returns false.
+func FilterNotices(x *logpb.Notices, isAllowed func(pinned event.Conv) (bool, error)) (*logpb.Notices, error) {
+	var failure error
+	filter := func(all []*logpb.Notice) []*logpb.Notice {
+		return slices.DeleteFunc(slices.Clone(all), func(n *logpb.Notice) bool {
+			conv, err := event.ConvFromBytes(n.GetConv())
+			if err != nil || !conv.IsPinned() || failure != nil {
+				return false // a digest has no conversation
+			}
+			var isKept bool
+			isKept, failure = isAllowed(conv)
+			return !isKept
+		})
+	}
+	x = &logpb.Notices{Put: filter(x.GetPut()), Remove: filter(x.GetRemove()), Add: filter(x.GetAdd()), Mailed: filter(x.GetMailed())}
+	if failure != nil {
+		return nil, failure
+	}
+	return x, nil
+}
+
+// addNoticesRow sends a region those changes of notices that it may store, if there are any.
+func (t *txn) addNoticesRow(x *logpb.Notices, region string) error {
+	if t.version >= VersionZones {
+		var err error
+		x, err = FilterNotices(x, func(conv event.Conv) (bool, error) {
+			c, err := t.loadConversation(conv)
+			return c != nil && c.zone.Allows(region), err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	if x.SizeVT() == 0 {
+		return nil
+	}
+	return t.addRow(&NoticesChanged{x}, region)
+}
