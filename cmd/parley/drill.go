@@ -26,24 +26,33 @@ func newDrill() *cobra.Command {
 		Short: "Test regions under faults",
 		Long: `Start regions of real nodes on this machine, have users talk in rooms that span all regions, and cause one fault after the other. Afterwards, compare
 what was sent, received and stored. The command exits with 1 if an acknowledged message was lost, doubled or out of order, if regions have different
-histories, or if a region does not recover.
+histories, if a file, a block or an invitation was lost, or if a region does not recover.
 
 During each fault a user opens another client and reads a room, and two new users sign in in a region without the fault: one with a home region in their
-token, and one without.
+token, and one without. Another user sends files, blocks someone, and creates and revokes invitations, on devices in two regions.
 
 Faults, each for the time in --outage:
   kill, leader   a node, or the one that leads, is killed; it starts again afterwards
   pause          the leading node hangs
+  drop *         the leading node's packets to and from other nodes are dropped; its clients still reach it
+  deaf *         the leading node can send to other nodes, but receives nothing from them
+  partial *      the leading node and one other node cannot reach each other, but both reach the rest
+  loss *         the nodes of a region lose 10% of all packets
   disk           the leading node cannot write files (Linux)
   clock          the clock of the leading node is an hour ahead, then an hour behind
   wipe           a node is killed and loses its data
   database       the database of a region is stopped; needs PostgreSQL's server on this machine
   majority       most nodes of a region are killed
   region         all nodes of a region are killed
+  power *        all nodes of a region lose power: unsynced writes are lost, and connections go silent
   restart        the nodes of a region restart one after the other
-  cut            two regions cannot reach each other
+  cut            two regions cannot reach each other, but both reach the third, which must relay
+  one-way        the same, in one direction only
   slow, flap     the link between two regions takes 1 s each way, or fails every other second
-  isolate        a region cannot reach any other one`,
+  isolate        a region cannot reach any other one
+
+Faults with * need root on Linux, ip and nft; power also needs loop devices and mkfs.ext4. The drill then runs in network and mount namespaces of its own.
+Without --faults, it skips the faults that this machine does not allow.`,
 		Example: `  parley drill
   parley drill --minutes 30 --seed 7 --report drill.html
   parley drill --faults region --outage 1m --standby`,
@@ -55,6 +64,9 @@ Faults, each for the time in --outage:
 			}
 			var err error
 			if cfg.Program, err = os.Executable(); err != nil {
+				return err
+			}
+			if err := drill.EnterSandbox(cfg); err != nil {
 				return err
 			}
 			r, err := drill.Run(cmd.Context(), cfg)
@@ -76,6 +88,7 @@ Faults, each for the time in --outage:
 				return errors.New(strings.Join(r.Violations, "\n") + "\nthe nodes' logs are in " + r.Logs)
 			}
 			fmt.Fprintln(cmd.OutOrStdout(), "All messages arrived once and in order, and all regions have the same history.")
+			fmt.Fprintln(cmd.OutOrStdout(), "No file, block or invitation was lost.")
 			return nil
 		},
 	}

@@ -55,6 +55,8 @@ type conversation struct {
 	rooms []event.Conv
 	began time.Time
 
+	belongings []*belongings // of each fault
+
 	mu         sync.Mutex
 	messages   []*message
 	byKey      map[string]*message // by the sender's name and number

@@ -12,11 +12,17 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/parley-chat/parley/region/retry"
 )
 
-// pause is the time between two faults.
-const pause = 3 * time.Second
+const (
+	// pause is the time between two faults.
+	pause = 3 * time.Second
+	// detourTime is how long regions may take to route around a cut link.
+	detourTime = 5 * time.Second
+)
 
 // Config configures a drill.
 type Config struct {
@@ -49,20 +55,24 @@ func (cfg Config) Check() error {
 	if cfg.Standby && cfg.Regions < 2 {
 		return errors.New("standby: needs 2 regions")
 	}
-	if _, err := chosen(cfg); err != nil {
+	if _, _, err := chosen(cfg); err != nil {
 		return fmt.Errorf("faults: %w", err)
 	}
 	return nil
 }
 
-// Run runs a drill. It returns a report also if a promise is broken; the error is about the drill itself.
+// Run runs a drill. It returns a report also if a promise is broken; the error is about the drill itself. Call EnterSandbox
+// first.
 func Run(ctx context.Context, cfg Config) (_ *Report, err error) {
 	if err := cfg.Check(); err != nil {
 		return nil, err
 	}
-	kinds, err := chosen(cfg)
+	kinds, skipped, err := chosen(cfg)
 	if err != nil {
 		return nil, err
+	}
+	for _, why := range skipped {
+		fmt.Fprintln(cfg.Progress, "skipping", why)
 	}
 	dir, err := os.MkdirTemp("", "parley-drill-")
 	if err != nil {
@@ -137,15 +147,20 @@ func (c *conversation) causeFault(ctx context.Context, w *world, f fault, random
 		return Outcome{}, err
 	}
 	o := Outcome{Fault: f.name, Where: at.name}
+	owned, err := w.newBelongings(ctx, fmt.Sprint("owner-", len(c.belongings)+1), at.regions[0])
+	if err != nil {
+		return o, err
+	}
+	c.belongings = append(c.belongings, owned)
 	start := time.Since(c.began)
 	visitCtx, endVisits := context.WithCancel(ctx)
 	defer endVisits()
-	var visits sync.WaitGroup
-	var visitErr error
-	visits.Go(func() { visitErr = c.visit(visitCtx, w, at, &o.Visits) })
+	var visits errgroup.Group
+	visits.Go(func() error { return c.visit(visitCtx, w, at, &o.Visits) })
+	visits.Go(func() error { return owned.change(visitCtx, w) })
 	if err := f.cause(ctx, w, at); err != nil {
 		endVisits()
-		visits.Wait()
+		_ = visits.Wait() // they were interrupted
 		return o, err
 	}
 	end := time.Since(c.began)
@@ -156,12 +171,20 @@ func (c *conversation) causeFault(ctx context.Context, w *world, f fault, random
 	if !c.waitFor(settling, (*message).isAnswered) {
 		err = cmp.Or(err, errors.New("messages are not accepted"))
 	}
-	visits.Wait()
-	if err = cmp.Or(err, visitErr); err != nil && ctx.Err() == nil {
+	if err = cmp.Or(err, visits.Wait()); err != nil && ctx.Err() == nil {
 		c.addViolation("%s after the end of the fault %s at %s: %v", w.patience, f.name, at.name, err)
 	}
 	o.Start, o.End, o.Settled = start.Seconds(), end.Seconds(), time.Since(c.began).Seconds()
 	retry.Sleep(ctx, pause)
+	c.measureWaits(&o, at, start)
+	if f.hasDetour && len(w.regions) > 2 && w.outage >= 2*detourTime && o.Delivery >= w.outage.Seconds() {
+		c.addViolation("no detour: messages waited %.1f s for the end of the fault %s at %s", o.Delivery, f.name, at.name)
+	}
+	return o, nil
+}
+
+// measureWaits records the longest waits for the messages since the start of a fault.
+func (c *conversation) measureWaits(o *Outcome, at place, start time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, m := range c.messages {
@@ -174,6 +197,10 @@ func (c *conversation) causeFault(ctx context.Context, w *world, f fault, random
 		} else {
 			o.WaitElsewhere = max(o.WaitElsewhere, wait)
 		}
+		arrivedAt := m.arrivedAt
+		if !m.isRefused && len(m.receivedBy) < len(c.users) {
+			arrivedAt = time.Since(c.began) // or later
+		}
+		o.Delivery = max(o.Delivery, (arrivedAt - m.sentAt).Seconds())
 	}
-	return o, nil
 }

@@ -2,6 +2,7 @@ package drill
 
 import (
 	"context"
+	"errors"
 	"math/rand/v2"
 	"os"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cmd/parley/parleytest"
+	"github.com/parley-chat/parley/edge/client"
 )
 
 // A drill finds nothing in a service that keeps its promises, and names the messages that a region has lost with its log.
@@ -59,20 +61,34 @@ func TestDrillFindsWhatARegionHasLost(t *testing.T) {
 	c.checkPromises(ctx, w)
 	require.Empty(t, c.listViolations())
 
+	owned, err := w.newBelongings(ctx, "unlucky", lost)
+	require.NoError(t, err)
+	c.belongings = []*belongings{owned}
+	require.NoError(t, w.asUser(ctx, readerOf(owned.away), owned.away, owned.away, func(app *client.Client) error {
+		return persist(ctx, func() error { _, err := app.Info(ctx, owned.direct); return err })
+	}))
 	talk(func() {
 		require.NoError(t, w.wan.Cut(lost.name, w.regions[1].name))
+		require.NoError(t, w.asUser(ctx, owned.owner, lost, lost, func(app *client.Client) error {
+			return errors.Join(owned.sendFile(0)(ctx, app), owned.block(ctx, app), owned.addInvitation(ctx, app))
+		}))
 		since := time.Since(c.began)
 		require.Eventually(t, func() bool { return acknowledged(lost, since) > 10 }, time.Minute, 10*time.Millisecond)
 		require.Eventually(t, func() bool { return w.regions[1].check(ctx) != nil }, time.Minute, 100*time.Millisecond) // what is in flight does not arrive any more
 	})
 	lost.nodes[0].kill()
-	require.NoError(t, os.RemoveAll(lost.nodes[0].file("")))
+	require.NoError(t, os.RemoveAll(lost.nodes[0].dataDir))
+	require.NoError(t, os.RemoveAll(lost.fileStorage()))
+	require.NoError(t, os.Mkdir(lost.fileStorage(), 0o700))
 	require.NoError(t, lost.nodes[0].start())
 	require.NoError(t, w.wan.Reset(lost.name, w.regions[1].name))
 	require.NoError(t, w.settle(ctx))
 	w.patience = time.Second // what is missing does not arrive any more
 	c.checkPromises(ctx, w)
-	require.Contains(t, strings.Join(c.listViolations(), "\n"), "lost: ")
+	found := strings.Join(c.listViolations(), "\n")
+	for _, want := range []string{"did not receive message", "a file of unlucky", "the block of unlucky", "an invitation of unlucky"} {
+		require.Contains(t, found, want)
+	}
 }
 
 func TestDrillRefusesWhatItCannotDo(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/store/pgserver"
+	"github.com/parley-chat/parley/region/transport/wan"
 )
 
 // fault is a kind of failure.
@@ -22,6 +23,10 @@ type fault struct {
 	cause func(ctx context.Context, w *world, at place) error
 	// needs returns an error if the fault is not possible in such a world; nil means that it always is.
 	needs func(Config) error
+	// isSandboxed is true if the fault filters packets or mounts disks. It then also needs a machine that allows this.
+	isSandboxed bool
+	// hasDetour is true if messages must arrive through a third region while the fault lasts.
+	hasDetour bool
 }
 
 // place is where a fault happens.
@@ -52,6 +57,16 @@ var faults = []fault{
 		n.signal(syscall.SIGCONT)
 		return nil
 	})},
+	{name: "drop", needs: threeNodes, isSandboxed: true, choose: leadingNode, cause: dropAll(packetsBetween)},
+	{name: "deaf", needs: threeNodes, isSandboxed: true, choose: leadingNode, cause: dropAll(func(self, peers []*node) []packets {
+		return packetsFrom(peers, self)
+	})},
+	{name: "partial", needs: threeNodes, isSandboxed: true, choose: leadingNode, cause: dropAll(func(self, peers []*node) []packets {
+		return packetsBetween(self, peers[:1])
+	})},
+	{name: "loss", isSandboxed: true, choose: anyRegion, cause: onRegion(func(ctx context.Context, w *world, r *region) error {
+		return w.dropPackets(ctx, 10, packetsOf(r.nodes))
+	})},
 	{name: "disk", choose: leadingNode, cause: onNode(refuseWrites)},
 	{name: "clock", choose: leadingNode, cause: onNode(func(ctx context.Context, n *node) error {
 		// The node that leads next has the right clock, so the second error meets a follower, and the end of both a
@@ -66,7 +81,7 @@ var faults = []fault{
 	})},
 	{name: "wipe", needs: threeNodes, choose: anyNode, cause: onNode(func(ctx context.Context, n *node) error {
 		n.kill()
-		if err := os.RemoveAll(n.file("")); err != nil {
+		if err := os.RemoveAll(n.dataDir); err != nil {
 			return err
 		}
 		return n.startLater(ctx)
@@ -79,11 +94,12 @@ var faults = []fault{
 		return r.database.Start(ctx)
 	})},
 	{name: "majority", needs: threeNodes, choose: anyRegion, cause: onRegion(func(ctx context.Context, w *world, r *region) error {
-		return killAndRestart(ctx, w.outage, r.nodes[len(r.nodes)/2:])
+		return killAndRestart(ctx, w.outage, r.nodes[len(r.nodes)/2:], nil)
 	})},
 	{name: "region", choose: anyRegion, cause: onRegion(func(ctx context.Context, w *world, r *region) error {
-		return killAndRestart(ctx, w.outage, r.nodes)
+		return killAndRestart(ctx, w.outage, r.nodes, nil)
 	})},
+	{name: "power", needs: loopDevices, isSandboxed: true, choose: anyRegion, cause: onRegion(losePower)},
 	{name: "restart", choose: anyRegion, cause: onRegion(func(ctx context.Context, w *world, r *region) error {
 		for _, n := range r.nodes {
 			n.end(syscall.SIGTERM)
@@ -96,13 +112,8 @@ var faults = []fault{
 		}
 		return nil
 	})},
-	{name: "cut", needs: twoRegions, choose: anyLink, cause: onLink(func(ctx context.Context, w *world, a, b string) error {
-		if err := w.wan.Cut(a, b); err != nil {
-			return err
-		}
-		retry.Sleep(ctx, w.outage)
-		return w.wan.Reset(a, b)
-	})},
+	{name: "cut", needs: twoRegions, hasDetour: true, choose: anyLink, cause: cutLink((*wan.WAN).Cut)},
+	{name: "one-way", needs: twoRegions, hasDetour: true, choose: anyLink, cause: cutLink((*wan.WAN).CutOneWay)},
 	{name: "slow", needs: twoRegions, choose: anyLink, cause: onLink(func(ctx context.Context, w *world, a, b string) error {
 		for _, way := range [][2]string{{a, b}, {b, a}} {
 			if err := w.wan.SetDelay(way[0], way[1], time.Second); err != nil {
@@ -152,30 +163,50 @@ func namesOf(faults []fault) []string {
 	return names
 }
 
-// chosen returns the faults that a configuration names, or all that its world is large enough for.
-func chosen(cfg Config) ([]fault, error) {
-	var some []fault
+// chosen returns the faults that a configuration names. If it names none, these are all that are possible, and skipped
+// says why the others are not.
+func chosen(cfg Config) (some []fault, skipped []error, _ error) {
+	for _, name := range cfg.Faults {
+		if !includes(faults, name) {
+			return nil, nil, fmt.Errorf("%q: want some of %s", name, strings.Join(namesOf(faults), ", "))
+		}
+	}
 	for _, f := range faults {
 		named := slices.Contains(cfg.Faults, f.name)
 		if !named && len(cfg.Faults) > 0 {
 			continue
 		}
-		if f.needs != nil {
-			if err := f.needs(cfg); err != nil {
-				if named {
-					return nil, fmt.Errorf("%s: %w", f.name, err)
-				}
-				continue
-			}
-		}
-		some = append(some, f)
-	}
-	for _, name := range cfg.Faults {
-		if !slices.ContainsFunc(faults, func(f fault) bool { return f.name == name }) {
-			return nil, fmt.Errorf("%q: want some of %s", name, strings.Join(namesOf(faults), ", "))
+		switch err := f.check(cfg); {
+		case err == nil:
+			some = append(some, f)
+		case named:
+			return nil, nil, fmt.Errorf("%s: %w", f.name, err)
+		default:
+			skipped = append(skipped, fmt.Errorf("%s: %w", f.name, err))
 		}
 	}
-	return some, nil
+	return some, skipped, nil
+}
+
+// check returns an error if the fault is not possible with this configuration or on this machine.
+func (f fault) check(cfg Config) error {
+	if f.needs != nil {
+		if err := f.needs(cfg); err != nil {
+			return err
+		}
+	}
+	if f.isSandboxed {
+		return checkSandbox()
+	}
+	return nil
+}
+
+func includes(faults []fault, name string) bool {
+	return slices.ContainsFunc(faults, func(f fault) bool { return f.name == name })
+}
+
+func needSandbox(faults []fault) bool {
+	return slices.ContainsFunc(faults, func(f fault) bool { return f.isSandboxed })
 }
 
 func threeNodes(cfg Config) error {
@@ -208,6 +239,25 @@ func onNode(do func(context.Context, *node) error) causeFunc {
 func onLink(do func(ctx context.Context, w *world, a, b string) error) causeFunc {
 	return func(ctx context.Context, w *world, at place) error {
 		return do(ctx, w, at.regions[0].name, at.regions[1].name)
+	}
+}
+
+// cutLink cuts the link between two regions.
+func cutLink(cut func(network *wan.WAN, a, b string) error) causeFunc {
+	return onLink(func(ctx context.Context, w *world, a, b string) error {
+		if err := cut(w.wan, a, b); err != nil {
+			return err
+		}
+		retry.Sleep(ctx, w.outage)
+		return w.wan.Reset(a, b)
+	})
+}
+
+// dropAll drops packets between a node and the other nodes of its region. Its clients still reach it.
+func dropAll(selection func(self, peers []*node) []packets) causeFunc {
+	return func(ctx context.Context, w *world, at place) error {
+		peers := slices.DeleteFunc(slices.Clone(at.regions[0].nodes), func(n *node) bool { return n == at.node })
+		return w.dropPackets(ctx, 100, selection([]*node{at.node}, peers))
 	}
 }
 
@@ -246,12 +296,17 @@ func (n *node) startLater(ctx context.Context) error {
 	return n.start()
 }
 
-// killAndRestart kills nodes, and starts them after an outage.
-func killAndRestart(ctx context.Context, outage time.Duration, nodes []*node) error {
+// killAndRestart kills nodes, and starts them after an outage. If repair is not nil, it runs before the start.
+func killAndRestart(ctx context.Context, outage time.Duration, nodes []*node, repair func() error) error {
 	for _, n := range nodes {
 		n.kill()
 	}
 	retry.Sleep(ctx, outage)
+	if repair != nil {
+		if err := repair(); err != nil {
+			return err
+		}
+	}
 	for _, n := range nodes {
 		if err := n.start(); err != nil {
 			return err

@@ -25,7 +25,9 @@ import (
 type node struct {
 	localnode.Node
 
-	world *world
+	world   *world
+	dataDir string
+	group   uint32 // identifies its packets; 0 outside a sandbox
 
 	process    *exec.Cmd // nil if it does not run
 	clockSteps io.Writer // sets the clock of the process
@@ -42,6 +44,9 @@ func (n *node) start() error {
 		return err
 	}
 	p := localnode.Command(n.world.ctx, n.world.program, "serve", "--config", n.file(".yaml"), "--clock-steps")
+	if n.group != 0 {
+		p.SysProcAttr.Credential = &syscall.Credential{Gid: n.group}
+	}
 	out := struct{ io.Writer }{log} // a pipe, so that the log also has what happens while files cannot be written
 	p.Stdout, p.Stderr = out, out
 	clockSteps, err := p.StdinPipe()

@@ -36,6 +36,7 @@ func (c *conversation) checkPromises(ctx context.Context, w *world) {
 	}
 	c.mu.Unlock()
 	c.checkHomes(ctx, w)
+	c.checkBelongings(ctx, w)
 	for i, room := range c.rooms {
 		var first []string
 		for _, r := range w.regions {

@@ -29,6 +29,8 @@ type Outcome struct {
 	// and for all others.
 	Wait          float64 `json:"wait"`
 	WaitElsewhere float64 `json:"wait_elsewhere"`
+	// Delivery is the longest time in seconds from sending a message until the last member had it, in any region.
+	Delivery float64 `json:"delivery"`
 	Visits
 }
 
@@ -46,8 +48,9 @@ func (o Outcome) Length() float64 { return o.End - o.Start }
 func (o Outcome) Recovery() float64 { return o.Settled - o.End }
 
 func (o Outcome) summary() string {
-	return fmt.Sprintf("longest wait for an acknowledgement %.1f s, in other regions %.1f s; a room's history after %.1f s, first sign-ins %.1f s and %.1f s; recovered %.1f s after its end",
-		o.Wait, o.WaitElsewhere, o.History, o.SignIn, o.SignInNoClaim, o.Recovery())
+	return fmt.Sprintf("longest wait for an acknowledgement %.1f s, in other regions %.1f s, for delivery %.1f s; "+
+		"a room's history after %.1f s, first sign-ins %.1f s and %.1f s; recovered %.1f s after its end",
+		o.Wait, o.WaitElsewhere, o.Delivery, o.History, o.SignIn, o.SignInNoClaim, o.Recovery())
 }
 
 // Second has the messages that were sent in one second.

@@ -12,7 +12,6 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync"
 	"time"
 
@@ -53,6 +52,9 @@ type region struct {
 	standby string // the region that serves its users while it is lost, or ""
 	nodes   []*node
 
+	dir       string // has the data of its nodes, and its file storage
+	isMounted bool   // whether dir is a disk of its own
+
 	database    *pgserver.Server // nil if no fault needs it
 	databaseURL string
 }
@@ -86,19 +88,15 @@ func newWorld(ctx context.Context, cfg Config, dir string) (*world, error) {
 		return w, err
 	}
 	for _, name := range names {
-		r := &region{name: name}
+		r := &region{name: name, dir: filepath.Join(dir, name)}
 		for _, n := range nodes[:cfg.Nodes] {
-			r.nodes = append(r.nodes, &node{world: w, Node: n})
+			r.nodes = append(r.nodes, &node{world: w, Node: n, dataDir: filepath.Join(r.dir, n.Name)})
 		}
 		nodes = nodes[cfg.Nodes:]
 		w.regions = append(w.regions, r)
 	}
-	if faults, err := chosen(cfg); err != nil {
+	if err := w.prepareFaults(ctx, cfg); err != nil {
 		return w, err
-	} else if slices.ContainsFunc(faults, func(f fault) bool { return f.name == "database" }) {
-		if err := w.startDatabases(ctx); err != nil {
-			return w, err
-		}
 	}
 	for i, r := range w.regions {
 		if cfg.Standby {
@@ -116,6 +114,39 @@ func newWorld(ctx context.Context, cfg Config, dir string) (*world, error) {
 	}
 	return w, nil
 }
+
+// prepareFaults creates the regions' folders, and what the chosen faults need: a packet filter, disks and databases.
+func (w *world) prepareFaults(ctx context.Context, cfg Config) error {
+	kinds, _, err := chosen(cfg)
+	if err != nil {
+		return err
+	}
+	if needSandbox(kinds) {
+		if err := w.setUpNetwork(ctx); err != nil {
+			return err
+		}
+	}
+	for _, r := range w.regions {
+		if err := os.Mkdir(r.dir, 0o700); err != nil {
+			return err
+		}
+		if includes(kinds, "power") {
+			if err := r.createDisk(ctx); err != nil {
+				return err
+			}
+		}
+		if err := os.Mkdir(r.fileStorage(), 0o700); err != nil {
+			return err
+		}
+	}
+	if includes(kinds, "database") {
+		return w.startDatabases(ctx)
+	}
+	return nil
+}
+
+// fileStorage returns the folder for the files that users send.
+func (r *region) fileStorage() string { return filepath.Join(r.dir, "files") }
 
 // startDatabases gives each region a database.
 func (w *world) startDatabases(ctx context.Context) error {
@@ -224,6 +255,7 @@ func (w *world) close() error {
 		errs = append(errs, l.Close())
 	}
 	for _, r := range w.regions {
+		errs = append(errs, r.unmount(w.ctx))
 		if r.database != nil {
 			errs = append(errs, r.database.Remove())
 		}
@@ -242,8 +274,9 @@ func (n *node) config(r *region, links map[string][]string) []byte {
 	for i, other := range r.nodes {
 		all[i] = other.Node
 	}
-	settings := n.Settings(r.name, n.file(""), filepath.Join(n.world.dir, "secret"), all)
+	settings := n.Settings(r.name, n.dataDir, filepath.Join(n.world.dir, "secret"), all)
 	settings["links"] = links
+	settings["files"] = map[string]any{"to": r.fileStorage()}
 	if r.standby != "" {
 		settings["standby"] = r.standby
 	}

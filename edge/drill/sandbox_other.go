@@ -1,0 +1,16 @@
+//go:build !linux
+
+package drill
+
+import "errors"
+
+var errNeedsLinux = errors.New("needs Linux")
+
+// EnterSandbox does nothing: the faults that need a sandbox also need Linux.
+func EnterSandbox(Config) error { return nil }
+
+func isSandboxed() bool { return false }
+
+func checkSandbox() error { return errNeedsLinux }
+
+func shutDownFileSystem(string) error { return errNeedsLinux }
