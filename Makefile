@@ -84,15 +84,21 @@ lint: $(GOLANGCI) ## golangci-lint, built first (some minutes, once)
 
 # These packages start no goroutines, and the race detector makes them ten times slower. make soak uses it for them, too.
 SEQUENTIAL := ./edge/wire ./region/commitlog/state
+# The same goes for these tests of large data, whose packages have other tests for their goroutines.
+BULK_TESTS    := TestFirstLeaderNotifiesOfLateMessagesBeforeManyRows|TestSearchFindsWhatReadingAllMessagesFinds|TestStatementsOfLargeRoomsStayBelow16MiB
+BULK_PACKAGES := ./region/notify ./region/search ./region/store
 
 .PHONY: race
 race: export TESTED_PARLEY := $(TOOLS)/tested/parley
 race: export GOFLAGS := $(shell go env GOFLAGS) -trimpath
+race: export GORACE := atexit_sleep_ms=0
 race: ## all tests, with the race detector where there are goroutines
 	go build -ldflags='-s -w' -o $(TESTED_PARLEY) ./cmd/parley # for tests that start nodes
 	go test -vet=off -count=1 -timeout 4m -p $(PARALLEL) $(SEQUENTIAL)
+	go test -vet=off -count=1 -timeout 4m -p $(PARALLEL) -run '$(BULK_TESTS)' $(BULK_PACKAGES)
 	go test -race -vet=off -count=1 -timeout 4m -run TestReadDuringRestore ./region/commitlog/state
-	go test -race -vet=off -count=1 -timeout 4m -p $(PARALLEL) -parallel $(TESTS) $$(go list ./... | grep -vxF "$$(go list $(SEQUENTIAL))")
+	go test -race -vet=off -count=1 -timeout 4m -p $(PARALLEL) -parallel $(TESTS) -skip '$(BULK_TESTS)' \
+	  $$(go list ./... | grep -vxF "$$(go list $(SEQUENTIAL))")
 
 ##@ Longer
 
