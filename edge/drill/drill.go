@@ -152,12 +152,22 @@ func (c *conversation) causeFault(ctx context.Context, w *world, f fault, random
 		return o, err
 	}
 	c.belongings = append(c.belongings, owned)
+	local, err := w.newResident(ctx, owned, at.node)
+	if err != nil {
+		return o, err
+	}
+	defer local.app.Close()
 	start := time.Since(c.began)
 	visitCtx, endVisits := context.WithCancel(ctx)
 	defer endVisits()
 	var visits errgroup.Group
 	visits.Go(func() error { return c.visit(visitCtx, w, at, &o.Visits) })
 	visits.Go(func() error { return owned.change(visitCtx, w) })
+	visits.Go(func() error {
+		longest, err := local.talk(visitCtx, w.outage)
+		o.Wait = longest.Seconds()
+		return err
+	})
 	if err := f.cause(ctx, w, at); err != nil {
 		endVisits()
 		_ = visits.Wait() // they were interrupted
