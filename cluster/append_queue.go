@@ -16,7 +16,7 @@ import (
 // appendQueue sends the commands of this node to the leader of a shard, in order. When the leader is lost, it sends
 // all unanswered commands to the next leader, in the same order. Idempotency keys prevent duplicates.
 type appendQueue struct {
-	findLeader   func(ctx context.Context) (region.ShardClient, error) // waits for a leader
+	findLeader   func(ctx context.Context) (region.ShardClient, error) // waits for a leader, for a limited time
 	onLeaderLost func(region.ShardClient)                              // called when a leader is lost
 
 	space *semaphore.Weighted // counts the bytes of unanswered commands
@@ -113,9 +113,7 @@ func (q *appendQueue) run() {
 			return
 		}
 		q.mu.Unlock()
-		ctx, cancel := context.WithTimeout(context.Background(), leaderTimeout)
-		shard, err := q.findLeader(ctx)
-		cancel()
+		shard, err := q.findLeader(context.Background())
 		if err != nil {
 			q.failAll(err)
 			continue

@@ -115,7 +115,7 @@ func (p raftPeers) poll(ctx context.Context, shard int, voters []string, begin b
 			missing = append(missing, name)
 			continue
 		}
-		pollCtx, cancel := context.WithTimeout(ctx, leaderTimeout)
+		pollCtx, cancel := context.WithTimeout(ctx, p.cluster.leaderTimeout())
 		reply, err := client.Found(pollCtx, &clusterpb.FoundRequest{Shard: uint32(shard), Begin: begin}) //nolint:gosec // a small number
 		cancel()
 		othersHaveLog = othersHaveLog || reply.GetHas()

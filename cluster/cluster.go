@@ -236,7 +236,7 @@ func (c *Cluster) connect(name string) (*conn, error) {
 	if existing := c.conns[key]; existing != nil {
 		return existing, nil
 	}
-	grpcConn, err := rpc.Dial(transport.Expect(c.cfg.Network, c.cfg.Log.Region, name), address)
+	grpcConn, err := rpc.DialWithSilence(transport.Expect(c.cfg.Network, c.cfg.Log.Region, name), address, c.cfg.Log.ElectionTime()/2)
 	if err != nil {
 		return nil, fmt.Errorf("node %s: %w", name, err)
 	}
@@ -255,7 +255,7 @@ func (c *Cluster) findLeader(ctx context.Context, shard int) (string, error) {
 	if log := c.currentLog(); log != nil {
 		own = log.ID()
 	}
-	ctx, cancel := context.WithTimeout(ctx, leaderTimeout/5)
+	ctx, cancel := context.WithTimeout(ctx, c.leaderTimeout()/5)
 	defer cancel()
 	nodes := c.cfg.Members.Nodes()
 	asked, leaders := 0, make(chan string, len(nodes))

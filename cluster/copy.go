@@ -17,7 +17,7 @@ const copyChunkBytes = 1 << 20
 func (c *Cluster) Copy(ctx context.Context, shard int) (parts io.ReadCloser, size int64, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	var stream grpc.ServerStreamingClient[clusterpb.CopyReply]
-	err = c.callLeader(ctx, callTimeout, shard, func(leader clusterpb.NodeClient) error {
+	err = c.callLeader(ctx, c.callTimeout(), shard, func(leader clusterpb.NodeClient) error {
 		copyStream, err := leader.Copy(ctx, &clusterpb.CopyRequest{Shard: uint32(shard)}) //nolint:gosec // a small number
 		if err != nil {
 			return fromStatus(err)

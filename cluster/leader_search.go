@@ -50,6 +50,13 @@ func (s *shard) find(ctx context.Context) (region.ShardClient, error) {
 	}
 }
 
+// findInTime is find, for leaderTimeout at most.
+func (s *shard) findInTime(ctx context.Context) (region.ShardClient, error) {
+	ctx, cancel := context.WithTimeout(ctx, s.cluster.leaderTimeout())
+	defer cancel()
+	return s.find(ctx)
+}
+
 // localLeaderOrHint returns the shard if this node leads it. Otherwise it returns the name of the leader, if this node is a
 // voter and knows it.
 func (s *shard) localLeaderOrHint() (led region.ShardClient, leader string) {
@@ -69,7 +76,7 @@ func (s *shard) localLeaderOrHint() (led region.ShardClient, leader string) {
 
 // runSearch runs a search.
 func (s *shard) runSearch(search *leaderSearch) {
-	ctx, cancel := context.WithTimeout(context.Background(), leaderTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), s.cluster.leaderTimeout())
 	defer cancel()
 	delays := retry.New(5*time.Millisecond, 200*time.Millisecond)
 	for {

@@ -15,8 +15,8 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
-// leaderTimeout is how long requests wait for a leader.
-const leaderTimeout = 5 * time.Second
+// leaderTimeout returns how long requests wait for a leader.
+func (c *Cluster) leaderTimeout() time.Duration { return c.cfg.Log.LeaderTimeout() }
 
 // shard is a shard of the region's log, wherever its leader is.
 type shard struct {
@@ -34,7 +34,7 @@ var _ region.ShardClient = (*shard)(nil)
 
 func newShard(c *Cluster, number int) *shard {
 	s := &shard{cluster: c, number: number}
-	s.queue = newAppendQueue(s.find, s.forgetLeader)
+	s.queue = newAppendQueue(s.findInTime, s.forgetLeader)
 	return s
 }
 
@@ -54,7 +54,7 @@ func (s *shard) readBootstrap(ctx context.Context) (*logpb.Bootstrap, error) {
 // askLeader sends a request to the leader, and to the next one if the leadership changes. It does not repeat a
 // request that the leader cannot process now.
 func askLeader[T any](ctx context.Context, s *shard, request func(region.ShardClient) (T, error)) (T, error) {
-	searchCtx, cancel := context.WithTimeout(ctx, leaderTimeout)
+	searchCtx, cancel := context.WithTimeout(ctx, s.cluster.leaderTimeout())
 	defer cancel()
 	var unanswered region.ShardClient // did not answer the previous request, but still leads
 	for {

@@ -33,13 +33,12 @@ func (c *Cluster) Voters(ctx context.Context) ([]Voters, error) {
 	return c.voters(ctx, func(shard uint32) *clusterpb.VotersRequest { return &clusterpb.VotersRequest{Shard: shard} })
 }
 
-const (
-	// callTimeout is how long requests of operators wait for the leader of a shard.
-	callTimeout = 2 * leaderTimeout
-	// addTimeout is callTimeout for a node that becomes a voter. The voter that was added before it may have caused an election, which
-	// takes long on a busy machine.
-	addTimeout = 6 * leaderTimeout
-)
+// callTimeout returns how long requests of operators wait for the leader of a shard.
+func (c *Cluster) callTimeout() time.Duration { return 2 * c.leaderTimeout() }
+
+// addTimeout is callTimeout for a node that becomes a voter. The voter that was added before it may have caused an election, which
+// takes long on a busy machine.
+func (c *Cluster) addTimeout() time.Duration { return 6 * c.leaderTimeout() }
 
 // AddVoter makes a node a voter of all shards. The node gets its vote once it has caught up.
 func (c *Cluster) AddVoter(ctx context.Context, node string) ([]Voters, error) {
@@ -61,9 +60,9 @@ func (c *Cluster) RemoveVoter(ctx context.Context, node string) ([]Voters, error
 func (c *Cluster) voters(ctx context.Context, newRequest func(shard uint32) *clusterpb.VotersRequest) ([]Voters, error) {
 	all := make([]Voters, len(c.shards))
 	for i := range all {
-		request, timeout := newRequest(uint32(i)), callTimeout //nolint:gosec // a small number
+		request, timeout := newRequest(uint32(i)), c.callTimeout() //nolint:gosec // a small number
 		if request.GetAdd() != "" {
-			timeout = addTimeout
+			timeout = c.addTimeout()
 		}
 		err := c.callLeader(ctx, timeout, i, func(leader clusterpb.NodeClient) error {
 			r, err := leader.Voters(ctx, request)
@@ -246,7 +245,7 @@ func (s *service) remove(ctx context.Context, number int, local *commitlog.Shard
 // absentVoters returns the voters that do not answer or have no log. It asks each voter, because gossip and Raft detect a
 // crashed voter only after a second or more.
 func (c *Cluster) absentVoters(ctx context.Context, shard int, names []string) []string {
-	ctx, cancel := context.WithTimeout(ctx, leaderTimeout/5)
+	ctx, cancel := context.WithTimeout(ctx, c.leaderTimeout()/5)
 	defer cancel()
 	present := make([]bool, len(names))
 	var wg sync.WaitGroup

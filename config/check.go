@@ -60,6 +60,8 @@ func (r *reader) check(c *Config) {
 	r.checkNotifications(c.Notifications)
 	checkRange(r, "log.shards", c.Log.Shards, 1, 64)
 	checkRange(r, "store.unflushed_bytes", c.Store.UnflushedBytes, 1<<20, 1<<50)
+	// A shorter lease loses leaders on a busy machine. Raft's connections do not outlast a longer pause.
+	checkRange(r, "log.election_timeout", c.Log.ElectionTimeout, 500*time.Millisecond, 5*time.Second)
 	checkRange(r, "log.reserve_bytes", c.Log.ReserveBytes, 0, 1<<50)
 	checkRange(r, "log.keep", c.Log.Keep, time.Minute, 100*365*24*time.Hour)
 	checkRange(r, "log.purge_within", c.Log.PurgeWithin, time.Minute, 365*24*time.Hour)
@@ -252,6 +254,9 @@ func (r *reader) checkStandby(c *Config) {
 		r.fail("standby", "%q: want one of the regions in links", c.Standby)
 	}
 	checkRange(r, "standby_after", c.StandbyAfter, 2*time.Second, 24*time.Hour)
+	if least := 3 * c.Log.ElectionTimeout; c.Standby != "" && c.StandbyAfter >= 2*time.Second && c.StandbyAfter < least {
+		r.fail("standby_after", "%v: want at least %v, three times log.election_timeout, or an election causes a failover", c.StandbyAfter, least)
+	}
 }
 
 func (r *reader) checkKeys(keys []Key) {

@@ -114,6 +114,8 @@ func (g Gossip) Enabled() bool { return g.Listen != "" }
 type Log struct {
 	Voters []string `yaml:"voters"` // nodes of this region
 	Shards int      `yaml:"shards"` // the same in all regions
+	// ElectionTimeout is how long voters wait for their leader before they elect another one.
+	ElectionTimeout time.Duration `yaml:"election_timeout"`
 	// Keep is how long the log keeps the text of events that the database has.
 	Keep time.Duration `yaml:"keep"`
 	// PurgeWithin is how long deleted content may stay in the files of the log and the search index.
@@ -258,7 +260,7 @@ func defaults() *Config {
 		StandbyAfter: 10 * time.Second,
 
 		Admin:         Admin{Listen: "127.0.0.1:9080"},
-		Log:           Log{Shards: 4, Keep: 7 * 24 * time.Hour, PurgeWithin: 24 * time.Hour, FinalizeAfter: 24 * time.Hour, Format: LogText, Level: "info"},
+		Log:           Log{Shards: 4, ElectionTimeout: 600 * time.Millisecond, Keep: 7 * 24 * time.Hour, PurgeWithin: 24 * time.Hour, FinalizeAfter: 24 * time.Hour, Format: LogText, Level: "info"},
 		Store:         Store{UnflushedBytes: 10 << 30},
 		Backup:        Backup{Every: 24 * time.Hour, Keep: 30 * 24 * time.Hour},
 		Files:         Files{FileBytes: 100 << 20, UserBytes: 10 << 30, CopyBytes: 1 << 30},

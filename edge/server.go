@@ -23,6 +23,7 @@ import (
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/link"
 	"github.com/parley-chat/parley/region/notify"
@@ -101,6 +102,8 @@ type Config struct {
 	// StandbyAfter is how long the region's log may have no leader until clients are sent to other regions. It is used only
 	// if the region has a standby.
 	StandbyAfter time.Duration
+	// ElectionTime is how long a change of leaders may take. 0 means that of a log with the default election timeout.
+	ElectionTime time.Duration
 	// Heartbeat is the interval between pings. A client that is silent for twice that time is disconnected. 0 means
 	// 30 s.
 	Heartbeat time.Duration
@@ -167,6 +170,7 @@ type Server struct {
 func New(cfg Config) *Server {
 	cfg.Heartbeat, cfg.StalledTimeout = cmp.Or(cfg.Heartbeat, 30*time.Second), cmp.Or(cfg.StalledTimeout, 5*time.Minute)
 	cfg.MaxQueuedEvents, cfg.QueueBudget = cmp.Or(cfg.MaxQueuedEvents, 256), cmp.Or(cfg.QueueBudget, defaultQueueBudget)
+	cfg.ElectionTime = cmp.Or(cfg.ElectionTime, new(commitlog.Config).ElectionTime())
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
@@ -236,7 +240,7 @@ func (s *Server) Ready() error {
 		}
 	}
 	for i, r := range s.hub.shards {
-		if !r.isServed() {
+		if !r.isServed(s.cfg.ElectionTime) {
 			return fmt.Errorf("shard %d of the log has no leader", i)
 		}
 	}

@@ -15,9 +15,6 @@ import (
 	"github.com/parley-chat/parley/region/retry"
 )
 
-// electionTime is how long a change of leaders may take.
-const electionTime = 3 * time.Second
-
 // shardReader reads one shard of the region's log, from the end of the log on, whichever node leads the shard.
 type shardReader struct {
 	shard      region.Shard
@@ -61,7 +58,7 @@ func (r *shardReader) hasFeed() bool {
 }
 
 // isServed reports whether the shard serves clients, or will soon: requests wait for a new leader for a few seconds.
-func (r *shardReader) isServed() bool {
+func (r *shardReader) isServed(electionTime time.Duration) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.feed != nil || time.Since(r.lostAt) < electionTime

@@ -124,6 +124,7 @@ func serve(ctx context.Context, c *config.Config, load func() (*config.Config, e
 		}
 	}
 	shards := commitlog.Config{Region: c.Region, Dir: c.DataDir, Shards: c.Log.Shards, ReserveBytes: uint64(c.Log.ReserveBytes), Now: now, Logger: logger} //nolint:gosec // not negative
+	shards.ElectionTimeout = c.Log.ElectionTimeout
 	var prepare func(context.Context) error
 	if recovery.isRequested {
 		prepare = func(ctx context.Context) error { return recovery.run(ctx, shards, c.Node, members) }

@@ -36,6 +36,9 @@ type Config struct {
 	Node string
 	// Peers connects this voter to the others; nil means that it is the only one.
 	Peers Peers
+	// ElectionTimeout is how long a voter with others waits for its leader before it starts an election. The leader's lease
+	// has the same length, and must outlast the pauses of a busy machine. 0 means DefaultElectionTimeout.
+	ElectionTimeout time.Duration
 	// Now is the node's clock; nil means time.Now.
 	Now func() time.Time
 	// StampClock is the clock for the stamps of events; nil means a clock.Steady on top of Now.
@@ -46,7 +49,7 @@ type Config struct {
 	// ObserveWrite receives the time that this voter's disk took to write entries. It must not block. It may be nil.
 	ObserveWrite func(time.Duration)
 	// ObserveLeaderless receives how long a shard had no leader, when it has one again. Each voter that took part in the
-	// election calls it, if it has missed the leader for 5 s or more. It must not block. It may be nil.
+	// election calls it, if it has missed the leader for LeaderTimeout or more. It must not block. It may be nil.
 	ObserveLeaderless func(shard int, lasted time.Duration)
 	// IsBacklogFull reports whether a shard must refuse new messages because too many wait to be written to the
 	// database. It must not block. Nil means never.

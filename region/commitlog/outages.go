@@ -9,17 +9,14 @@ import (
 	"github.com/parley-chat/parley/region/clock"
 )
 
-const (
-	// silentAfter is how long a voter must be silent before that is logged. A restart takes less.
-	silentAfter = 2 * time.Second
-	// leaderlessAfter is how long a shard must be without a leader before that is logged. An election takes less.
-	leaderlessAfter = 5 * time.Second
-)
+// silentAfter is how long a voter must be silent before that is logged. A restart takes less.
+const silentAfter = 2 * time.Second
 
 // outages logs voters that do not answer the leader, and shards without a leader: one line when that has lasted for
 // some time, and one when it is over. It belongs to the goroutine of watchVoters.
 type outages struct {
 	log              *slog.Logger
+	leaderlessAfter  time.Duration               // how long a shard must be without a leader before that is logged
 	silentVoters     map[raft.ServerID]time.Time // the last answer of each voter that was logged as silent
 	lastLeaderAt     time.Time                   // the last time at which the shard had a leader
 	lastCheck        time.Time                   // the last call of checkLeader
@@ -61,7 +58,7 @@ func (o *outages) checkLeader(leader raft.ServerID, isLeading bool, now time.Tim
 			o.log.Info("the shard has a leader again", "leader", leader, "after", leaderless.Round(time.Second))
 		}
 		o.lastLeaderAt, o.loggedLeaderless = now, false
-	case !o.loggedLeaderless && now.Sub(o.lastLeaderAt) >= leaderlessAfter:
+	case !o.loggedLeaderless && now.Sub(o.lastLeaderAt) >= o.leaderlessAfter:
 		o.loggedLeaderless = true
 		o.log.Error("the shard has no leader and is unavailable: it needs a majority of its voters. parley status shows which ones are missing")
 	}
@@ -69,7 +66,7 @@ func (o *outages) checkLeader(leader raft.ServerID, isLeading bool, now time.Tim
 }
 
 // watchVoters logs outages until the shard is closed, and reports times without a leader to Config.ObserveLeaderless.
-func (s *Shard) watchVoters() {
+func (s *Shard) watchVoters(leaderlessAfter time.Duration) {
 	seen := make(chan raft.Observation, 64)
 	observer := raft.NewObserver(seen, false, func(o *raft.Observation) bool {
 		switch o.Data.(type) {
@@ -81,7 +78,7 @@ func (s *Shard) watchVoters() {
 	})
 	s.raft.RegisterObserver(observer)
 	defer s.raft.DeregisterObserver(observer)
-	o := outages{log: s.log, silentVoters: make(map[raft.ServerID]time.Time), lastLeaderAt: time.Now()}
+	o := outages{log: s.log, leaderlessAfter: leaderlessAfter, silentVoters: make(map[raft.ServerID]time.Time), lastLeaderAt: time.Now()}
 	lastTerm := s.raft.CurrentTerm() // the term of the last leader seen
 	for {
 		select {

@@ -15,7 +15,7 @@ import (
 func TestAnOutageIsLoggedOnceAndNamesTheVoter(t *testing.T) {
 	t.Parallel()
 	var text bytes.Buffer
-	o := outages{log: slog.New(slog.NewTextHandler(&text, nil)), silentVoters: make(map[raft.ServerID]time.Time)}
+	o := outages{log: slog.New(slog.NewTextHandler(&text, nil)), leaderlessAfter: new(Config).LeaderTimeout(), silentVoters: make(map[raft.ServerID]time.Time)}
 	start := time.Now()
 	o.checkLeader("a", true, start)
 	lines := func() []string {
@@ -64,7 +64,7 @@ func TestRoutineRaftMessagesAreLoggedAsDebug(t *testing.T) {
 func TestANodeThatWasStoppedDoesNotMissTheLeader(t *testing.T) {
 	t.Parallel()
 	var text bytes.Buffer
-	o := outages{log: slog.New(slog.NewTextHandler(&text, nil)), silentVoters: make(map[raft.ServerID]time.Time)}
+	o := outages{log: slog.New(slog.NewTextHandler(&text, nil)), leaderlessAfter: new(Config).LeaderTimeout(), silentVoters: make(map[raft.ServerID]time.Time)}
 	start := time.Now()
 	o.checkLeader("a", false, start)
 	o.checkLeader("", false, start.Add(time.Minute))
@@ -105,5 +105,5 @@ func TestTimeWithoutALeaderIsObservedWhenItEnds(t *testing.T) {
 	lines["n1"].wait("the shard has no leader")
 	v.start("n2")
 	lines["n1"].wait("the shard has a leader again")
-	require.GreaterOrEqual(t, <-observed["n1"], leaderlessAfter)
+	require.GreaterOrEqual(t, <-observed["n1"], new(Config).LeaderTimeout())
 }

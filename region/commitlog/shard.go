@@ -1,6 +1,7 @@
 package commitlog
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,9 +25,6 @@ import (
 const (
 	// soloElectionTimeout is the election timeout of a voter without others, for which no other voter could lead.
 	soloElectionTimeout = 50 * time.Millisecond
-	// electionTimeout is the election timeout of a voter with others. The leader's lease has the same length, and
-	// must outlast the pauses of a busy machine. The voters replace a lost leader after about twice this time.
-	electionTimeout = 600 * time.Millisecond
 	// snapshotEvery and trailingEntries are the defaults of Config.SnapshotEvery and Config.TrailingEntries.
 	snapshotEvery   = 50_000
 	trailingEntries = 1_000
@@ -134,7 +132,7 @@ func openShard(ctx context.Context, cfg Config, number, shards int) (*Shard, err
 	}
 	s.running.Go(s.watchLeadership)
 	s.running.Go(s.stepDownWhileUnfit)
-	s.running.Go(s.watchVoters)
+	s.running.Go(func() { s.watchVoters(cfg.LeaderTimeout()) })
 	s.running.Go(func() { s.truncateBySize(cfg.TrailingEntries) })
 	s.running.Go(s.propose)
 	s.running.Go(s.answerInflight)
@@ -144,7 +142,7 @@ func openShard(ctx context.Context, cfg Config, number, shards int) (*Shard, err
 func raftConfig(cfg Config) *raft.Config {
 	timeout := soloElectionTimeout
 	if cfg.Peers != nil {
-		timeout = electionTimeout
+		timeout = cmp.Or(cfg.ElectionTimeout, DefaultElectionTimeout)
 	}
 	c := raft.DefaultConfig()
 	c.LocalID = raft.ServerID(cfg.Node)

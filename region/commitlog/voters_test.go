@@ -117,3 +117,15 @@ func TestFailedVoterResigns(t *testing.T) {
 	v.holds(v.leader().Reader)
 	require.NotEqual(t, to, v.leader().shard.name)
 }
+
+func TestElectionTimeoutSetsRaftsTimeoutsAndTheWaitForALeader(t *testing.T) {
+	for timeout, want := range map[time.Duration][2]time.Duration{
+		0:               {600 * time.Millisecond, 5 * time.Second},
+		2 * time.Second: {2 * time.Second, 12 * time.Second},
+	} {
+		cfg := Config{ElectionTimeout: timeout, Peers: voter{}}
+		c := raftConfig(cfg)
+		require.Equal(t, []time.Duration{want[0], want[0], want[0]}, []time.Duration{c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout})
+		require.Equal(t, want[1], cfg.LeaderTimeout())
+	}
+}

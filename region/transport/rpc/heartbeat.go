@@ -88,13 +88,15 @@ func (c *monitoredConn) Close() error {
 
 // closeWhenSilent closes a connection that has received no data for too long. It returns when the connection is
 // closed. dialled is the time that it took to connect, which stands in for the round trip until that is measured.
-func closeWhenSilent(conn *grpc.ClientConn, w *monitoredConn, dialled time.Duration) {
+// silence can raise the limit, see DialWithSilence.
+func closeWhenSilent(conn *grpc.ClientConn, w *monitoredConn, dialled, silence time.Duration) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	go receiveHeartbeats(ctx, conn)
 	w.extraBeats.Store(extraBeats(dialled))
 	go measureRoundTrips(ctx, conn, w)
-	for missed := int64(-1); missed < maxMissedBeats+w.extraBeats.Load(); { // the first interval is shorter
+	maxMissed := max(maxMissedBeats, int64(silence/heartbeatInterval))
+	for missed := int64(-1); missed < maxMissed+w.extraBeats.Load(); { // the first interval is shorter
 		select {
 		case <-clock.Tick(heartbeatInterval):
 		case <-w.done:

@@ -22,6 +22,7 @@ type wire struct {
 	done  chan struct{}
 	cut   atomic.Bool
 
+	silence  time.Duration
 	dialTime time.Duration
 	delay    atomic.Int64 // of each read from the listener's side, as a time.Duration
 }
@@ -73,7 +74,7 @@ func (w *wire) call(t *testing.T) (cut func() time.Duration) {
 	}}
 	server.RegisterService(&grpc.ServiceDesc{ServiceName: "test", HandlerType: (*any)(nil), Streams: []grpc.StreamDesc{wait}}, nil)
 	go func() { _ = server.Serve(w) }()
-	conn, err := Dial(w, "there")
+	conn, err := DialWithSilence(w, "there", w.silence)
 	require.NoError(t, err)
 	stream, err := conn.NewStream(t.Context(), &wait, "/test/Wait")
 	require.NoError(t, err)
@@ -124,4 +125,12 @@ func TestSlowLinkMayBeSilentForLongerOnlyWhileItIsSlow(t *testing.T) {
 			require.Equal(t, hasRecovered, cut() <= 2*time.Second)
 		})
 	}
+}
+
+func TestConnectionToleratesTheSilenceItWasDialedWith(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		cut := (&wire{silence: 5 * time.Second}).call(t)
+		time.Sleep(time.Minute) // virtual time
+		require.InDelta(t, 5, cut().Seconds(), 0.5)
+	})
 }

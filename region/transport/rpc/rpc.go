@@ -41,7 +41,13 @@ func NewServer(checks ...Check) *grpc.Server {
 }
 
 // Dial returns a connection to "host:port". gRPC connects when the first call needs it, and reconnects after a loss.
-func Dial(network transport.Network, address string) (conn *grpc.ClientConn, err error) {
+func Dial(network transport.Network, address string) (*grpc.ClientConn, error) {
+	return DialWithSilence(network, address, 0)
+}
+
+// DialWithSilence is Dial for a server that may pause. The connection counts as lost after this time without data, but not
+// sooner than with Dial.
+func DialWithSilence(network transport.Network, address string, silence time.Duration) (conn *grpc.ClientConn, err error) {
 	conn, err = grpc.NewClient("passthrough:///"+address,
 		grpc.WithTransportCredentials(insecure.NewCredentials()), // the network encrypts
 		grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) {
@@ -51,7 +57,7 @@ func Dial(network transport.Network, address string) (conn *grpc.ClientConn, err
 				return nil, err
 			}
 			w := &monitoredConn{Conn: client, done: make(chan struct{})}
-			go closeWhenSilent(conn, w, time.Since(start)) //nolint:gosec // it ends with the connection, not with ctx
+			go closeWhenSilent(conn, w, time.Since(start), silence) //nolint:gosec // it ends with the connection, not with ctx
 			return w, nil
 		}),
 		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(codec{}), grpc.MaxCallRecvMsgSize(maxMessage), grpc.MaxCallSendMsgSize(maxMessage)),

@@ -1,0 +1,19 @@
+package commitlog
+
+import (
+	"cmp"
+	"time"
+)
+
+// DefaultElectionTimeout is the default of Config.ElectionTimeout.
+const DefaultElectionTimeout = 600 * time.Millisecond
+
+// ElectionTime returns how long a change of leaders may take. A follower notices a lost leader after one to three election
+// timeouts, and a candidate that was refused tries again after one or two more. Whatever waits for a leader derives its
+// limit from this.
+func (cfg *Config) ElectionTime() time.Duration {
+	return 5 * cmp.Or(cfg.ElectionTimeout, DefaultElectionTimeout)
+}
+
+// LeaderTimeout returns how long requests wait for a leader. After that the shard counts as unavailable.
+func (cfg *Config) LeaderTimeout() time.Duration { return cfg.ElectionTime() + 2*time.Second }
