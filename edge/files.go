@@ -43,6 +43,9 @@ func (s *session) uploadedFiles(f *wire.Send) ([]*logpb.File, error) {
 	described := make([]event.File, len(f.Files))
 	for i, id := range f.Files {
 		file, err := s.srv.cfg.Files.Uploaded(ctx, id, s.user)
+		if err == nil {
+			err = s.srv.cfg.Files.CheckZone(ctx, f.Conv, id)
+		}
 		if err != nil && !errors.Is(err, files.ErrNotFound) {
 			return nil, err
 		}

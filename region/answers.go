@@ -64,7 +64,7 @@ func (s Shard) Answer(ctx context.Context, q *querypb.AskRequest) (a *querypb.As
 	case *querypb.AskRequest_Bots:
 		a.Bots, err = s.Bots(ctx, question.Bots)
 	case *querypb.AskRequest_Files:
-		a.FileUses, err = s.FileUses(ctx, question.Files.GetIds()...)
+		a.FileUses, err = answerFiles(ctx, s, question.Files)
 	case *querypb.AskRequest_DeletedFiles:
 		var ids []string
 		ids, err = s.DeletedFiles(ctx, int(question.DeletedFiles))
@@ -227,3 +227,15 @@ func first[T any](all []*T) *T {
 }
 
 func toUint32(n int) uint32 { return uint32(n) } //nolint:gosec // a small count
+
+// answerFiles returns the uses of some files or, for a query with a limit, a page of the files in use.
+func answerFiles(ctx context.Context, s Shard, q *querypb.FilesQuery) (uses []*logpb.FileUse, err error) {
+	if q.GetLimit() == 0 {
+		return s.FileUses(ctx, q.GetIds()...)
+	}
+	ids, err := s.UsedFiles(ctx, q.GetAfter(), int(q.GetLimit()))
+	for _, id := range ids {
+		uses = append(uses, &logpb.FileUse{Id: id})
+	}
+	return uses, err
+}

@@ -21,7 +21,7 @@ const eraseCatchUpTimeout = 10 * time.Second
 
 // Uploads has the files that users have uploaded to a region.
 type Uploads interface {
-	// EraseUploads removes the uploads of a user, finished or not, that no message uses.
+	// EraseUploads removes the uploads of a user, finished or not, and the files of theirs that the region keeps.
 	EraseUploads(ctx context.Context, user string) error
 }
 

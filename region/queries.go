@@ -141,12 +141,21 @@ func (s Shard) FileUses(ctx context.Context, ids ...string) ([]*logpb.FileUse, e
 // DeletedFiles returns at most limit files whose messages were deleted, and which the region's store may still have.
 func (s Shard) DeletedFiles(ctx context.Context, limit int) (ids []string, err error) {
 	return query(ctx, s, &querypb.AskRequest{Of: &querypb.AskRequest_DeletedFiles{DeletedFiles: toUint32(limit)}},
-		func(l *commitlog.Leader) ([]string, error) { return l.DeletedFiles(limit) }, func(a *querypb.AskReply) (ids []string, err error) {
-			for _, u := range a.GetFileUses() {
-				ids = append(ids, u.GetId())
-			}
-			return ids, nil
-		})
+		func(l *commitlog.Leader) ([]string, error) { return l.DeletedFiles(limit) }, fileIDs)
+}
+
+// UsedFiles returns at most limit files that messages of this shard have, in the order of their IDs, after the ID after.
+func (s Shard) UsedFiles(ctx context.Context, after string, limit int) (ids []string, err error) {
+	return query(ctx, s, &querypb.AskRequest{Of: &querypb.AskRequest_Files{Files: &querypb.FilesQuery{After: after, Limit: toUint32(limit)}}},
+		func(l *commitlog.Leader) ([]string, error) { return l.UsedFiles(after, limit) }, fileIDs)
+}
+
+// fileIDs reads a reply that lists files.
+func fileIDs(a *querypb.AskReply) (ids []string, err error) {
+	for _, u := range a.GetFileUses() {
+		ids = append(ids, u.GetId())
+	}
+	return ids, nil
 }
 
 // ExportPosition returns the position up to which an export target has received the rows of this shard, or nil if the log

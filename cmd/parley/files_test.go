@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -57,7 +58,7 @@ func TestFileCrossesACut(t *testing.T) {
 	stored := func() []string {
 		found, err := filepath.Glob(filepath.Join(dir, "*", "files", "*", d.Regions[0].Name+".*"))
 		require.NoError(t, err)
-		return found
+		return slices.DeleteFunc(found, func(name string) bool { return filepath.Base(filepath.Dir(name)) == "unsent" })
 	}
 	ann, ben, cem := d.connect(0, "ann"), d.connect(1, "ben"), d.connect(2, "cem")
 	room, err := ann.Create(t.Context(), wire.Create{Kind: event.ConvRoom, Name: "files", Members: []string{"ben", "cem"}})
@@ -72,7 +73,7 @@ func TestFileCrossesACut(t *testing.T) {
 	cut(false)
 	require.Equal(t, "plan.txt", ben.waitFor(room.ID, 2)[1].Files[0].Name)
 	until(t, func() string { // each copy has a description
-		if found := stored(); len(found) != 7 { // and the sender's region knows that it is not sent for long
+		if found := stored(); len(found) != 6 {
 			return strings.Join(found, "\n")
 		}
 		return ""
@@ -85,7 +86,7 @@ func TestFileCrossesACut(t *testing.T) {
 	require.NoError(t, err)
 	cut(false)
 	until(t, func() string {
-		if found := stored(); len(found) != 1 {
+		if found := stored(); len(found) != 0 {
 			return strings.Join(found, "\n")
 		}
 		return ""

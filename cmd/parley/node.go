@@ -199,6 +199,7 @@ func (n *nodeStart) startCluster(ctx context.Context) (err error) {
 	if f := cfg.files; f.Bucket != nil {
 		f.Region, f.Now, f.Logger = cfg.log.Region, cfg.log.Now, cfg.logger
 		f.Conn = func(region string) (grpc.ClientConnInterface, error) { return n.links.Conn(region) }
+		f.Regions = func() []string { return n.links.Names() }
 		n.files = files.New(server, f)
 		n.registry.own.MustRegister(n.files)
 	}

@@ -40,9 +40,9 @@ type Stored struct {
 // The names of objects.
 const (
 	markerName  = "parley-files.json"
-	fileDir     = "files/"   // of this region: the content, and its description with the suffix infoSuffix
-	copyDir     = "copies/"  // likewise, of other regions
-	unsentDir   = "unsent/"  // an empty object for each file that no message is known to use yet
+	fileDir     = "files/"   // those that this region keeps: the content, and its description with the suffix infoSuffix
+	copyDir     = "copies/"  // likewise, cached copies of other files
+	unsentDir   = "unsent/"  // an empty object for each file that is not sent yet, or that the sweeper should settle soon
 	uploadDir   = "uploads/" // a folder for each upload, with its description and its pieces
 	usageDir    = "usage/"   // a folder for each user, with an empty object for each upload or file: see quota.go
 	infoSuffix  = ".json"

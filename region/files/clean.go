@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -14,7 +13,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/files/filespb"
 	"github.com/parley-chat/parley/region/retry"
 )
 
@@ -31,17 +29,22 @@ const (
 	maxFetchRetries = 5
 )
 
-// Run removes files that are no longer needed, and fetches the files of new messages from other regions. It works while this node
-// leads shards of the region's log, and returns when ctx has ended.
+// Run brings files to the regions that keep them, removes those that are no longer needed, and fetches the files of new
+// messages. It works while this node leads shards of the region's log, and returns when ctx has ended.
 func (f *Files) Run(ctx context.Context, r *region.Region, leadership region.LeadershipFunc) {
 	f.region.Store(r)
-	done := make(chan struct{}, len(r.Shards())+1)
-	start := func(work func()) { go func() { work(); done <- struct{}{} }() }
-	start(func() {
+	var running sync.WaitGroup
+	defer running.Wait()
+	running.Go(func() {
 		leadership.RunWhileLeader(ctx, 0, func(ctx context.Context) { f.repeat(ctx, "cannot clean the store for files", cleanInterval, f.Clean) })
 	})
+	running.Go(func() {
+		leadership.RunWhileLeader(ctx, 0, func(ctx context.Context) {
+			f.repeat(ctx, "some files are not in all regions that keep them", settleInterval, newSweeper(f).step)
+		})
+	})
 	for i, shard := range r.Shards() {
-		start(func() {
+		running.Go(func() {
 			leadership.RunWhileLeader(ctx, i, func(ctx context.Context) {
 				var following sync.WaitGroup
 				defer following.Wait()
@@ -49,9 +52,6 @@ func (f *Files) Run(ctx context.Context, r *region.Region, leadership region.Lea
 				f.repeat(ctx, "cannot remove deleted files", deleteInterval, func(ctx context.Context) error { return f.removeDeleted(ctx, shard) })
 			})
 		})
-	}
-	for range len(r.Shards()) + 1 {
-		<-done
 	}
 }
 
@@ -72,25 +72,16 @@ func (f *Files) repeat(ctx context.Context, failure string, interval time.Durati
 	}
 }
 
-// removeDeleted removes the files of deleted messages of a shard, also copies of other regions' files. A file stays if
-// another message has it.
+// removeDeleted removes the files of deleted messages of a shard, in all regions. A file stays if another message has it.
+// The log also lists the files of dropped replicas, whose cached copies go.
 func (f *Files) removeDeleted(ctx context.Context, shard region.Shard) error {
 	for {
 		ids, err := shard.DeletedFiles(ctx, 100)
 		if err != nil || len(ids) == 0 {
 			return err
 		}
-		for _, id := range ids {
-			uses, err := f.uses(ctx, id)
-			if err != nil {
-				return err
-			}
-			if uses.isUsed {
-				continue
-			}
-			if err := f.remove(ctx, id); err != nil {
-				return err
-			}
+		if err := f.eachFile(ctx, ids, func(x *findings) error { return f.removeIfUnneeded(ctx, x) }); err != nil {
+			return err
 		}
 		result, err := shard.AppendSync(ctx, &logpb.Command{RemovedFiles: ids})
 		if err != nil {
@@ -102,14 +93,37 @@ func (f *Files) removeDeleted(ctx context.Context, shard region.Shard) error {
 	}
 }
 
-// remove removes a file or its copy. The description goes last: without it, a part that remains would not be found.
+// removeIfUnneeded removes a file that has lost a message in this region, if that was its last one.
+func (f *Files) removeIfUnneeded(ctx context.Context, x *findings) error {
+	if x.isDeleted() {
+		return f.removeEverywhere(ctx, x)
+	}
+	self := f.cfg.Region
+	if x.holdings[self].GetIsKept() && len(x.deleted) > 0 { // its other messages may call for other keepers
+		ctx, cancel := context.WithTimeout(ctx, smallTimeout)
+		defer cancel()
+		return f.bucketError(f.cfg.Bucket.Put(ctx, unsentDir+x.id, newBytes(nil), 0))
+	}
+	if len(x.uses[self]) == 0 && x.isKeptOutside(self, f.regions()) {
+		return f.removeFrom(ctx, copyDir, x.id)
+	}
+	return nil
+}
+
+// remove removes a file, whether it is kept or cached.
 func (f *Files) remove(ctx context.Context, id string) error {
+	if err := f.removeFrom(ctx, fileDir, id); err != nil {
+		return err
+	}
+	return f.removeFrom(ctx, copyDir, id)
+}
+
+// removeFrom removes a file from one folder of the bucket. The description goes last: it names the charge.
+func (f *Files) removeFrom(ctx context.Context, dir, id string) error {
 	ctx, cancel := context.WithTimeout(ctx, pieceTimeout)
 	defer cancel()
-	f.forget(id)
-	dir := copyDir
-	if HomeOf(id) == f.cfg.Region {
-		dir = fileDir
+	if dir == fileDir {
+		f.forget(id)
 		f.refundFile(ctx, id)
 	}
 	for _, name := range []string{dir + id, dir + id + infoSuffix} {
@@ -120,8 +134,8 @@ func (f *Files) remove(ctx context.Context, id string) error {
 	return nil
 }
 
-// follow reads the messages of a shard from now on, and requests files of other regions. If it misses a file, the
-// region fetches that when a user opens it.
+// follow reads the rows of a shard from now on. It requests the files of messages, and tells the sweeper of moves. If it
+// misses a file, the region fetches that when a user opens it or a holder sweeps.
 func (f *Files) follow(ctx context.Context, shard region.Shard, prefetches *sync.WaitGroup) {
 	for delays := retry.New(deleteInterval, time.Minute); ctx.Err() == nil; delays.Wait(ctx) {
 		end, err := shard.LastRow(ctx)
@@ -132,11 +146,15 @@ func (f *Files) follow(ctx context.Context, shard region.Shard, prefetches *sync
 		if err != nil {
 			continue
 		}
+		f.homesChanged.Store(true) // in the rows before
 		for err == nil {
 			batch, failure := feed.Next(ctx)
 			for _, row := range batch.Rows {
-				if added, ok := row.Change.(*state.EventAdded); ok {
-					f.requestFiles(ctx, added.Event, prefetches)
+				switch change := row.Change.(type) {
+				case *state.EventAdded:
+					f.requestFiles(ctx, change.Event, prefetches)
+				case *state.UserHomeChanged:
+					f.homesChanged.Store(true)
 				}
 			}
 			err = failure
@@ -145,13 +163,9 @@ func (f *Files) follow(ctx context.Context, shard region.Shard, prefetches *sync
 	}
 }
 
-// requestFiles requests the files of a message that other regions have. It leaves out large files, and those beyond the
-// sender's share of the queue.
+// requestFiles requests the files of a message, except those beyond the sender's share of the queue.
 func (f *Files) requestFiles(ctx context.Context, e *event.Event, prefetches *sync.WaitGroup) {
 	for _, file := range e.Files {
-		if HomeOf(file.ID) == f.cfg.Region || file.Size > min(maxPrefetchBytes, f.cfg.CopyBytes/16) {
-			continue
-		}
 		if f.prefetchQueue.TryAcquire(e.From) != nil {
 			return
 		}
@@ -159,32 +173,51 @@ func (f *Files) requestFiles(ctx context.Context, e *event.Event, prefetches *sy
 			defer f.prefetchQueue.Release(e.From)
 			if f.prefetching.Acquire(ctx, e.From) == nil {
 				defer f.prefetching.Release(e.From)
-				f.prefetch(ctx, file.ID)
+				f.prefetch(ctx, file)
 			}
 		})
 	}
 }
 
-// prefetch fetches a file unless this region has a copy.
-func (f *Files) prefetch(ctx context.Context, id string) {
-	if _, err := f.describe(ctx, copyDir+id); !errors.Is(err, ErrNotFound) {
-		return
-	}
-	err := f.Fetch(ctx, id)
+// prefetch fetches the file of a message, and tries again for a short time.
+func (f *Files) prefetch(ctx context.Context, file event.File) {
+	err := f.fetchIfWanted(ctx, file)
 	delays := retry.New(deleteInterval/4, deleteInterval)
 	for range maxFetchRetries { // the link may just have returned
 		if !errors.Is(err, region.ErrUnavailable) || !delays.Wait(ctx) {
 			break
 		}
-		err = f.Fetch(ctx, id)
+		err = f.fetchIfWanted(ctx, file)
 	}
 	if err != nil && ctx.Err() == nil {
-		f.logger.Info("cannot fetch a file with its message: it is fetched when a user opens it", "file", id, "err", err)
+		f.logger.Info("cannot fetch a file with its message: it is fetched when a user opens it", "file", file.ID, "err", err)
 	}
 }
 
-// Clean removes uploads and files that were not sent within a day, copies of files that their region no longer has, and
-// the oldest copies above the limit.
+// fetchIfWanted fetches a file that this region lacks, if the region is a keeper or the file is small.
+func (f *Files) fetchIfWanted(ctx context.Context, file event.File) error {
+	if _, err := f.describe(ctx, fileDir+file.ID); !errors.Is(err, ErrNotFound) {
+		return err
+	}
+	x := f.locateUses(ctx, file.ID)
+	owner, err := f.homesOf(ctx, x.owner())
+	if err != nil {
+		return err
+	}
+	if slices.Contains(f.keepers(x, owner), f.cfg.Region) {
+		_, err := f.answerSettle(ctx, file.ID)
+		return err
+	}
+	if file.Size == 0 || file.Size > min(maxPrefetchBytes, f.cfg.CopyBytes/16) { // a trimmed message has only the ID
+		return nil
+	}
+	if _, err := f.describe(ctx, copyDir+file.ID); !errors.Is(err, ErrNotFound) {
+		return err
+	}
+	return f.Fetch(ctx, file.ID)
+}
+
+// Clean removes uploads and files that were not sent within a day, and the oldest cached copies above the limit.
 func (f *Files) Clean(ctx context.Context) error {
 	return errors.Join(f.cleanUploads(ctx), f.cleanUnsent(ctx), f.cleanCopies(ctx), f.auditCharges(ctx))
 }
@@ -203,8 +236,8 @@ func (f *Files) cleanUploads(ctx context.Context) error {
 	return nil
 }
 
-// cleanUnsent removes files without a message. A log that is younger than a file may have lost the message, and keeps the
-// file.
+// cleanUnsent removes files for which no region has a message. A log that is younger than a file may have lost the message,
+// or not have recovered it yet, and keeps the file.
 func (f *Files) cleanUnsent(ctx context.Context) error {
 	r, err := f.startedRegion()
 	if err != nil {
@@ -214,85 +247,66 @@ func (f *Files) cleanUnsent(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	founded := time.UnixMilli(event.Founded(bootstrap.GetOrigin())).Truncate(time.Second) // as stores give times
+	founded := event.Founded(bootstrap.GetOrigin())
+	var ids []string
 	for o, err := range f.cfg.Bucket.List(ctx, unsentDir) {
 		if err != nil {
 			return f.bucketError(err)
 		}
-		if !f.isOld(o) {
-			continue
+		if id := strings.TrimPrefix(o.Name, unsentDir); f.isOld(o) && HomeOf(id) != "" {
+			ids = append(ids, id)
 		}
-		id := strings.TrimPrefix(o.Name, unsentDir)
-		uses, err := f.uses(ctx, id)
-		if err == nil && !uses.isUsed && !o.Written.Before(founded) {
-			err = f.remove(ctx, id)
-		}
-		if err == nil {
-			err = f.bucketError(f.cfg.Bucket.Remove(ctx, o.Name))
+	}
+	return f.eachFile(ctx, ids, func(x *findings) error {
+		d, err := f.describe(ctx, fileDir+x.id)
+		switch {
+		case errors.Is(err, ErrNotFound): // an interrupted Finish leaves content without a description
+			err = f.removeFrom(ctx, fileDir, x.id)
+		case err != nil || x.isUsed() || len(x.deleted) > 0 || d.Uploaded < founded: // sweeps decide on those that were sent
+		default:
+			if err = x.failure(""); err == nil { // the user may have moved, and sent it there
+				err = f.remove(ctx, x.id)
+			}
 		}
 		if err != nil {
 			return err
 		}
-	}
-	return nil
+		return f.bucketError(f.cfg.Bucket.Remove(ctx, unsentDir+x.id))
+	})
 }
 
-// cleanCopies removes copies. While a region is away, its files count as present.
+// cleanCopies removes the oldest cached copies above the limit. A copy that may be the last one stays, and does not count.
+// No more of those arrive while their keepers are away.
 func (f *Files) cleanCopies(ctx context.Context) error {
 	var all []Stored
-	byHome := make(map[string][]string)
 	bytes := int64(0)
 	for o, err := range f.cfg.Bucket.List(ctx, copyDir) {
 		if err != nil {
 			return f.bucketError(err)
 		}
-		id := strings.TrimPrefix(o.Name, copyDir)
-		if strings.HasSuffix(id, infoSuffix) {
+		if o.Name = strings.TrimPrefix(o.Name, copyDir); HomeOf(o.Name) == "" { // a description
 			continue
 		}
 		if o.Bytes > f.cfg.CopyBytes { // the limit was lowered: this copy goes first, so that it does not displace all others
 			o.Written = time.Time{}
 		}
 		all, bytes = append(all, o), bytes+o.Bytes
-		byHome[HomeOf(id)] = append(byHome[HomeOf(id)], id)
 	}
 	slices.SortFunc(all, func(a, b Stored) int { return cmp.Or(a.Written.Compare(b.Written), strings.Compare(a.Name, b.Name)) })
 	f.copied.Store(0)
+	var oldest []string
 	for _, o := range all {
 		if bytes <= f.cfg.CopyBytes {
 			break
 		}
-		if err := f.remove(ctx, strings.TrimPrefix(o.Name, copyDir)); err != nil {
-			return err
+		oldest, bytes = append(oldest, o.Name), bytes-o.Bytes
+	}
+	return f.eachFile(ctx, oldest, func(x *findings) error {
+		self := f.cfg.Region
+		isOnlyCached := x.holdings[self] != nil && !x.holdings[self].GetIsKept()
+		if isOnlyCached && !x.isKeptOutside(self, f.regions()) && (x.isUsed() || x.failure("") != nil) {
+			return nil
 		}
-		bytes -= o.Bytes
-	}
-	var errs []error
-	for home, ids := range byHome {
-		_, err := f.removeMissing(ctx, home, ids, false)
-		errs = append(errs, err)
-	}
-	return errors.Join(errs...)
-}
-
-// removeMissing removes copies of files that their region no longer has, and returns their number. With onlyDeleted, that
-// region answers from its log, also while its store is unavailable.
-func (f *Files) removeMissing(ctx context.Context, home string, ids []string, onlyDeleted bool) (removed int, err error) {
-	conn, err := f.cfg.Conn(home)
-	if err != nil {
-		return 0, nil //nolint:nilerr // the region was removed, and the copies are all that is left
-	}
-	for some := range slices.Chunk(ids, 500) {
-		missing, err := filespb.NewFilesClient(conn).Missing(ctx, &filespb.FileList{Ids: some, OnlyDeleted: onlyDeleted})
-		if err != nil {
-			return removed, fmt.Errorf("ask %s for deleted files: %w", home, remoteError(home, err))
-		}
-		for _, id := range missing.GetIds() {
-			removed++
-			if err := f.remove(ctx, id); err != nil {
-				return removed, err
-			}
-		}
-	}
-	return removed, nil
+		return f.removeFrom(ctx, copyDir, x.id)
+	})
 }

@@ -1,16 +1,21 @@
-// Package files stores the files that users send, in a bucket of their home region: an S3-compatible store, or a folder
-// that all nodes of the region share. The log has only the description of a file.
+// Package files stores the files that users send, in a bucket of each region that keeps them: an S3-compatible store, or
+// a folder that all nodes of the region share. The log has only the description of a file.
 //
-// An upload consists of pieces. When all have arrived, the content is checked, and becomes a file. Other regions fetch a
-// file when a user there opens it, or when they receive its message, and keep the copy for some time. A file that is larger
-// than the limit for all copies is read from its region for each request.
+// An upload consists of pieces. When all have arrived, the content is checked, and becomes a file. Once it is sent, the
+// regions of its owner keep it: their home, and their standby or next home (see keepers). Other regions fetch a file when
+// a user there opens it, or when they receive its message, and cache it for some time. A file that is larger than the
+// limit of the cache is read from another region for each request.
 //
 // # Guarantees
 //
-//   - A file never changes. Its ID names the region that stores it.
+//   - A file never changes. Its ID names the region to which it was uploaded, which need not have it any more.
 //   - The type of a file fits its content, if files of that type have a known signature.
-//   - A file is removed in all regions after its message was deleted, also if a region or its store was away meanwhile.
-//   - A region that has no message with a file asks the file's region before it serves its copy.
+//   - A region gives up a kept file only after all keepers have confirmed that they keep it. It evicts a cached copy
+//     only if another region keeps the file, or no region has a message with it.
+//   - A file is removed in all regions after its last message was deleted, also if a region or its store was away
+//     meanwhile. That a region lacks a file or its message never counts as a deletion.
+//   - A region copies a file only if it may store a conversation with it. Otherwise it streams the file to its client.
+//   - A region that has no message with a file asks the others before it serves its cached copy.
 //   - A file that was not sent is removed after a day, or when its user is erased.
 //   - An upload begins only if it fits its user's quota, with all uploads and files that the user and their bots have in the bucket.
 //   - Decoding an image takes bounded memory and time. One that needs more gets no preview.
@@ -22,6 +27,6 @@
 //
 // # Ownership
 //
-// The leader of a shard removes the files of its messages. The leader of shard 0 also removes uploads and copies. The
-// bucket has all state, so any node can continue an upload.
+// The leader of a shard removes the files of its messages. The leader of shard 0 also sweeps the bucket, and removes
+// uploads and cached copies. The bucket has all state, so any node can continue an upload, or fetch a file to keep it.
 package files

@@ -10,10 +10,10 @@ import (
 
 var _ region.Uploads = (*Files)(nil)
 
-// EraseUploads implements region.Uploads. The files of messages are removed when these are deleted.
+// EraseUploads implements region.Uploads. Cached copies are removed with the messages.
 func (f *Files) EraseUploads(ctx context.Context, user string) error {
 	// In this order, so that an upload that finishes meanwhile is found as a file.
-	return errors.Join(f.eraseUnfinished(ctx, user), f.eraseUnsent(ctx, user))
+	return errors.Join(f.eraseUnfinished(ctx, user), f.eraseKept(ctx, user))
 }
 
 func (f *Files) eraseUnfinished(ctx context.Context, user string) error {
@@ -33,21 +33,24 @@ func (f *Files) eraseUnfinished(ctx context.Context, user string) error {
 	return nil
 }
 
-func (f *Files) eraseUnsent(ctx context.Context, user string) error {
-	for o, err := range f.cfg.Bucket.List(ctx, unsentDir) {
+// eraseKept removes the files of a user that this region keeps. It does not wait for the deletions of their messages, which
+// may be lost or in a region that is down. Files from before quotas have no charge, and go with their messages.
+func (f *Files) eraseKept(ctx context.Context, user string) error {
+	ids, err := listIDs(ctx, f.cfg.Bucket, unsentDir)
+	if err != nil {
+		return f.bucketError(err)
+	}
+	for o, err := range f.cfg.Bucket.List(ctx, usageFolder(user)) {
 		if err != nil {
 			return f.bucketError(err)
 		}
-		id := strings.TrimPrefix(o.Name, unsentDir)
-		uses, err := f.uses(ctx, id)
-		if err != nil {
-			return err
-		}
-		if uses.isUsed {
-			continue
-		}
-		if _, err = f.Uploaded(ctx, id, user); err == nil {
-			err = f.remove(ctx, id) // Clean removes the empty marker
+		_, _, id := parseCharge(o.Name)
+		ids = append(ids, id)
+	}
+	for _, id := range ids {
+		d, err := f.describe(ctx, fileDir+id)
+		if err == nil && d.User == user {
+			err = f.remove(ctx, id) // Clean removes an empty marker
 		}
 		if err != nil && !errors.Is(err, ErrNotFound) {
 			return err

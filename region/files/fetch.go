@@ -20,89 +20,89 @@ const (
 	maxOpenFetches = 2
 )
 
-// Open returns a file and its content. It fetches a file of another region if this one has no copy. A file larger than
-// Config.CopyBytes gets no copy: its content is read from that region. If the file was deleted, the error is ErrNotFound.
+// Open returns a file and its content. It fetches a file that this region has neither kept nor cached. A file gets no
+// cached copy if it is larger than Config.CopyBytes, or if no known message allows one here: its content is then read
+// from another region. If the file was deleted, the error is ErrNotFound.
 func (f *Files) Open(ctx context.Context, id string) (event.File, Object, error) {
-	home := HomeOf(id)
-	if home == "" {
+	if HomeOf(id) == "" {
 		return event.File{}, nil, ErrNotFound
 	}
-	if home == f.cfg.Region {
-		return f.openIn(ctx, fileDir, id)
+	if d, content, err := f.openIn(ctx, fileDir, id); !errors.Is(err, ErrNotFound) {
+		return d.File, content, err
+	}
+	x := f.locateUses(ctx, id)
+	if x.isDeleted() {
+		return event.File{}, nil, ErrNotFound
+	}
+	if !x.allows(f.cfg.Region) {
+		file, content, err := f.readRemote(ctx, f.sources(x), &filespb.ReadRequest{Id: id, MaxBytes: 1, IsUsed: x.isUsed()})
+		if err != nil {
+			return event.File{}, nil, err
+		}
+		return file, newRemoteFile(ctx, f, file, x), content.Close()
 	}
 	for fetches := 0; ; fetches++ {
-		file, content, err := f.openIn(ctx, copyDir, id)
-		if err == nil && fetches == 0 {
-			if err := f.checkCopy(ctx, id); err != nil {
-				return event.File{}, nil, errors.Join(err, content.Close())
-			}
-		}
-		if !errors.Is(err, ErrNotFound) {
-			return file, content, err
+		if d, content, err := f.openIn(ctx, copyDir, id); !errors.Is(err, ErrNotFound) {
+			return d.File, content, err
 		}
 		if fetches == maxOpenFetches {
 			return event.File{}, nil, fmt.Errorf("%w: other copies displace that of %s: want a larger files.copy_bytes", region.ErrUnavailable, id)
 		}
-		if file, err = f.fetchShared(ctx, id); err != nil {
+		file, err := f.cache(ctx, x)
+		if err != nil {
 			return event.File{}, nil, err
 		}
 		if file.Size > f.cfg.CopyBytes {
-			return file, newRemoteFile(ctx, f, file), nil
+			return file, newRemoteFile(ctx, f, file, x), nil
 		}
 	}
 }
 
-// checkCopy returns ErrNotFound if the file of a copy was deleted. This region learns of that only if its log has a message
-// with the file. Otherwise, as for a roaming user, checkCopy asks the file's region, and fails if that does not answer.
-func (f *Files) checkCopy(ctx context.Context, id string) error {
-	ctx, cancel := context.WithTimeout(ctx, smallTimeout)
-	defer cancel()
-	switch uses, err := f.uses(ctx, id); {
-	case err == nil && uses.isUsed:
-		return nil
-	case err == nil && uses.wasUsed:
-		return ErrNotFound
-	}
-	removed, err := f.removeMissing(ctx, HomeOf(id), []string{id}, true)
-	if removed > 0 {
-		return ErrNotFound
-	}
-	return err
-}
-
-func (f *Files) openIn(ctx context.Context, dir, id string) (event.File, Object, error) {
+func (f *Files) openIn(ctx context.Context, dir, id string) (description, Object, error) {
 	d, err := f.describe(ctx, dir+id)
 	if err != nil {
-		return event.File{}, nil, err
+		return description{}, nil, err
 	}
 	content, err := f.cfg.Bucket.Open(ctx, dir+id)
 	if errors.Is(err, fs.ErrNotExist) {
-		return event.File{}, nil, ErrNotFound
+		return description{}, nil, ErrNotFound
 	}
-	return d.File, content, f.bucketError(err)
+	return d, content, f.bucketError(err)
 }
 
-// Fetch copies a file of another region to this one, unless it is larger than Config.CopyBytes. Several requests for the same
-// file share the work, which continues when they end, for up to maxDetachedFetches files.
+// Fetch caches a file of another region, unless Open would not.
 func (f *Files) Fetch(ctx context.Context, id string) error {
-	_, err := f.fetchShared(ctx, id)
+	x := f.locateUses(ctx, id)
+	if x.isDeleted() {
+		return ErrNotFound
+	}
+	if !x.allows(f.cfg.Region) {
+		return x.failure("")
+	}
+	_, err := f.cache(ctx, x)
 	return err
+}
+
+// cache stores a copy of a file that this region may have, unless it is too large, and returns the description.
+func (f *Files) cache(ctx context.Context, x *findings) (event.File, error) {
+	return f.share(ctx, copyDir+x.id, fetchTimeout, func(ctx context.Context) (event.File, error) { return f.fetch(ctx, x) })
 }
 
 // errFetchAbandoned means that a fetch has ended with the request that began it.
 var errFetchAbandoned = fmt.Errorf("%w: the request for the file has ended", region.ErrUnavailable)
 
-// fetchShared is Fetch, and returns the description.
-func (f *Files) fetchShared(ctx context.Context, id string) (event.File, error) {
-	done := f.fetches.DoChan(id, func() (any, error) {
+// share runs the fetch of an object. Several requests for the same object share the work, which continues when they end,
+// for up to maxDetachedFetches objects.
+func (f *Files) share(ctx context.Context, name string, timeout time.Duration, fetch func(context.Context) (event.File, error)) (event.File, error) {
+	done := f.fetches.DoChan(name, func() (any, error) {
 		parent := ctx
 		if f.detachedFetches.TryAcquire(1) {
 			defer f.detachedFetches.Release(1)
 			parent = context.WithoutCancel(ctx)
 		}
-		ctx, cancel := context.WithTimeout(parent, fetchTimeout)
+		ctx, cancel := context.WithTimeout(parent, timeout)
 		defer cancel()
-		file, err := f.fetch(ctx, id)
+		file, err := fetch(ctx)
 		if err != nil && parent.Err() != nil {
 			err = errFetchAbandoned
 		}
@@ -111,7 +111,7 @@ func (f *Files) fetchShared(ctx context.Context, id string) (event.File, error) 
 	select {
 	case r := <-done:
 		if errors.Is(r.Err, errFetchAbandoned) && ctx.Err() == nil { // by another request
-			return f.fetchShared(ctx, id)
+			return f.share(ctx, name, timeout, fetch)
 		}
 		file, _ := r.Val.(event.File)
 		return file, r.Err
@@ -120,11 +120,8 @@ func (f *Files) fetchShared(ctx context.Context, id string) (event.File, error) 
 	}
 }
 
-func (f *Files) fetch(ctx context.Context, id string) (event.File, error) {
-	if err := f.checkNotDeleted(ctx, id); err != nil { // the other region may not know of the deletion yet
-		return event.File{}, err
-	}
-	file, content, err := f.readRemote(ctx, &filespb.ReadRequest{Id: id, MaxBytes: f.cfg.CopyBytes})
+func (f *Files) fetch(ctx context.Context, x *findings) (event.File, error) {
+	file, content, err := f.readRemote(ctx, f.sources(x), &filespb.ReadRequest{Id: x.id, MaxBytes: f.cfg.CopyBytes, IsUsed: true})
 	if err != nil {
 		return event.File{}, err
 	}
@@ -132,31 +129,32 @@ func (f *Files) fetch(ctx context.Context, id string) (event.File, error) {
 	if file.Size > f.cfg.CopyBytes {
 		return file, nil
 	}
-	if err := f.cfg.Bucket.Put(ctx, copyDir+id, content, file.Size); err != nil {
-		if content.err != nil && !errors.Is(content.err, io.EOF) {
-			return event.File{}, content.err
-		}
-		return event.File{}, f.bucketError(err)
+	if err := f.putContent(ctx, copyDir+x.id, content, file.Size); err != nil {
+		return event.File{}, err
 	}
 	// The leader may have handled a deletion before the copy was there. It removes the copy for each deletion after this check.
-	err = f.write(ctx, copyDir+id+infoSuffix, description{File: file, Uploaded: f.cfg.Now().UnixMilli()})
-	if err == nil {
-		err = f.checkNotDeleted(ctx, id)
+	d := description{File: file, User: x.owner(), Uploaded: f.cfg.Now().UnixMilli(), Convs: sorted(x.convsFor(f.cfg.Region))}
+	if err = f.write(ctx, copyDir+x.id+infoSuffix, d); err == nil {
+		if now := f.locateUses(ctx, x.id); now.isDeleted() {
+			err = ErrNotFound
+		} else if !now.isUsed() {
+			err = now.failure("")
+		}
 	}
-	if err != nil { // also if the log does not answer: the copy may be that of a deleted file, and a later request fetches it again
-		return event.File{}, errors.Join(err, f.remove(context.WithoutCancel(ctx), id)) // Clean finds what remains of a deleted file
+	if err != nil { // also if no log answers: the copy may be that of a deleted file, and a later request fetches it again
+		return event.File{}, errors.Join(err, f.removeFrom(context.WithoutCancel(ctx), copyDir, x.id)) // a sweep finds what remains
 	}
 	f.countCopy(ctx, file.Size)
 	return file, nil
 }
 
-// checkNotDeleted returns ErrNotFound if messages of this region had a file, and all of them were deleted.
-func (f *Files) checkNotDeleted(ctx context.Context, id string) error {
-	uses, err := f.uses(ctx, id)
-	if err == nil && uses.wasUsed && !uses.isUsed {
-		return ErrNotFound
+// putContent writes the content of a file. If it comes from another region, that region's failure is not one of the bucket.
+func (f *Files) putContent(ctx context.Context, name string, content io.Reader, size int64) error {
+	err := f.cfg.Bucket.Put(ctx, name, content, size)
+	if remote, ok := content.(*parts); ok && err != nil && remote.err != nil && !errors.Is(remote.err, io.EOF) {
+		return remote.err
 	}
-	return err
+	return f.bucketError(err)
 }
 
 // countCopy counts a new copy, and removes the oldest ones after each eighth of the limit.

@@ -43,7 +43,8 @@ type site struct {
 func startSites(t *testing.T, newStore func(*testing.T) store) (home, other *site) {
 	t.Helper()
 	home, other = startSite(t, "us-east", newStore(t)), startSite(t, "eu-west", newStore(t))
-	other.cfg.Conn = func(string) (grpc.ClientConnInterface, error) { return home.conn, nil }
+	other.cfg.Conn = func(string) (grpc.ClientConnInterface, error) { return linkConn{home.conn}, nil }
+	other.cfg.Regions = func() []string { return []string{"us-east"} }
 	return home, other
 }
 
@@ -85,6 +86,14 @@ func (s *site) upload(content []byte) event.File {
 	u, err := upload(s.t, s.Files, "a", "", content)
 	require.NoError(s.t, err)
 	return u.File
+}
+
+// sent uploads a file and sends it.
+func (s *site) sent(content []byte) event.File {
+	s.t.Helper()
+	file := s.upload(content)
+	s.send(file)
+	return file
 }
 
 // send writes a message with a file, and returns the command that deletes it.
@@ -160,19 +169,18 @@ func TestCopyIsFetchedOnceAndRemovedWithItsMessage(t *testing.T) {
 func TestRegionWithoutTheMessageDoesNotServeADeletedFile(t *testing.T) {
 	stores(t, func(t *testing.T, newStore func(*testing.T) store) {
 		home, other := startSites(t, newStore)
-		file, unchecked := home.upload([]byte("hello")), home.upload([]byte("hello"))
+		file, unchecked := home.upload([]byte("hello")), home.sent([]byte("hello"))
 		deletion := home.send(file)
 		for _, id := range []string{file.ID, file.ID, unchecked.ID} {
 			other.requireContent(id, "hello")
 		}
 		home.execute(deletion)
 		other.requireError(file.ID, ErrNotFound)
-		require.NotContains(t, other.list(copyDir), copyDir+file.ID)
+		require.NoError(t, newSweeper(other.Files).sweep(t.Context()))
+		require.Equal(t, []string{copyDir + unchecked.ID, copyDir + unchecked.ID + infoSuffix}, other.list(copyDir))
 
 		require.NoError(t, home.conn.Close())
 		other.requireError(unchecked.ID, region.ErrUnavailable)
-		other.cfg.Conn = func(string) (grpc.ClientConnInterface, error) { return nil, region.ErrUnavailable }
-		other.requireContent(unchecked.ID, "hello") // its region was removed
 	})
 }
 
@@ -206,7 +214,8 @@ func TestFileAboveTheLimitOfCopiesDisplacesNone(t *testing.T) {
 		home, other := startSites(t, newStore)
 		content := make([]byte, testCopyBytes+1)
 		_, _ = rand.Read(content[100:]) // never fails
-		small, large := home.upload([]byte("hello")), home.upload(content)
+		small, large := home.sent([]byte("hello")), home.upload(content)
+		deletion := home.send(large)
 		other.requireContent(small.ID, "hello")
 		copies := other.list(copyDir)
 		other.requireContent(large.ID, string(content))
@@ -227,7 +236,7 @@ func TestFileAboveTheLimitOfCopiesDisplacesNone(t *testing.T) {
 		require.NoError(t, other.cleanCopies(t.Context()))
 		require.Equal(t, copies, other.list(copyDir))
 
-		other.execute(other.send(large))
+		home.execute(deletion)
 		other.requireError(large.ID, ErrNotFound)
 	})
 }
@@ -235,7 +244,7 @@ func TestFileAboveTheLimitOfCopiesDisplacesNone(t *testing.T) {
 // Other copies may displace a copy between its fetch and its first use. The file exists nevertheless.
 func TestDisplacedCopyIsNotReportedAsDeleted(t *testing.T) {
 	home, other := startSites(t, newFolder)
-	file, removals := home.upload([]byte("hello")), maxOpenFetches+1
+	file, removals := home.sent([]byte("hello")), maxOpenFetches+1
 	other.cfg.Bucket = hookedBucket{other.store, func(name string, isDone bool) {
 		if isDone && strings.HasSuffix(name, infoSuffix) && removals > 0 {
 			removals--
@@ -250,7 +259,7 @@ func TestDisplacedCopyIsNotReportedAsDeleted(t *testing.T) {
 func TestStoreIsAwayAndReturns(t *testing.T) {
 	stores(t, func(t *testing.T, newStore func(*testing.T) store) {
 		home, other := startSites(t, newStore)
-		copied, kept, deleted := home.upload([]byte("copied")), home.upload([]byte("kept")), home.upload([]byte("deleted"))
+		copied, kept, deleted := home.sent([]byte("copied")), home.sent([]byte("kept")), home.upload([]byte("deleted"))
 		other.requireContent(copied.ID, "copied")
 		home.execute(home.send(deleted))
 
@@ -260,7 +269,7 @@ func TestStoreIsAwayAndReturns(t *testing.T) {
 		home.requireError(kept.ID, region.ErrUnavailable)
 		other.requireError(kept.ID, region.ErrUnavailable)
 		require.ErrorIs(t, home.removeDeleted(t.Context(), home.shard), region.ErrUnavailable)
-		require.ErrorIs(t, other.cleanCopies(t.Context()), region.ErrUnavailable)
+		require.NoError(t, newSweeper(other.Files).sweep(t.Context()))
 		other.requireContent(copied.ID, "copied")
 
 		home.store.start()

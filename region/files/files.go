@@ -8,10 +8,12 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/google/uuid"
 	"golang.org/x/sync/semaphore"
 	"golang.org/x/sync/singleflight"
 	"google.golang.org/grpc"
@@ -32,8 +34,10 @@ type Config struct {
 	UserBytes int64
 	// Types are the permitted media types, such as image/png or image/*; none permits all.
 	Types []string
-	// CopyBytes is the approximate size of the copies of other regions' files. A larger file gets no copy.
+	// CopyBytes is the approximate size of the cached copies of files that other regions keep. A larger file gets no copy.
 	CopyBytes int64
+	// Regions returns the names of the other regions, sorted; nil means that there are none.
+	Regions func() []string
 	// Conn returns a connection to another region.
 	Conn func(region string) (grpc.ClientConnInterface, error)
 	// Now is the node's clock; nil means time.Now.
@@ -65,6 +69,8 @@ type Files struct {
 	decodes  *share.Pool  // one picture at a time
 	copied   atomic.Int64 // bytes of copies since copies were last removed
 	warned   atomic.Int64 // when a failure of the bucket was logged, in Unix seconds
+
+	homesChanged atomic.Bool // a user's regions may have changed since the last sweep began
 
 	mu         sync.Mutex
 	recent     map[string]description // finished uploads of this node, which are sent soon
@@ -102,7 +108,32 @@ type description struct {
 	event.File
 
 	User     string // who uploaded it
-	Uploaded int64  // Unix milliseconds
+	Uploaded int64  // when it came to this region, in Unix milliseconds
+	// Convs are the conversations in which this region last saw a message with it, sorted. They protect the file while no
+	// reachable log has these messages.
+	Convs convList `json:",omitempty"`
+}
+
+// convList has conversations, which JSON shows in their usual form.
+type convList []event.Conv
+
+// MarshalJSON implements json.Marshaler.
+func (l convList) MarshalJSON() ([]byte, error) {
+	ids := make([]uuid.UUID, len(l))
+	for i, conv := range l {
+		ids[i] = uuid.UUID(conv)
+	}
+	return json.Marshal(ids)
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (l *convList) UnmarshalJSON(data []byte) error {
+	var ids []uuid.UUID
+	err := json.Unmarshal(data, &ids)
+	for _, id := range ids {
+		*l = append(*l, event.Conv(id))
+	}
+	return err
 }
 
 // bucketError returns the error for a failure of the bucket.
@@ -120,24 +151,40 @@ func (f *Files) bucketError(err error) error {
 	return fmt.Errorf("%w: the store for files: %w", region.ErrUnavailable, err)
 }
 
-// Uploaded returns a file that a user has uploaded, or ErrNotFound.
+// Uploaded returns a file that a user has uploaded, or ErrNotFound. They may have moved here since.
 func (f *Files) Uploaded(ctx context.Context, id, user string) (event.File, error) {
-	if HomeOf(id) != f.cfg.Region { // or the ID is invalid, and could be a path
+	if HomeOf(id) == "" { // the ID could be a path
 		return event.File{}, ErrNotFound
 	}
 	f.mu.Lock()
 	d, ok := f.recent[id]
 	f.mu.Unlock()
+	var err error
 	if !ok {
-		var err error
-		if d, err = f.describe(ctx, fileDir+id); err != nil {
-			return event.File{}, err
-		}
+		d, err = f.describe(ctx, fileDir+id)
 	}
-	if d.User != user {
+	if errors.Is(err, ErrNotFound) && HomeOf(id) != f.cfg.Region && slices.Contains(f.regions(), HomeOf(id)) {
+		return f.uploadedElsewhere(ctx, id, user)
+	}
+	if err == nil && d.User != user {
 		return event.File{}, ErrNotFound
 	}
-	return d.File, nil
+	return d.File, err
+}
+
+// uploadedElsewhere is Uploaded for a file that is still in the region in its ID. If that does not answer, the error is
+// ErrNotFound too: the user can upload the file again, but cannot know how long to wait.
+func (f *Files) uploadedElsewhere(ctx context.Context, id, user string) (event.File, error) {
+	first, ids := HomeOf(id), []string{id}
+	h := f.ask(ctx, []string{first}, &filespb.LocateRequest{Ids: ids}).merge(ids)[0].holdings[first]
+	if !h.GetIsKept() || h.GetOwner() != user {
+		return event.File{}, ErrNotFound
+	}
+	file, content, err := f.readRemote(ctx, []string{first}, &filespb.ReadRequest{Id: id, MaxBytes: 1}) // with its preview
+	if err != nil {
+		return event.File{}, err
+	}
+	return file, content.Close()
 }
 
 // describe reads the description of an object.

@@ -92,7 +92,7 @@ func (f *Files) refund(ctx context.Context, d description) {
 	_ = f.bucketError(f.cfg.Bucket.Remove(ctx, chargeName(d))) // which counts and logs it
 }
 
-// refundFile removes the charge of a file of this region, which must still have its description.
+// refundFile removes the charge of a kept file, which must still have its description.
 func (f *Files) refundFile(ctx context.Context, id string) {
 	if d, err := f.describe(ctx, fileDir+id); err == nil {
 		f.refund(ctx, d)

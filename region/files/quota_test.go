@@ -15,9 +15,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"google.golang.org/grpc"
 
-	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -40,18 +38,10 @@ func requireFree(t *testing.T, f *Files, units int64) {
 	}
 }
 
-// linkConn converts errors as the link between regions does.
-type linkConn struct{ *grpc.ClientConn }
-
-func (c linkConn) Invoke(ctx context.Context, method string, args, reply any, opts ...grpc.CallOption) error {
-	return region.FromStatus(c.ClientConn.Invoke(ctx, method, args, reply, opts...), "")
-}
-
 func TestQuotaCountsUploadsAndFilesUntilTheyAreRemoved(t *testing.T) {
 	stores(t, func(t *testing.T, newStore func(*testing.T) store) {
 		home, other := startSites(t, newStore)
 		home.cfg.UserBytes = 10 * minCharge
-		other.cfg.Conn = func(string) (grpc.ClientConnInterface, error) { return linkConn{home.conn}, nil }
 		deletion := home.send(home.upload(make([]byte, 4*minCharge)))
 		home.upload([]byte("never sent, and small"))
 		_, err := create(t, other.Files, "ann:bot", 2) // through another region

@@ -5,18 +5,51 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files/filespb"
 )
 
-// readRemote requests a file from the region that stores it. The caller cancels the content.
-func (f *Files) readRemote(ctx context.Context, q *filespb.ReadRequest) (file event.File, content *parts, err error) {
-	home := HomeOf(q.GetId())
-	conn, err := f.cfg.Conn(home)
+// sources returns the other regions, first those that probably have a file.
+func (f *Files) sources(x *findings) []string {
+	rank := func(name string) int {
+		switch {
+		case x.holdings[name] != nil:
+			return 0
+		case name == HomeOf(x.id):
+			return 1
+		}
+		return 2
+	}
+	names := f.regions()[1:]
+	slices.SortStableFunc(names, func(a, b string) int { return rank(a) - rank(b) })
+	return names
+}
+
+// readRemote requests a file from the first of some regions that has it. The caller closes the content. The error is
+// ErrNotFound only if all regions have answered.
+func (f *Files) readRemote(ctx context.Context, sources []string, q *filespb.ReadRequest) (event.File, *parts, error) {
+	failure := ErrNotFound
+	for _, name := range sources {
+		file, content, err := f.readFrom(ctx, name, q)
+		if err == nil {
+			return file, content, nil
+		}
+		// Any region may lack file storage, except the one in the ID.
+		if errors.Is(err, region.ErrUnavailable) || name == HomeOf(q.GetId()) && errors.Is(failure, ErrNotFound) {
+			failure = err
+		}
+	}
+	return event.File{}, nil, failure
+}
+
+// readFrom is readRemote for the region home.
+func (f *Files) readFrom(ctx context.Context, home string, q *filespb.ReadRequest) (file event.File, content *parts, err error) {
+	client, err := f.client(home)
 	if err != nil {
-		return file, nil, errors.Join(region.ErrUnavailable, err)
+		return file, nil, err
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer func() {
@@ -24,7 +57,7 @@ func (f *Files) readRemote(ctx context.Context, q *filespb.ReadRequest) (file ev
 			cancel()
 		}
 	}()
-	stream, err := filespb.NewFilesClient(conn).Read(ctx, q)
+	stream, err := client.Read(ctx, q)
 	if err != nil {
 		return file, nil, remoteError(home, err)
 	}
@@ -70,19 +103,26 @@ func (p *parts) Read(into []byte) (int, error) {
 	return n, nil
 }
 
+// Close implements io.Closer.
+func (p *parts) Close() error {
+	p.cancel()
+	return nil
+}
+
 // remoteFile is the content of a file that is read from another region, without a copy.
 type remoteFile struct {
 	ctx    context.Context //nolint:containedctx // of the request that reads it
 	cancel func()          // ends ctx, also while http.ServeContent is still reading
 	files  *Files
 	file   event.File
+	found  *findings
 
 	offset  int64
 	content *parts // from the offset on; nil until the next Read
 }
 
-func newRemoteFile(ctx context.Context, f *Files, file event.File) *remoteFile {
-	r := &remoteFile{files: f, file: file}
+func newRemoteFile(ctx context.Context, f *Files, file event.File, found *findings) *remoteFile {
+	r := &remoteFile{files: f, file: file, found: found}
 	r.ctx, r.cancel = context.WithCancel(ctx)
 	return r
 }
@@ -96,7 +136,8 @@ func (r *remoteFile) Read(into []byte) (n int, err error) {
 		return 0, io.EOF
 	}
 	if r.content == nil {
-		if _, r.content, err = r.files.readRemote(r.ctx, &filespb.ReadRequest{Id: r.file.ID, Offset: r.offset}); err != nil {
+		q := &filespb.ReadRequest{Id: r.file.ID, Offset: r.offset, IsUsed: r.found.isUsed()}
+		if _, r.content, err = r.files.readRemote(r.ctx, r.files.sources(r.found), q); err != nil {
 			return 0, err
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"google.golang.org/grpc"
 
@@ -98,12 +99,15 @@ func (s *service) Remove(ctx context.Context, q *filespb.Upload) (*filespb.Uploa
 	return fromUpload(Upload{}, localUploads{s.files}.Remove(ctx, q.GetUser(), q.GetFile().GetId()))
 }
 
-// Read implements the gRPC service. It streams a file of this region.
+// Read implements the gRPC service. It streams a file in this region's bucket.
 func (s *service) Read(q *filespb.ReadRequest, to grpc.ServerStreamingServer[filespb.Part]) error {
-	if HomeOf(q.GetId()) != s.files.cfg.Region {
+	if HomeOf(q.GetId()) == "" {
 		return toStatus(ErrNotFound)
 	}
 	file, content, err := s.files.openIn(to.Context(), fileDir, q.GetId())
+	if errors.Is(err, ErrNotFound) && q.GetIsUsed() {
+		file, content, err = s.files.openIn(to.Context(), copyDir, q.GetId())
+	}
 	if err != nil {
 		return toStatus(err)
 	}
@@ -111,7 +115,7 @@ func (s *service) Read(q *filespb.ReadRequest, to grpc.ServerStreamingServer[fil
 	if _, err := content.Seek(q.GetOffset(), io.SeekStart); err != nil {
 		return toStatus(refusalf("offset %d: %v", q.GetOffset(), err))
 	}
-	if err := to.Send(&filespb.Part{File: fromFile(file), Offset: q.GetOffset()}); err != nil {
+	if err := to.Send(&filespb.Part{File: fromFile(file.File), Offset: q.GetOffset()}); err != nil {
 		return err
 	}
 	if limit := q.GetMaxBytes(); limit > 0 && file.Size > limit {
@@ -147,25 +151,68 @@ func (s *service) Used(ctx context.Context, q *filespb.UsedRequest) (*filespb.Us
 	return &filespb.UsedReply{Used: err == nil}, toStatus(err)
 }
 
-// Missing implements the gRPC service. It returns those files that this region no longer has.
+// Missing implements the gRPC service. Earlier versions remove their copies of the files that it returns, so these are
+// only the deleted ones, and not those that this region has lost or handed over.
 func (s *service) Missing(ctx context.Context, q *filespb.FileList) (*filespb.FileList, error) {
+	if err := checkIDs(q.GetIds(), maxMissing); err != nil {
+		return nil, toStatus(err)
+	}
 	missing := &filespb.FileList{}
-	for _, id := range q.GetIds() {
-		err := ErrNotFound
-		switch {
-		case HomeOf(id) != s.files.cfg.Region:
-		case q.GetOnlyDeleted():
-			err = s.files.checkNotDeleted(ctx, id)
-		default:
-			_, err = s.files.describe(ctx, fileDir+id)
-		}
-		if errors.Is(err, ErrNotFound) {
-			missing.Ids = append(missing.Ids, id)
-		} else if err != nil {
+	for some := range slices.Chunk(q.GetIds(), maxLocated) {
+		found, err := s.files.locate(ctx, some...)
+		if err != nil {
 			return nil, toStatus(err)
+		}
+		for _, x := range found {
+			if x.isDeleted() {
+				missing.Ids = append(missing.Ids, x.id)
+			}
 		}
 	}
 	return missing, nil
+}
+
+// maxMissing is how many files earlier versions name in a Missing request.
+const maxMissing = 500
+
+// checkIDs refuses too many IDs, and invalid ones, which could be paths.
+func checkIDs(ids []string, limit int) error {
+	if len(ids) > limit {
+		return refusalf("ids: %d files: want at most %d", len(ids), limit)
+	}
+	for _, id := range ids {
+		if err := event.CheckFile(id); err != nil {
+			return refusalf("%v", err)
+		}
+	}
+	return nil
+}
+
+// Locate implements the gRPC service.
+func (s *service) Locate(ctx context.Context, q *filespb.LocateRequest) (*filespb.LocateReply, error) {
+	if err := checkIDs(q.GetIds(), maxLocated); err != nil {
+		return nil, toStatus(err)
+	}
+	reply, err := s.files.answerLocate(ctx, q)
+	return reply, toStatus(err)
+}
+
+// Settle implements the gRPC service. The caller decides nothing: this region acts on its own findings.
+func (s *service) Settle(ctx context.Context, q *filespb.SettleRequest) (*filespb.SettleReply, error) {
+	if err := checkIDs([]string{q.GetId()}, 1); err != nil {
+		return nil, toStatus(err)
+	}
+	isKeeper, err := s.files.answerSettle(ctx, q.GetId())
+	return &filespb.SettleReply{IsKeeper: isKeeper}, toStatus(err)
+}
+
+// Depending implements the gRPC service.
+func (s *service) Depending(ctx context.Context, q *filespb.DependingRequest) (*filespb.DependingReply, error) {
+	if err := event.CheckRegion(q.GetLeavingRegion()); err != nil {
+		return nil, toStatus(refusalf("leaving_region: %v", err))
+	}
+	reply, err := s.files.answerDepending(ctx, q)
+	return reply, toStatus(err)
 }
 
 // remoteUploads are the uploads of roaming users, which their home region stores.

@@ -47,7 +47,7 @@ func (s *site) stallCopy(id string) (stalled <-chan struct{}) {
 
 func TestFilesOfOneSenderDelayNoOtherPrefetch(t *testing.T) {
 	home, other := startSites(t, newFolder)
-	slow, small := home.upload([]byte("slow")), home.upload([]byte("small"))
+	slow, small := home.sent([]byte("slow")), home.sent([]byte("small"))
 	stalled := other.stallCopy(slow.ID)
 	ctx, cancel := context.WithCancel(t.Context())
 	var prefetches sync.WaitGroup
@@ -65,7 +65,7 @@ func TestFilesOfOneSenderDelayNoOtherPrefetch(t *testing.T) {
 
 func TestFetchBeyondTheLimitEndsWithItsRequest(t *testing.T) {
 	home, other := startSites(t, newFolder)
-	file := home.upload([]byte("hello"))
+	file := home.sent([]byte("hello"))
 	stalled := other.stallCopy(file.ID)
 	ctx, cancel := context.WithCancel(t.Context())
 	first, second := make(chan error), make(chan error)

@@ -57,7 +57,7 @@ func (f *Files) UploadsTo(home string) Uploads {
 	return remoteUploads{f, home}
 }
 
-// HomeOf returns the region that stores a file, or "" if the ID is invalid.
+// HomeOf returns the region to which a file was uploaded, or "" if the ID is invalid.
 func HomeOf(id string) string {
 	if event.CheckFile(id) != nil {
 		return ""

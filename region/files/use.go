@@ -8,6 +8,7 @@ import (
 
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files/filespb"
 )
@@ -33,26 +34,55 @@ func (f *Files) startedRegion() (*region.Region, error) {
 	return nil, fmt.Errorf("%w: this node is starting", region.ErrUnavailable)
 }
 
-// uses asks all shards for the messages with a file.
-func (f *Files) uses(ctx context.Context, id string) (fileUses, error) {
+// uses asks all shards for the messages with some files.
+func (f *Files) uses(ctx context.Context, ids ...string) (all []*logpb.FileUse, err error) {
 	r, err := f.startedRegion()
-	if err != nil {
-		return fileUses{}, err
+	if err != nil || len(ids) == 0 {
+		return nil, err
 	}
-	var all []*logpb.FileUse
 	for _, shard := range r.Shards() {
-		found, err := shard.FileUses(ctx, id)
+		found, err := shard.FileUses(ctx, ids...)
 		if err != nil {
-			return fileUses{}, err
+			return nil, err
 		}
 		all = append(all, found...)
 	}
-	return summary(all), nil
+	return all, nil
+}
+
+// CheckZone returns a *state.Refusal if a message to a conversation would put an uploaded file and a pinned room on
+// different sides of the room's zone.
+func (f *Files) CheckZone(ctx context.Context, conv event.Conv, id string) error {
+	r, err := f.startedRegion()
+	if err != nil {
+		return err
+	}
+	zone, err := r.ZoneOf(ctx, conv)
+	if err != nil || zone != nil && zone.GetName() == "" { // the log refuses a message to an unknown room
+		return err
+	}
+	uses, err := f.uses(ctx, id)
+	if err != nil {
+		return err
+	}
+	uses = slices.DeleteFunc(uses, (*logpb.FileUse).GetDeleted)
+	if len(uses) == 0 && !zone.Allows(HomeOf(id)) {
+		return &state.Refusal{Code: state.Forbidden, Message: "This file was uploaded outside this room's zone. Upload it again."}
+	}
+	covers := func(u *logpb.FileUse) bool {
+		isOutside := func(name string) bool { return !slices.Contains(u.GetAllowedRegions(), name) }
+		return !convOf(u).IsPinned() || zone != nil && !slices.ContainsFunc(zone.GetRegions(), isOutside)
+	}
+	if len(uses) > 0 && !slices.ContainsFunc(uses, covers) {
+		return &state.Refusal{Code: state.Forbidden, Message: fmt.Sprintf(
+			"This file is in a room pinned to the %s zone, so you can't send it outside that zone.", uses[0].GetZone())}
+	}
+	return nil
 }
 
 // CheckUse returns ErrNotFound unless a message of the conversation has the file. If this region has no such message, the
-// message may be from before this region had a replica. CheckUse then asks the region that stores the file, and the history
-// region of the conversation: a user of a third region may have forwarded the file.
+// message may be from before this region had a replica. CheckUse then asks the other regions, first those that
+// should know: the one in the file's ID, and the history region of the conversation.
 func (f *Files) CheckUse(ctx context.Context, conv event.Conv, id string) error {
 	return f.checkUse(ctx, conv, id, nil)
 }
@@ -83,21 +113,25 @@ func (f *Files) checkUse(ctx context.Context, conv event.Conv, id string, askedR
 	if err != nil {
 		return err
 	}
-	others := []string{HomeOf(id)}
+	likely := []string{HomeOf(id)}
 	if c != nil {
-		others = append(others, c.HistoryRegion)
+		likely = append(likely, c.HistoryRegion)
 	}
+	linked := f.regions()
+	q := &filespb.UsedRequest{Id: id, Conv: conv[:], AskedRegions: slices.Concat(askedRegions, linked)}
 	askedRegions = append(slices.Clip(askedRegions), f.cfg.Region)
 	var errs []error
-	for _, name := range others {
-		if name == "" || slices.Contains(askedRegions, name) {
+	for _, name := range slices.Concat(likely, linked) {
+		if !slices.Contains(linked, name) || slices.Contains(askedRegions, name) {
 			continue
 		}
-		isUsed, err := f.isUsedIn(ctx, name, &filespb.UsedRequest{Id: id, Conv: conv[:], AskedRegions: askedRegions})
+		isUsed, err := f.isUsedIn(ctx, name, q)
 		if isUsed {
 			return nil
 		}
-		errs, askedRegions = append(errs, err), append(askedRegions, name)
+		if askedRegions = append(askedRegions, name); slices.Contains(likely, name) {
+			errs = append(errs, err)
+		}
 	}
 	if err := errors.Join(errs...); err != nil {
 		return err
@@ -107,11 +141,11 @@ func (f *Files) checkUse(ctx context.Context, conv event.Conv, id string, askedR
 
 // isUsedIn asks another region whether a message of a conversation has a file.
 func (f *Files) isUsedIn(ctx context.Context, name string, q *filespb.UsedRequest) (bool, error) {
-	conn, err := f.cfg.Conn(name)
+	client, err := f.client(name)
 	if err != nil {
-		return false, errors.Join(region.ErrUnavailable, err)
+		return false, err
 	}
-	reply, err := filespb.NewFilesClient(conn).Used(ctx, q)
+	reply, err := client.Used(ctx, q)
 	if err != nil {
 		return false, remoteError(name, err)
 	}

@@ -2,6 +2,8 @@ package state
 
 import (
 	"bytes"
+	"cmp"
+	"errors"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -145,16 +147,52 @@ func (r Reader) DeletedFiles(limit int) (files []string, err error) {
 
 // FileUses returns the messages that use some files, or did until they were deleted.
 func (r Reader) FileUses(files []string) (uses []*logpb.FileUse, err error) {
+	r, done := r.pinned()
+	defer func() { err = errors.Join(err, done()) }()
 	for _, file := range files {
 		prefix := append(append([]byte{tableFile}, file...), 0)
 		err = r.scan(prefix, keyAfter(prefix), func(key, value []byte) (bool, error) {
-			conv, err := event.ConvFromBytes(key[len(prefix):min(len(prefix)+len(event.Conv{}), len(key))])
-			uses = append(uses, &logpb.FileUse{Id: file, Conv: conv[:], Deleted: len(value) > 0})
-			return true, err
+			id, err := decodeID(key, len(prefix)+len(event.Conv{}))
+			if err != nil {
+				return false, err
+			}
+			conv := event.Conv(key[len(prefix):])
+			use := &logpb.FileUse{Id: file, Conv: conv[:], Message: id.String(), Deleted: len(value) > 0}
+			if uses = append(uses, use); use.GetDeleted() {
+				return true, nil
+			}
+			return true, r.describeFileUse(use, conv, id)
 		})
 		if err != nil {
 			return nil, err
 		}
 	}
 	return uses, nil
+}
+
+// describeFileUse adds what decides where the file of a message is kept.
+func (r Reader) describeFileUse(use *logpb.FileUse, conv event.Conv, id event.ID) error {
+	c, err := r.conversation(conv)
+	if err != nil || c == nil {
+		return err
+	}
+	use.Zone, use.AllowedRegions, use.HasMembers = c.zone.GetName(), c.zone.GetRegions(), c.membersAt(r.region) > 0
+	e, err := r.Event(conv, id)
+	if e != nil {
+		use.Owner = cmp.Or(e.Forwarded, e.From)
+	}
+	return err
+}
+
+// UsedFiles returns at most limit files that messages use, in the order of their IDs, after the ID after.
+func (r Reader) UsedFiles(after string, limit int) (files []string, err error) {
+	err = r.scan(append(append([]byte{tableFile}, after...), 1), []byte{tableFile + 1}, func(key, value []byte) (bool, error) {
+		file, _, _ := bytes.Cut(key[1:], []byte{0})
+		if len(value) == 0 && string(file) != after {
+			after = string(file)
+			files = append(files, after)
+		}
+		return len(files) < limit, nil
+	})
+	return files, err
 }

@@ -672,6 +672,7 @@ func (x *SettleReply) GetIsKeeper() bool {
 type DependingRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	LeavingRegion string                 `protobuf:"bytes,1,opt,name=leaving_region,json=leavingRegion,proto3" json:"leaving_region,omitempty"`
+	IsGone        bool                   `protobuf:"varint,2,opt,name=is_gone,json=isGone,proto3" json:"is_gone,omitempty"` // it need not answer, and what it has does not count
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -711,6 +712,13 @@ func (x *DependingRequest) GetLeavingRegion() string {
 		return x.LeavingRegion
 	}
 	return ""
+}
+
+func (x *DependingRequest) GetIsGone() bool {
+	if x != nil {
+		return x.IsGone
+	}
+	return false
 }
 
 type DependingReply struct {
@@ -829,9 +837,10 @@ const file_region_files_filespb_files_proto_rawDesc = "" +
 	"\rSettleRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\"*\n" +
 	"\vSettleReply\x12\x1b\n" +
-	"\tis_keeper\x18\x01 \x01(\bR\bisKeeper\"9\n" +
+	"\tis_keeper\x18\x01 \x01(\bR\bisKeeper\"R\n" +
 	"\x10DependingRequest\x12%\n" +
-	"\x0eleaving_region\x18\x01 \x01(\tR\rleavingRegion\"\xa8\x01\n" +
+	"\x0eleaving_region\x18\x01 \x01(\tR\rleavingRegion\x12\x17\n" +
+	"\ais_gone\x18\x02 \x01(\bR\x06isGone\"\xa8\x01\n" +
 	"\x0eDependingReply\x12\x1c\n" +
 	"\tremaining\x18\x01 \x01(\x03R\tremaining\x12'\n" +
 	"\x0fremaining_bytes\x18\x02 \x01(\x03R\x0eremainingBytes\x12\x12\n" +

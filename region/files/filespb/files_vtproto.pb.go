@@ -680,6 +680,16 @@ func (m *DependingRequest) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.IsGone {
+		i--
+		if m.IsGone {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x10
+	}
 	if len(m.LeavingRegion) > 0 {
 		i -= len(m.LeavingRegion)
 		copy(dAtA[i:], m.LeavingRegion)
@@ -995,6 +1005,9 @@ func (m *DependingRequest) SizeVT() (n int) {
 	l = len(m.LeavingRegion)
 	if l > 0 {
 		n += 1 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	if m.IsGone {
+		n += 2
 	}
 	n += len(m.unknownFields)
 	return n
@@ -2513,6 +2526,26 @@ func (m *DependingRequest) UnmarshalVT(dAtA []byte) error {
 			}
 			m.LeavingRegion = string(dAtA[iNdEx:postIndex])
 			iNdEx = postIndex
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field IsGone", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.IsGone = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

@@ -1,0 +1,259 @@
+package files
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/files/filespb"
+)
+
+// One rule, keepers, says which regions keep a file. Moves, standbys, recoveries and removed regions only change its
+// result. A region applies the rule to its own bucket, by its own findings, and asks the others to do the same. It gives
+// a file up only after each keeper has confirmed that it has the file and counts itself as a keeper. So regions that
+// disagree keep a file too often, and never lose it.
+
+const (
+	// versionHandover is the version of entries from which regions look for a file beyond the region in its ID.
+	versionHandover = 4
+	// minKeepRate is the slowest transfer for which a keeper waits, in bytes per second.
+	minKeepRate = 256 << 10
+)
+
+// homes is a user's home region and their next home, which is their standby unless they are moving. The zero value
+// means that they have only ever had one region.
+type homes struct{ home, next string }
+
+// has reports whether a region is one of those of the user who has uploaded a file.
+func (h homes) has(name, file string) bool {
+	return name == h.home || name == h.next || h == homes{} && name == HomeOf(file)
+}
+
+// homesOf returns the regions of a user. Every shard of every region learns of each change.
+func (f *Files) homesOf(ctx context.Context, user string) (homes, error) {
+	r, err := f.startedRegion()
+	if err != nil || user == "" {
+		return homes{}, err
+	}
+	u, err := r.Shards()[0].UserHome(ctx, user)
+	if err != nil || u.GetMoves() == 0 {
+		return homes{}, err
+	}
+	return homes{u.GetHome(), u.GetNextHome()}, nil
+}
+
+// keepers returns the regions that keep a file which a message has: the regions of its owner. If these were removed
+// or may not store it, they are the regions with members of its conversations. A file without a known message has
+// none, and stays where it is.
+func (f *Files) keepers(x *findings, owner homes) []string {
+	var ofOwner, ofMembers []string
+	for _, name := range f.regions() {
+		if !x.allows(name) {
+			continue
+		}
+		if owner.has(name, x.id) {
+			ofOwner = append(ofOwner, name)
+		}
+		if slices.ContainsFunc(x.uses[name], (*logpb.FileUse).GetHasMembers) {
+			ofMembers = append(ofMembers, name)
+		}
+	}
+	if len(ofOwner) > 0 {
+		return ofOwner
+	}
+	return ofMembers
+}
+
+// settle applies the rule to a file in this region and in the others. isDone is false if something is left for the time
+// when all regions answer.
+func (f *Files) settle(ctx context.Context, x *findings) (isDone bool, err error) {
+	if x.isDeleted() {
+		err := f.removeEverywhere(ctx, x)
+		return err == nil, err
+	}
+	owner, err := f.homesOf(ctx, x.owner())
+	if err != nil {
+		return false, err
+	}
+	_, err = f.settleHere(ctx, x, owner)
+	keepers, errs := f.keepers(x, owner), []error{err}
+	isSurplus := x.holdings[f.cfg.Region].GetIsKept() && len(keepers) > 0 && !slices.Contains(keepers, f.cfg.Region)
+	// A region that does not answer may know a message by which this one is a keeper.
+	mayDrop := isSurplus && len(x.failures) == 0 && !slices.ContainsFunc(keepers, x.isUnsupported) && f.canHandOver(ctx)
+	isDone = len(x.failures) == 0 || x.isUsed() && !isSurplus
+	for _, name := range keepers {
+		switch {
+		case name == f.cfg.Region || x.isUnsupported(name):
+		case x.failures[name] != nil:
+			isDone = false
+		case mayDrop || !x.holdings[name].GetIsKept() && (len(x.holdings) > 0 || x.isUnsupported(HomeOf(x.id))):
+			errs = append(errs, f.askToKeep(ctx, name, x))
+		}
+	}
+	if err := errors.Join(errs...); err != nil || !mayDrop {
+		return isDone && err == nil, err
+	}
+	now, err := f.homesOf(ctx, x.owner())
+	if err == nil && now == owner { // otherwise the change starts another sweep
+		err = f.removeFrom(ctx, fileDir, x.id)
+	}
+	return err == nil, err
+}
+
+// canHandOver reports whether all regions would find a file that the region in its ID no longer has.
+func (f *Files) canHandOver(ctx context.Context) bool {
+	r := f.region.Load()
+	bootstrap, err := r.Shards()[0].Bootstrap(ctx)
+	return err == nil && bootstrap.GetInUse() >= versionHandover && r.CheckVersions(versionHandover) == nil
+}
+
+// removeEverywhere removes a deleted file here, and tells its other holders, which may not have the message. One that
+// misses this finds out in its next sweep.
+func (f *Files) removeEverywhere(ctx context.Context, x *findings) error {
+	err := f.remove(ctx, x.id)
+	ctx, cancel := context.WithTimeout(ctx, smallTimeout)
+	defer cancel()
+	for name := range x.holdings {
+		if name != f.cfg.Region {
+			_, _ = f.askToSettle(ctx, name, x.id)
+		}
+	}
+	return err
+}
+
+// askToKeep asks a keeper to fetch a file. It fails unless that region confirms that it keeps the file.
+func (f *Files) askToKeep(ctx context.Context, name string, x *findings) error {
+	ctx, cancel := context.WithTimeout(ctx, x.keepTimeout())
+	defer cancel()
+	isKeeper, err := f.askToSettle(ctx, name, x.id)
+	if err == nil && !isKeeper {
+		err = fmt.Errorf("%w: it does not count itself as a keeper yet", region.ErrUnavailable)
+	}
+	if err != nil {
+		return fmt.Errorf("hand %s to %s: %w", x.id, name, err)
+	}
+	return nil
+}
+
+func (f *Files) askToSettle(ctx context.Context, name, id string) (isKeeper bool, err error) {
+	client, err := f.client(name)
+	if err != nil {
+		return false, err
+	}
+	reply, err := client.Settle(ctx, &filespb.SettleRequest{Id: id})
+	return reply.GetIsKeeper(), remoteError(name, err)
+}
+
+// answerSettle applies the rule to a file in this region, and reports whether the region keeps it.
+func (f *Files) answerSettle(ctx context.Context, id string) (isKeeper bool, err error) {
+	found, err := f.locate(ctx, id)
+	if err != nil {
+		return false, err
+	}
+	if found[0].isDeleted() {
+		return false, f.remove(ctx, id)
+	}
+	owner, err := f.homesOf(ctx, found[0].owner())
+	if err != nil {
+		return false, err
+	}
+	return f.settleHere(ctx, found[0], owner)
+}
+
+// settleHere fetches a file that is not deleted if this region is a keeper, and reports whether the region keeps it.
+// It removes a cached copy that the region may no longer have.
+func (f *Files) settleHere(ctx context.Context, x *findings, owner homes) (isKeeper bool, err error) {
+	self, own := f.cfg.Region, x.holdings[f.cfg.Region]
+	isKeeper = slices.Contains(f.keepers(x, owner), self)
+	switch {
+	case own.GetIsKept():
+		err = f.recordConvs(ctx, x)
+	case isKeeper:
+		_, err = f.share(ctx, fileDir+x.id, x.keepTimeout(), func(ctx context.Context) (event.File, error) {
+			return event.File{}, f.keep(ctx, x)
+		})
+	case own != nil && x.isUsed() && !x.allows(self) && x.isKeptOutside(self, f.regions()):
+		err = f.removeFrom(ctx, copyDir, x.id)
+	}
+	if errors.Is(err, ErrNotFound) { // it is lost, or was deleted meanwhile
+		return false, nil
+	}
+	return isKeeper && err == nil, err
+}
+
+// keepTimeout returns how long a keeper may take to fetch the file.
+func (x *findings) keepTimeout() time.Duration {
+	size := int64(0)
+	for _, h := range x.holdings {
+		size = max(size, h.GetFile().GetSize())
+	}
+	return fetchTimeout + time.Duration(size/minKeepRate)*time.Second
+}
+
+// keep stores a file among those that this region keeps, from its cached copy or from another region. The file counts
+// toward its owner's quota here, but the quota never refuses it.
+func (f *Files) keep(ctx context.Context, x *findings) error {
+	d, cached, err := f.openIn(ctx, copyDir, x.id)
+	var content io.ReadCloser = cached
+	if errors.Is(err, ErrNotFound) {
+		d.File, content, err = f.readRemote(ctx, f.sources(x), &filespb.ReadRequest{Id: x.id, IsUsed: true})
+	}
+	if err != nil {
+		return err
+	}
+	defer content.Close() //nolint:errcheck // it was only read
+	// Today's date, because nodes remember the charges of past days.
+	d = description{File: d.File, User: x.owner(), Uploaded: f.cfg.Now().UnixMilli(), Convs: sorted(x.convsFor(f.cfg.Region))}
+	if err := f.putContent(ctx, fileDir+x.id, content, d.Size); err != nil {
+		return err
+	}
+	if err := f.putCharge(ctx, d); err != nil {
+		return err
+	}
+	if err := f.write(ctx, fileDir+x.id+infoSuffix, d); err != nil {
+		return err
+	}
+	// A deletion before this point did not find the file here.
+	if now := f.locateUses(ctx, x.id); !now.isUsed() && !slices.ContainsFunc(d.Convs, func(c event.Conv) bool { return !now.deleted[c] }) {
+		return errors.Join(ErrNotFound, f.remove(context.WithoutCancel(ctx), x.id))
+	}
+	return f.removeFrom(ctx, copyDir, x.id)
+}
+
+// recordConvs updates the conversations in the description of a kept file. One stays until its deletion is known.
+func (f *Files) recordConvs(ctx context.Context, x *findings) error {
+	recorded := toConvs(x.holdings[f.cfg.Region].GetConvs())
+	convs := slices.DeleteFunc(slices.Clone(recorded), func(conv event.Conv) bool { return x.deleted[conv] })
+	if convs = sorted(append(convs, x.convsFor(f.cfg.Region)...)); slices.Equal(convs, recorded) {
+		return nil
+	}
+	d, err := f.describe(ctx, fileDir+x.id)
+	if err != nil {
+		return err
+	}
+	d.Convs = convs
+	if err := f.write(ctx, fileDir+x.id+infoSuffix, d); err != nil {
+		return err
+	}
+	_, content, err := f.openIn(ctx, fileDir, x.id)
+	if errors.Is(err, ErrNotFound) { // it was removed meanwhile, and the description must not bring its name back
+		return errors.Join(err, f.removeFrom(ctx, fileDir, x.id))
+	}
+	if err != nil {
+		return err
+	}
+	return content.Close()
+}
+
+// sorted sorts conversations, and removes repeated ones.
+func sorted(convs []event.Conv) []event.Conv {
+	slices.SortFunc(convs, func(a, b event.Conv) int { return bytes.Compare(a[:], b[:]) })
+	return slices.Compact(convs)
+}

@@ -1,0 +1,304 @@
+package files
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/files/filespb"
+)
+
+// No region knows all about a file: its messages can be in conversations of other regions, and a recovered log lacks
+// some. So a region asks all regions, and merges their answers, before it fetches or removes a file for good.
+
+const (
+	// maxLocated is how many files one Locate request may name.
+	maxLocated = 200
+	// maxInspecting is how many of them a region looks for in its bucket at a time.
+	maxInspecting = 16
+	// locateTimeout is how long a region may take to answer. Its bucket gets half of that.
+	locateTimeout = 2 * smallTimeout
+)
+
+// survey is how the regions have answered a Locate request.
+type survey struct {
+	// replies is by region. Regions without file storage, and those of an earlier version, are in neither map.
+	replies map[string]*filespb.LocateReply
+	// failures has the regions that did not answer, or could not read their bucket.
+	failures map[string]error
+}
+
+// failure returns why a region other than except has not answered in full, or nil if all have.
+func (s survey) failure(except string) error {
+	for _, name := range slices.Sorted(maps.Keys(s.failures)) {
+		if name != except {
+			return fmt.Errorf("ask %s for files: %w", name, s.failures[name])
+		}
+	}
+	return nil
+}
+
+// isUnsupported reports whether a region has no file storage or runs an earlier version, or was not asked.
+func (s survey) isUnsupported(name string) bool {
+	return s.replies[name] == nil && s.failures[name] == nil
+}
+
+// findings is what the regions know of one file.
+type findings struct {
+	survey
+
+	id       string
+	uses     map[string][]*logpb.FileUse // by region: the messages with it that no region knows to be deleted
+	deleted  map[event.Conv]bool         // the conversations in which a message with it was deleted
+	holdings map[string]*filespb.Holding // by region
+}
+
+// isUsed reports whether a message has the file.
+func (x *findings) isUsed() bool { return len(x.uses) > 0 }
+
+// isDeleted reports whether all messages with the file were deleted. That a message is unknown never counts: its region
+// may be unreachable or recovering. So each conversation that a holder has recorded needs a deletion too.
+func (x *findings) isDeleted() bool {
+	for _, h := range x.holdings {
+		if slices.ContainsFunc(toConvs(h.GetConvs()), func(conv event.Conv) bool { return !x.deleted[conv] }) {
+			return false
+		}
+	}
+	return !x.isUsed() && len(x.deleted) > 0
+}
+
+// allows reports whether a region may store the file: it may store one of the conversations with the file. What is
+// unknown allows nothing.
+func (x *findings) allows(name string) bool { return len(x.convsFor(name)) > 0 }
+
+// convsFor returns the conversations with the file that a region may store.
+func (x *findings) convsFor(name string) (convs []event.Conv) {
+	reply := x.replies[name]
+	for _, uses := range x.uses {
+		for _, u := range uses {
+			holdsZone := reply == nil || slices.Contains(reply.GetZones(), u.GetZone())
+			if !convOf(u).IsPinned() || holdsZone && slices.Contains(u.GetAllowedRegions(), name) {
+				convs = append(convs, convOf(u))
+			}
+		}
+	}
+	return convs
+}
+
+// owner returns the user who has uploaded the file, or "" if no region knows.
+func (x *findings) owner() (user string) {
+	for _, h := range x.holdings {
+		user = cmp.Or(user, h.GetOwner())
+	}
+	for _, uses := range x.uses {
+		for _, u := range uses {
+			user = cmp.Or(user, u.GetOwner())
+		}
+	}
+	return user
+}
+
+// isKeptOutside reports whether a region other than name keeps the file. Earlier versions keep the files that they
+// have named.
+func (x *findings) isKeptOutside(name string, linked []string) bool {
+	for other, h := range x.holdings {
+		if other != name && h.GetIsKept() {
+			return true
+		}
+	}
+	first := HomeOf(x.id)
+	return first != name && slices.Contains(linked, first) && x.isUnsupported(first)
+}
+
+func convOf(u *logpb.FileUse) event.Conv {
+	conv, _ := event.ConvFromBytes(u.GetConv()) // an invalid one equals no other
+	return conv
+}
+
+func toConvs(all [][]byte) (convs []event.Conv) {
+	for _, b := range all {
+		if conv, err := event.ConvFromBytes(b); err == nil {
+			convs = append(convs, conv)
+		}
+	}
+	return convs
+}
+
+// regions returns this region, and then the others.
+func (f *Files) regions() []string {
+	if f.cfg.Regions == nil {
+		return []string{f.cfg.Region}
+	}
+	return append([]string{f.cfg.Region}, f.cfg.Regions()...)
+}
+
+// client returns the service of another region.
+func (f *Files) client(name string) (filespb.FilesClient, error) {
+	conn, err := f.cfg.Conn(name)
+	if err != nil {
+		return nil, errors.Join(region.ErrUnavailable, err)
+	}
+	return filespb.NewFilesClient(conn), nil
+}
+
+// locate asks all regions about at most maxLocated files. It fails if this region cannot answer.
+func (f *Files) locate(ctx context.Context, ids ...string) ([]*findings, error) {
+	s := f.ask(ctx, f.regions(), &filespb.LocateRequest{Ids: ids})
+	return s.merge(ids), s.failures[f.cfg.Region]
+}
+
+// locateUses finds the messages with a file, but not its holders. It asks other regions only if this one has none.
+func (f *Files) locateUses(ctx context.Context, id string) *findings {
+	q := &filespb.LocateRequest{Ids: []string{id}, OnlyUses: true}
+	if x := f.ask(ctx, []string{f.cfg.Region}, q).merge(q.GetIds())[0]; x.isUsed() {
+		return x
+	}
+	return f.ask(ctx, f.regions(), q).merge(q.GetIds())[0]
+}
+
+// ask sends a request to some regions in parallel.
+func (f *Files) ask(ctx context.Context, names []string, q *filespb.LocateRequest) survey {
+	timeout := locateTimeout
+	if q.GetOnlyUses() {
+		timeout = smallTimeout
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	replies, errs := make([]*filespb.LocateReply, len(names)), make([]error, len(names))
+	var asking sync.WaitGroup
+	for i, name := range names {
+		asking.Go(func() { replies[i], errs[i] = f.askRegion(ctx, name, q) })
+	}
+	asking.Wait()
+	s := survey{replies: make(map[string]*filespb.LocateReply), failures: make(map[string]error)}
+	for i, name := range names {
+		switch err := errs[i]; {
+		case errors.Is(err, region.ErrUnsupported) && name != f.cfg.Region:
+		case err != nil:
+			s.failures[name] = fmt.Errorf("%w: %w", region.ErrUnavailable, err)
+		default:
+			if s.replies[name] = replies[i]; replies[i].GetStorageFailed() {
+				s.failures[name] = fmt.Errorf("%w: the file storage of %s does not answer", region.ErrUnavailable, name)
+			}
+		}
+	}
+	return s
+}
+
+func (f *Files) askRegion(ctx context.Context, name string, q *filespb.LocateRequest) (*filespb.LocateReply, error) {
+	if name == f.cfg.Region {
+		return f.answerLocate(ctx, q)
+	}
+	client, err := f.client(name)
+	if err != nil {
+		return nil, err
+	}
+	return client.Locate(ctx, q)
+}
+
+// merge returns the findings for each of ids. A region that has not applied a deletion yet is overruled.
+func (s survey) merge(ids []string) []*findings {
+	all, byID := make([]*findings, len(ids)), make(map[string]*findings, len(ids))
+	for i, id := range ids {
+		if byID[id] == nil {
+			byID[id] = &findings{
+				survey:   s,
+				id:       id,
+				uses:     make(map[string][]*logpb.FileUse),
+				deleted:  make(map[event.Conv]bool),
+				holdings: make(map[string]*filespb.Holding),
+			}
+		}
+		all[i] = byID[id]
+	}
+	type message struct {
+		conv event.Conv
+		id   string // empty if the leader of the shard runs an earlier version
+	}
+	isDeleted := make(map[message]bool)
+	for name, reply := range s.replies {
+		for _, h := range reply.GetHoldings() {
+			if x := byID[h.GetFile().GetId()]; x != nil {
+				x.holdings[name] = h
+			}
+		}
+		for _, u := range reply.GetUses() {
+			if x := byID[u.GetId()]; x != nil && u.GetDeleted() {
+				x.deleted[convOf(u)] = true
+				isDeleted[message{convOf(u), u.GetMessage()}] = u.GetMessage() != ""
+			}
+		}
+	}
+	for name, reply := range s.replies {
+		for _, u := range reply.GetUses() {
+			if x := byID[u.GetId()]; x != nil && !u.GetDeleted() && !isDeleted[message{convOf(u), u.GetMessage()}] {
+				x.uses[name] = append(x.uses[name], u)
+			}
+		}
+	}
+	return all
+}
+
+// answerLocate returns what this region knows of some files.
+func (f *Files) answerLocate(ctx context.Context, q *filespb.LocateRequest) (*filespb.LocateReply, error) {
+	r, err := f.startedRegion()
+	if err != nil {
+		return nil, err
+	}
+	reply := &filespb.LocateReply{Zones: r.Zones()}
+	if reply.Uses, err = f.uses(ctx, q.GetIds()...); err != nil || q.GetOnlyUses() {
+		return reply, err
+	}
+	bootstrap, err := r.Shards()[0].Bootstrap(ctx)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, smallTimeout)
+	defer cancel()
+	bucket, err := f.BucketID(ctx)
+	if err == nil {
+		reply.Holdings, err = f.holdings(ctx, q.GetIds())
+	}
+	reply.Generation, reply.StorageFailed = bootstrap.GetOrigin()+" "+bucket, err != nil // bucketError has logged it
+	return reply, nil
+}
+
+// holdings returns those of some files that are whole in the bucket.
+func (f *Files) holdings(ctx context.Context, ids []string) ([]*filespb.Holding, error) {
+	found := make([]*filespb.Holding, len(ids))
+	inspecting, ctx := errgroup.WithContext(ctx)
+	inspecting.SetLimit(maxInspecting)
+	for i, id := range ids {
+		inspecting.Go(func() error {
+			for _, dir := range []string{fileDir, copyDir} {
+				d, content, err := f.openIn(ctx, dir, id)
+				if errors.Is(err, ErrNotFound) {
+					continue
+				}
+				if err != nil {
+					return err
+				}
+				d.Preview = nil // a message has it, and it makes the reply large
+				found[i] = &filespb.Holding{File: fromFile(d.File), Owner: d.User, IsKept: dir == fileDir}
+				for _, conv := range d.Convs {
+					found[i].Convs = append(found[i].Convs, conv[:])
+				}
+				return content.Close()
+			}
+			return nil
+		})
+	}
+	if err := inspecting.Wait(); err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(found, func(h *filespb.Holding) bool { return h == nil }), nil
+}

@@ -1,0 +1,218 @@
+package files
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/parley-chat/parley/region/files/filespb"
+)
+
+const (
+	// settleInterval is how often a region settles newly sent files, and checks whether a sweep is due.
+	settleInterval = 5 * time.Second
+	// A task of the sweeper pauses for sweepIdle times as long as it took, up to maxSweepPause.
+	sweepIdle, maxSweepPause = 20, 10 * time.Minute
+	// maxSettling is how many files a node settles at a time for one task.
+	maxSettling = 4
+	// maxSettled is how many settled files a sweeper remembers, and settledTime for how long. It examines others again.
+	maxSettled, settledTime = 500_000, 24 * time.Hour
+)
+
+// sweeper settles the files in the bucket: new ones when they are sent, and all of them each hour and when something
+// changes that the rule depends on. One goroutine of the leader of shard 0 uses it. A new leader starts with a sweep.
+type sweeper struct {
+	*Files
+
+	isDue             bool
+	sweptAt           time.Time
+	sending, sweeping pause
+	answering         map[string]bool   // the linked regions, and whether each has answered the latest survey
+	generations       map[string]string // by region, from its latest answer
+
+	// settled has the files that a sweep skips while their owner has the same regions. This region's log has a message
+	// with each of them, and so reports its deletion.
+	settled      map[string]settledFile
+	settledSince time.Time
+
+	resultMu sync.Mutex // guards answering and settled while a sweep settles files in parallel
+}
+
+type settledFile struct {
+	owner string
+	homes homes
+}
+
+func newSweeper(f *Files) *sweeper {
+	return &sweeper{
+		Files:       f,
+		answering:   make(map[string]bool),
+		generations: make(map[string]string),
+		settled:     make(map[string]settledFile),
+	}
+}
+
+// pause keeps a task from taking more than a small part of the time, however large the bucket is.
+type pause struct{ until time.Time }
+
+// run runs a task unless it pauses.
+func (p *pause) run(task func() error) error {
+	start := time.Now()
+	if start.Before(p.until) {
+		return nil
+	}
+	err := task()
+	if took := time.Since(start); took > time.Second {
+		p.until = time.Now().Add(min(sweepIdle*took, maxSweepPause))
+	}
+	return err
+}
+
+// step does what is due.
+func (s *sweeper) step(ctx context.Context) error {
+	s.watchRegions(ctx)
+	err := s.sending.run(func() error { return s.settleSent(ctx) })
+	if s.isDue = s.homesChanged.Swap(false) || s.isDue || time.Since(s.sweptAt) >= cleanInterval; !s.isDue {
+		return err
+	}
+	return errors.Join(err, s.sweeping.run(func() error {
+		err := s.sweep(ctx)
+		s.isDue, s.sweptAt = err != nil, time.Now()
+		return err
+	}))
+}
+
+// watchRegions makes a sweep due when a region is added, removed, lost or back. If its log or its bucket was replaced,
+// it may lack any file.
+func (s *sweeper) watchRegions(ctx context.Context) {
+	names := s.regions()
+	found, answering := s.ask(ctx, names, &filespb.LocateRequest{}), make(map[string]bool)
+	isStale := time.Since(s.settledSince) > settledTime || !slices.Equal(slices.Sorted(slices.Values(names)), slices.Sorted(maps.Keys(s.answering)))
+	for _, name := range names {
+		reply := found.replies[name]
+		if answering[name] = reply != nil && !reply.GetStorageFailed(); answering[name] {
+			generation := reply.GetGeneration() + " " + strings.Join(reply.GetZones(), " ")
+			isStale = isStale || generation != s.generations[name]
+			s.generations[name] = generation
+		}
+	}
+	if isStale {
+		clear(s.settled)
+		s.settledSince = time.Now()
+	}
+	s.isDue, s.answering = s.isDue || isStale || !maps.Equal(answering, s.answering), answering
+}
+
+// settleSent settles the uploads that have been sent, and removes them from the unsent ones. A standby usually has
+// fetched them with their message by then.
+func (s *sweeper) settleSent(ctx context.Context) error {
+	unsent, err := listIDs(ctx, s.cfg.Bucket, unsentDir)
+	if err != nil {
+		return s.bucketError(err)
+	}
+	var sent []string
+	for some := range slices.Chunk(unsent, maxLocated) {
+		uses, err := s.uses(ctx, some...)
+		if err != nil {
+			return err
+		}
+		for _, u := range uses {
+			sent = append(sent, u.GetId())
+		}
+	}
+	slices.Sort(sent)
+	return s.eachFile(ctx, slices.Compact(sent), func(x *findings) error {
+		if isDone, err := s.settle(ctx, x); !isDone {
+			return err
+		}
+		return s.bucketError(s.cfg.Bucket.Remove(ctx, unsentDir+x.id))
+	})
+}
+
+// sweep settles all files that this region keeps or has cached.
+func (s *sweeper) sweep(ctx context.Context) error {
+	ids, err := listIDs(ctx, s.cfg.Bucket, fileDir, copyDir)
+	if err != nil {
+		return s.bucketError(err)
+	}
+	var unsettled []string
+	current := make(map[string]homes) // by owner
+	for _, id := range ids {
+		known, isSettled := s.settled[id]
+		if _, ok := current[known.owner]; isSettled && !ok {
+			if current[known.owner], err = s.homesOf(ctx, known.owner); err != nil {
+				return err
+			}
+		}
+		if !isSettled || known.homes != current[known.owner] {
+			delete(s.settled, id)
+			unsettled = append(unsettled, id)
+		}
+	}
+	return s.eachFile(ctx, unsettled, func(x *findings) error {
+		owner, err := s.homesOf(ctx, x.owner())
+		if err != nil {
+			return err
+		}
+		isDone, err := s.settle(ctx, x)
+		s.resultMu.Lock()
+		defer s.resultMu.Unlock()
+		for name := range x.failures { // so that its next answer starts another sweep
+			s.answering[name] = false
+		}
+		if isDone && s.staysSettled(x, owner) && len(s.settled) < maxSettled {
+			s.settled[x.id] = settledFile{x.owner(), owner}
+		}
+		return err
+	})
+}
+
+// staysSettled reports whether a file is where it belongs, and only a deletion in this region's log, a change of its
+// owner's regions or one that watchRegions notices can change that.
+func (s *sweeper) staysSettled(x *findings, owner homes) bool {
+	self, keepers := s.cfg.Region, s.keepers(x, owner)
+	return len(x.uses[self]) > 0 && len(keepers) > 0 && x.holdings[self].GetIsKept() == slices.Contains(keepers, self) &&
+		!slices.ContainsFunc(keepers, func(name string) bool { return !x.holdings[name].GetIsKept() || !owner.has(name, x.id) })
+}
+
+// eachFile locates files, and calls visit for each of them, in parallel. It continues after a failure of visit, and
+// returns the first one.
+func (f *Files) eachFile(ctx context.Context, ids []string, visit func(*findings) error) (failure error) {
+	for some := range slices.Chunk(ids, maxLocated) {
+		found, err := f.locate(ctx, some...)
+		if err != nil {
+			return err
+		}
+		var visiting errgroup.Group
+		visiting.SetLimit(maxSettling)
+		for _, x := range found {
+			visiting.Go(func() error { return visit(x) })
+		}
+		if err := visiting.Wait(); failure == nil {
+			failure = err
+		}
+	}
+	return failure
+}
+
+// listIDs returns the files of which some folders of a bucket have any object, sorted.
+func listIDs(ctx context.Context, b Bucket, dirs ...string) (ids []string, err error) {
+	for _, dir := range dirs {
+		for o, err := range b.List(ctx, dir) {
+			if err != nil {
+				return nil, err
+			}
+			if id := strings.TrimSuffix(strings.TrimPrefix(o.Name, dir), infoSuffix); HomeOf(id) != "" {
+				ids = append(ids, id)
+			}
+		}
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids), nil
+}
