@@ -71,6 +71,11 @@ func (s *Server) reject(id uint64, q request, r denial) *wire.Error {
 
 // Authenticate implements api.Server.
 func (s *Server) Authenticate(ctx context.Context, token string) (api.Caller, *wire.Error) {
+	if c := s.cutOff.Load(); c != nil { // the node would not learn of revocations
+		e := unavailable(0, cutOffReason)
+		e.RetryMS = c.retryDelay(s.rules.Load().Limits.ReconnectsPerSecond).Milliseconds()
+		return api.Caller{}, e
+	}
 	identity, scope, err := s.checkToken(ctx, token)
 	switch {
 	case errors.Is(err, auth.ErrInvalid), errors.Is(err, auth.ErrExpired), errors.Is(err, errRevoked):

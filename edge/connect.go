@@ -105,7 +105,7 @@ func (s *Server) routeAway(conn connection, entry entryPoint, h *clientHello, on
 		}()
 		relay, err := s.cfg.Links.Relay(ctx, h.home, link.EntryPoint{Node: s.cfg.Node, Nearest: entry.nearest}, h.msg)
 		var c *link.CloseError
-		isClosed := errors.As(err, &c)
+		isClosed := errors.As(err, &c) && !c.Draining // if no node of the region takes clients, its standby may soon
 		serving := h.home
 		if err != nil && !isClosed {
 			s.log.Info("cannot relay the client to its home region", "user", h.identity.User, "home", h.home, "err", err)

@@ -14,6 +14,7 @@
 //     cursor on.
 //   - A slow client does not delay other clients, and all clients together use bounded memory.
 //   - A large room does not delay other rooms, and is refused before them when it overloads the node.
+//   - A node that cannot reach the leader of a shard for longer than an election takes has no clients, and is not ready.
 //   - An idle connection needs one blocked goroutine and no buffer.
 //
 // # Left to others

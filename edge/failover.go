@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"math/rand/v2"
-	"slices"
 	"time"
 
 	"github.com/parley-chat/parley/edge/auth"
@@ -89,33 +88,4 @@ func (s *Server) homeUnavailable(re uint64, what string) *wire.Error {
 // cannot reach home, and this region, the standby of home, has not taken over yet.
 func (s *Server) isUnserved(home string, entry entryPoint) bool {
 	return entry.region != s.region.Name() && entry.region != home && s.region.IsStandbyOf(home)
-}
-
-// sendToOtherRegions makes all clients connect to other regions. It is for a region whose log has no leader for a long time.
-func (s *Server) sendToOtherRegions() {
-	s.mu.Lock()
-	clients := s.clientsLocked()
-	s.mu.Unlock()
-	others := slices.DeleteFunc(s.cfg.RegionURLs(), func(p wire.Place) bool { return p.Name == s.region.Name() })
-	for _, k := range clients {
-		go k.goAway(&wire.Goaway{Reason: "this region cannot serve its users now", RetryMS: minReconnectDelay.Milliseconds(), Regions: others}) // ends with the connection
-		if !retry.Sleep(s.ctx, reconnectInterval) {
-			return
-		}
-	}
-}
-
-// watchQuorum calls sendToOtherRegions when a shard has had no leader for standbyAfter, and then once in that time until the
-// shard has one. It ends with the server.
-func (s *Server) watchQuorum(standbyAfter time.Duration) {
-	for since := time.Now(); retry.Sleep(s.ctx, time.Second); {
-		hasLeader := !slices.ContainsFunc(s.hub.shards, func(r *shardReader) bool { return !r.hasFeed() })
-		if hasLeader {
-			since = time.Now()
-		} else if time.Since(since) >= standbyAfter {
-			s.log.Warn("the region's log has no leader: sending clients to other regions", "after", standbyAfter)
-			s.sendToOtherRegions()
-			since = time.Now()
-		}
-	}
 }

@@ -95,7 +95,10 @@ func (s *Server) readHello(conn connection, entry entryPoint) (h clientHello, er
 		msg = resolveCookie(conn, hello, msg)
 		ctx, cancel := context.WithTimeout(s.ctx, requestTimeout)
 		defer cancel()
-		refusal := s.authenticate(ctx, &h)
+		refusal := s.refuseCutOff(&h)
+		if refusal == nil {
+			refusal = s.authenticate(ctx, &h)
+		}
 		if refusal == nil {
 			refusal = s.findHome(ctx, &h, entry)
 		}

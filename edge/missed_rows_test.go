@@ -68,7 +68,7 @@ func TestClientsReconnectWhenANodeMissedRows(t *testing.T) {
 		for _, s := range c.Region.Shards() {
 			shards = append(shards, region.Shard{ShardClient: &cuttableShard{s, cut, mended}})
 		}
-		c.Region = region.New(c.Region.Name(), shards, nil)
+		c.Region, c.ElectionTime = region.New(c.Region.Name(), shards, nil), time.Hour // the clients stay during the cut
 	})
 	ben, _ := n.connect("ben")
 	cyd, _ := n.connect("cyd")
@@ -106,7 +106,7 @@ func TestClientsReconnectWhenANodeMissedRows(t *testing.T) {
 	next[*wire.Pong](cyd)
 }
 
-// A region whose log has no leader sends its clients to the other regions, if it has a standby.
+// A region whose log has no leader sends its clients to the other regions, also without a standby.
 func TestClientsAreSentOnWhileTheLogHasNoLeader(t *testing.T) {
 	t.Parallel()
 	cut := make(chan struct{})
@@ -115,8 +115,7 @@ func TestClientsAreSentOnWhileTheLogHasNoLeader(t *testing.T) {
 		for _, s := range c.Region.Shards() {
 			shards = append(shards, region.Shard{ShardClient: &cuttableShard{s, cut, make(chan struct{})}})
 		}
-		c.Region, c.StandbyAfter = region.New(c.Region.Name(), shards, nil), time.Second
-		c.Region.SetStandby("eu-west")
+		c.Region, c.ElectionTime = region.New(c.Region.Name(), shards, nil), leaderCheckInterval
 		c.RegionURLs = func() []wire.Place {
 			return []wire.Place{{Name: "eu-west", URL: "https://eu-west.example.net"}, {Name: "us-east", URL: "https://us-east.example.net"}}
 		}
@@ -124,6 +123,6 @@ func TestClientsAreSentOnWhileTheLogHasNoLeader(t *testing.T) {
 	ann, _ := n.connect("ann")
 	close(cut)
 	away := next[*wire.Goaway](ann)
-	require.Equal(t, []wire.Place{{Name: "eu-west", URL: "https://eu-west.example.net"}}, away.Regions)
+	require.Contains(t, away.Regions, wire.Place{Name: "eu-west", URL: "https://eu-west.example.net"})
 	require.Equal(t, wire.CloseGoingAway, ann.closed())
 }

@@ -15,18 +15,22 @@ type roamingConn struct {
 	once   sync.Once
 	done   chan struct{}
 
-	isDraining atomic.Bool // this node is draining
+	isDraining atomic.Bool // this node is draining or cut off: the entry point must use another one
 }
 
-// ServeRoaming serves a roaming client of this home region until it disconnects. A draining server refuses the
-// client, so that another node serves it.
+// ServeRoaming serves a roaming client of this home region until it disconnects. A server that drains or is cut off
+// refuses the client, so that another node serves it.
 func (s *Server) ServeRoaming(t *link.RoamingClient) {
 	k := &roamingConn{client: t, done: make(chan struct{})}
 	s.mu.Lock()
-	if s.draining {
+	if s.draining || s.cutOff.Load() != nil {
+		reason := cutOffReason
+		if s.draining {
+			reason = drainReason
+		}
 		s.mu.Unlock()
 		k.isDraining.Store(true)
-		k.close(wire.CloseGoingAway, drainReason)
+		k.close(wire.CloseGoingAway, reason)
 		return
 	}
 	s.roaming[k] = struct{}{}

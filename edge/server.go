@@ -99,9 +99,6 @@ type Config struct {
 	Rules
 	// NoSearch means that the region does not index messages.
 	NoSearch bool
-	// StandbyAfter is how long the region's log may have no leader until clients are sent to other regions. It is used only
-	// if the region has a standby.
-	StandbyAfter time.Duration
 	// ElectionTime is how long a change of leaders may take. 0 means that of a log with the default election timeout.
 	ElectionTime time.Duration
 	// Heartbeat is the interval between pings. A client that is silent for twice that time is disconnected. 0 means
@@ -147,6 +144,7 @@ type Server struct {
 	ctx        context.Context //nolint:containedctx // ends with the server
 	cancel     context.CancelFunc
 	rules      atomic.Pointer[Rules]
+	cutOff     atomic.Pointer[cutOff] // nil while all leaders answer; set with mu held
 	marks      markWriter
 	workers    workers
 	// queuedBytes is what the queues of all sessions hold beyond their shares.
@@ -203,9 +201,7 @@ func New(cfg Config) *Server {
 	}
 	s.background.Go(s.heartbeat)
 	s.background.Go(func() { s.region.WatchFailovers(s.ctx, s.followFailovers) })
-	if cfg.Region.Standby() != "" {
-		s.background.Go(func() { s.watchQuorum(cfg.StandbyAfter) })
-	}
+	s.background.Go(s.watchLeaders)
 	s.background.Go(s.watchLoad)
 	if cfg.Latency != nil {
 		s.background.Go(s.excludeStalledClients)
@@ -244,7 +240,7 @@ func (s *Server) Ready() error {
 			return fmt.Errorf("shard %d of the log has no leader", i)
 		}
 	}
-	return nil
+	return s.checkCutOff()
 }
 
 // Sessions returns the number of sessions: those of users whose home is this region, wherever they are connected.

@@ -276,7 +276,7 @@ func (n *nodeStart) startEdge() {
 	n.edge = edge.New(edge.Config{
 		Region: n.region, Links: n.links, Presence: n.presence, Streams: n.streams, Latency: n.latency, Node: cfg.name, RegionURLs: n.regionURLs, Rules: cfg.rules,
 		Compression: cfg.compression, CheckHealth: func() error { return cmp.Or(n.cluster.CheckHealth(), cfg.clientLimiter.checkLimit()) }, Now: cfg.log.Now, TokenClock: n.cluster.Time, Metrics: n.registry.own,
-		Files: n.files, FilesURL: cfg.filesURL, Downloads: downloadLimit(descriptorLimit()), NoSearch: cfg.noSearch, Notifier: n.notifier, StandbyAfter: cfg.standbyAfter, Logger: cfg.logger,
+		Files: n.files, FilesURL: cfg.filesURL, Downloads: downloadLimit(descriptorLimit()), NoSearch: cfg.noSearch, Notifier: n.notifier, Logger: cfg.logger,
 		ElectionTime: cfg.log.ElectionTime(),
 	})
 	if n.issuer = cfg.rules.Issuer; n.issuer != nil {
