@@ -23,8 +23,10 @@ type Client struct {
 	wake      chan struct{} // wakes the writer; has room for one signal
 	retry     chan struct{} // ends the wait for the next connection; has room for one signal
 	endpoints *endpointList
+	dialer    nodeDialer // unless Config.Dial is set
 
 	// Owned by the goroutine of run.
+	dialPatience       time.Duration  // of the next connection; it doubles if that is not enough
 	refusedToken       string         // the token that the server has refused
 	refusal            error          // why the server has refused it
 	user               string         // this user, as the server knows them
@@ -37,14 +39,15 @@ type Client struct {
 
 	ids atomic.Uint64
 
-	mu      sync.Mutex
-	welcome *wire.Welcome // of the present connection, or nil
-	lastErr error         // why there is no connection
-	online  chan struct{} // closed when there is a connection
-	queue   queue
-	watched map[string]struct{}         // watched users; restored in the next session
-	marked  map[event.Conv]event.Cursor // read marks that the server has not confirmed yet
-	isAway  bool                        // as in the latest Ping
+	mu       sync.Mutex
+	welcome  *wire.Welcome // of the present connection, or nil
+	lastErr  error         // why there is no connection
+	online   chan struct{} // closed when there is a connection
+	queue    queue
+	watched  map[string]struct{}         // watched users; restored in the next session
+	marked   map[event.Conv]event.Cursor // read marks that the server has not confirmed yet
+	isAway   bool                        // as in the latest Ping
+	patience time.Duration               // how long a probe may take: see minPatience
 	// Only the goroutine of run changes convs, and delivered, isStartKnown and hasLeft of each conversation. It holds
 	// mu for that, and reads them without.
 	convs map[event.Conv]*conversation
@@ -66,6 +69,8 @@ func New(cfg Config) (*Client, error) {
 		convs:     make(map[event.Conv]*conversation),
 		watched:   make(map[string]struct{}),
 		marked:    make(map[event.Conv]event.Cursor),
+
+		patience: minPatience, dialPatience: minPatience,
 	}
 	for conv, cursor := range cfg.Cursors {
 		c.convs[conv] = &conversation{id: conv, delivered: cursor, isStartKnown: true}
@@ -133,6 +138,23 @@ func (c *Client) Cursors() map[event.Conv]event.Cursor {
 	return out
 }
 
+// selectNode selects the node for the next connection, after one has ended. It reports whether all have failed, as
+// endpointList.recordFailure does.
+func (c *Client) selectNode(end connectionEnd) (isRoundOver bool) {
+	if end.lasted > 0 {
+		c.endpoints.recordConnection(end.lasted)
+	}
+	switch {
+	case end.lasted == 0 || errors.Is(end.err, errSilent):
+		c.dialer.avoidLatest()
+		return c.endpoints.recordFailure()
+	case end.isSentAway:
+		c.dialer.avoidLatest()
+		c.endpoints.skipNode()
+	}
+	return false
+}
+
 // run makes connections, one after the other, until the client ends.
 func (c *Client) run() {
 	defer close(c.done)
@@ -148,9 +170,9 @@ func (c *Client) run() {
 		}
 		outage := time.Duration(0)
 		if end.lasted > 0 {
-			c.endpoints.recordConnection(end.lasted)
 			lost = time.Now()
-		} else if c.endpoints.recordFailure() {
+		}
+		if c.selectNode(end) {
 			outage = time.Since(lost)
 		}
 		pause := c.cfg.retryDelay(outage) // soon, as long as there are more URLs to try

@@ -12,7 +12,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/region/event"
 )
 
 func TestWaitsAsTheServerAsks(t *testing.T) {
@@ -91,19 +90,6 @@ func TestBackoffStartsAnewAfterSignIn(t *testing.T) {
 	})
 }
 
-// A machine that loses power does not close its connections.
-func TestConnectionWithoutAnAnswerIsReplaced(t *testing.T) {
-	play(t, nil, func(t *testing.T, s *server, c *Client, _ *record) {
-		p, _ := s.welcome(wire.Welcome{HeartbeatMS: time.Hour.Milliseconds()})
-		require.NoError(t, c.Post(wire.Send{Conv: event.NewRoom(), Text: "hi"}, nil))
-		sent := next[*wire.Send](p)
-		start := time.Now()
-		p, _ = s.welcome(wire.Welcome{})
-		require.Less(t, time.Since(start), answerTimeout+5*time.Second)
-		require.Equal(t, sent.Key, next[*wire.Send](p).Key)
-	})
-}
-
 // After the loss of a node, thousands of clients watch again, and the server answers them one after the other.
 func TestConnectionLastsWhileAWatchWaitsForItsAnswer(t *testing.T) {
 	play(t, nil, func(t *testing.T, s *server, c *Client, _ *record) {
@@ -111,7 +97,7 @@ func TestConnectionLastsWhileAWatchWaitsForItsAnswer(t *testing.T) {
 		watched := make(chan error, 1)
 		go func() { watched <- c.Watch(t.Context(), "bob") }()
 		watch := next[*wire.Watch](p)
-		time.Sleep(3 * answerTimeout) // virtual time
+		time.Sleep(3 * maxPatience) // virtual time
 		p.send(&wire.OK{Re: watch.ID})
 		require.NoError(t, <-watched)
 	})

@@ -22,9 +22,6 @@ const (
 	writeTimeout = 10 * time.Second
 	// minSocketDelay and maxSocketDelay bound Config.socketDelay.
 	minSocketDelay, maxSocketDelay = time.Minute, 30 * time.Minute
-	// answerTimeout is how long a connection may be silent while a message waits for its answer. Servers answer within half of
-	// that. Other requests can take longer: a watch waits for its turn.
-	answerTimeout = 20 * time.Second
 	// readLimit bounds one message from a server. A welcome with 200 conversations is much smaller.
 	readLimit = 64 << 20
 )
@@ -44,8 +41,14 @@ type connection struct {
 	reason  string        // the server's explanation for that
 	binary  bool          // frames are protobuf
 
-	mu       sync.Mutex
-	deadline time.Time // for the next frame or ping
+	// isSentAway means that the server has sent a goaway.
+	isSentAway bool
+	// dialPatience is how long each step of opening a WebSocket may take: see dialSocket.
+	dialPatience time.Duration
+	posted       chan struct{} // wakes watchMessages when a message is sent; has room for one signal
+
+	mu      sync.Mutex
+	heardAt time.Time // of the latest frame or ping; zero while handlers run
 }
 
 // connectionEnd describes how a connection has ended.
@@ -54,6 +57,8 @@ type connectionEnd struct {
 	retry  time.Duration // delay that the server has asked for, or 0
 	reason string        // the server's explanation for that
 	lasted time.Duration // time since the welcome; 0 without one
+	// isSentAway means that the server has ended a session with a goaway.
+	isSentAway bool
 	// tokenRefused means that the client ends unless the next token is another one.
 	tokenRefused bool
 }
@@ -68,12 +73,17 @@ func (c *Client) connect(url string) connectionEnd {
 		c.cancel(c.refusal)
 		return connectionEnd{}
 	}
-	l := &connection{c: c, silence: handshakeTimeout}
+	l := &connection{c: c, silence: handshakeTimeout, dialPatience: c.dialPatience, posted: make(chan struct{}, 1)}
 	l.ctx, l.cancel = context.WithCancelCause(c.ctx)
 	defer l.cancel(nil)
+	dialedAt := time.Now()
 	if l.to, err = l.dial(url); err != nil {
+		if errors.Is(err, errSilent) {
+			c.dialPatience = min(2*c.dialPatience, handshakeTimeout)
+		}
 		return connectionEnd{err: fmt.Errorf("cannot connect to %s: %w", url, err)}
 	}
+	c.dialPatience = max(minPatience, 2*time.Since(dialedAt))
 	closed := make(chan struct{})
 	context.AfterFunc(l.ctx, func() {
 		defer close(closed)
@@ -93,6 +103,7 @@ func (c *Client) connect(url string) connectionEnd {
 	c.startSession(url, welcome)
 	var others sync.WaitGroup
 	others.Go(l.write)
+	others.Go(l.watchMessages)
 	if _, isStream := l.to.(*eventStream); isStream {
 		others.Go(func() { l.awaitSocket(url) })
 	}
@@ -105,7 +116,9 @@ func (c *Client) connect(url string) connectionEnd {
 	l.cancel(err)
 	others.Wait()
 	c.endSession()
-	return connectionEnd{err: err, retry: l.retry, reason: l.reason, lasted: max(time.Since(start), 1), tokenRefused: refused}
+	return connectionEnd{
+		err: err, retry: l.retry, reason: l.reason, lasted: max(time.Since(start), 1), isSentAway: l.isSentAway, tokenRefused: refused,
+	}
 }
 
 // errorCause returns the reason why this client has ended the connection, if it has. Otherwise it returns err.
@@ -139,7 +152,7 @@ func (l *connection) awaitSocket(url string) {
 		case <-l.ctx.Done():
 			return
 		}
-		trial := &connection{c: l.c, ctx: l.ctx}
+		trial := &connection{c: l.c, ctx: l.ctx, dialPatience: handshakeTimeout}
 		if to, _, err := trial.dialSocket(url); err == nil {
 			to.close()
 			for !l.c.cancelIfIdle(l, errUnblocked) {
@@ -177,9 +190,16 @@ func (l *connection) dial(url string) (transport, error) {
 }
 
 // dialSocket opens a WebSocket. After an error, isBlocked reports whether a proxy may be the reason.
+//
+// A node that hangs still accepts connections. So the upgrade is given up after dialPatience, plus three times as long as it
+// took to connect, for the round trips of TLS and HTTP.
 func (l *connection) dialSocket(url string) (to transport, isBlocked bool, err error) {
 	ctx, cancel := context.WithTimeout(l.ctx, handshakeTimeout)
 	defer cancel()
+	ctx, giveUp := context.WithCancelCause(ctx)
+	defer giveUp(nil)
+	stalled := time.AfterFunc(l.dialPatience, func() { giveUp(errSilent) })
+	defer stalled.Stop()
 	protocol := wire.SubprotocolJSON
 	if l.c.cfg.Binary {
 		protocol = wire.SubprotocolProto
@@ -192,17 +212,19 @@ func (l *connection) dialSocket(url string) (to transport, isBlocked bool, err e
 	}
 	dial := l.c.cfg.Dial
 	if dial == nil {
-		dial = (&net.Dialer{}).DialContext
+		dial = l.c.dialer.dial
 	} else {
 		d.Proxy = nil
 	}
 	keepOpen := func() bool { return true }
 	isConnected := false
-	d.NetDialContext = func(ctx context.Context, network, addr string) (net.Conn, error) {
-		conn, err := dial(ctx, network, addr)
+	d.NetDialContext = func(dialCtx context.Context, network, addr string) (net.Conn, error) {
+		start := time.Now()
+		conn, err := dial(dialCtx, network, addr)
 		if isConnected = err == nil; isConnected {
+			stalled.Reset(l.dialPatience + 3*time.Since(start))
 			// The upgrade does not observe ctx: without this, Close would wait for it.
-			keepOpen = context.AfterFunc(l.ctx, func() { _ = conn.Close() })
+			keepOpen = context.AfterFunc(ctx, func() { _ = conn.Close() })
 		}
 		return conn, err
 	}
@@ -212,6 +234,8 @@ func (l *connection) dialSocket(url string) (to transport, isBlocked bool, err e
 		if resp != nil {
 			_ = resp.Body.Close()
 			err = fmt.Errorf("HTTP %s: %w", resp.Status, err)
+		} else if ctx.Err() != nil {
+			err = context.Cause(ctx)
 		}
 		return nil, ctx.Err() == nil && isConnected && mayBeBlocked(resp), err
 	}
@@ -238,7 +262,6 @@ func (l *connection) handshake(token string) (*wire.Welcome, error) {
 		switch f := f.(type) {
 		case *wire.Welcome:
 			l.silence = 2 * time.Duration(f.HeartbeatMS) * time.Millisecond
-			l.extendDeadline()
 			l.to.onPing(l.extendDeadline)
 			return f, nil
 		case *wire.Error:
@@ -255,6 +278,7 @@ func (l *connection) handshake(token string) (*wire.Welcome, error) {
 // handleGoaway stores the retry delay and the regions in a goaway frame.
 func (l *connection) handleGoaway(f *wire.Goaway) {
 	l.retry, l.reason = time.Duration(f.RetryMS)*time.Millisecond, f.Reason
+	l.isSentAway = true
 	if l.c.cfg.Roam && len(f.Regions) > 0 {
 		l.c.endpoints.setRegions("", f.Regions)
 	}
@@ -264,28 +288,26 @@ func (l *connection) handleGoaway(f *wire.Goaway) {
 func (l *connection) extendDeadline() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.deadline = time.Now().Add(l.silence)
-	l.to.setReadDeadline(l.deadline)
+	l.heardAt = time.Now()
+	l.to.setReadDeadline(l.heardAt.Add(l.silence))
 }
 
-// expectAnswer shortens the read deadline to answerTimeout. So the client soon replaces a connection whose node has vanished
-// without closing it. The caller sends the message afterwards, because the answer extends the deadline again.
-func (l *connection) expectAnswer() {
+// stopListening records that handlers run, until the next extendDeadline.
+func (l *connection) stopListening() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if at := time.Now().Add(answerTimeout); at.Before(l.deadline) {
-		l.deadline = at
-		l.to.setReadDeadline(at)
-	}
+	l.heardAt = time.Time{}
 }
 
 // receive reads one frame. It reports and skips frames that cannot be decoded.
 func (l *connection) receive() (wire.ServerFrame, error) {
 	for {
+		l.extendDeadline()
 		msg, err := l.to.read()
 		if err != nil {
 			return nil, err
 		}
+		l.stopListening()
 		if l.binary {
 			if msg, err = wire.ServerText(msg); errors.Is(err, wire.ErrUnknown) {
 				continue // a frame of a later version
@@ -312,7 +334,6 @@ func (l *connection) read() error {
 		if err != nil {
 			return err
 		}
-		l.extendDeadline()
 		if goaway, ok := f.(*wire.Goaway); ok {
 			l.handleGoaway(goaway)
 		}
@@ -338,7 +359,10 @@ func (l *connection) write() {
 		r, wait := l.c.next(l)
 		if r != nil {
 			if r.isMessage() {
-				l.expectAnswer()
+				select {
+				case l.posted <- struct{}{}:
+				default:
+				}
 			}
 			if err := l.send(r.msg); err != nil {
 				l.cancel(fmt.Errorf("write: %w", err))

@@ -7,6 +7,7 @@
 //   - Post and Send repeat a message, with the same idempotency key, until the server answers. Messages of one
 //     conversation are accepted in the order given. Read marks are repeated until the server has them.
 //   - A gap, repetition or wrong order on a connection is reported to Handlers.Violation and repaired from history.
+//   - A node that is silent while a message waits gets a ping, and is left for another if it does not answer that either.
 //   - The client waits as long as the server asks before it sends or connects again.
 //   - No handler is called after Close.
 //
@@ -19,6 +20,6 @@
 //
 // # Ownership
 //
-// One goroutine connects, reads, and calls all handlers. It owns the conversations. Another one writes. Client.mu guards
-// the queue and what other goroutines read. It is never held during network I/O or handler calls.
+// One goroutine connects, reads, and calls all handlers. It owns the conversations. Another one writes, and a third probes.
+// Client.mu guards the queue and what other goroutines read. It is never held during network I/O or handler calls.
 package client

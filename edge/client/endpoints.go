@@ -84,6 +84,15 @@ func (l *endpointList) recordConnection(d time.Duration) {
 	}
 }
 
+// skipNode selects the next configured URL after a session, unless the client is in another region.
+func (l *endpointList) skipNode() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if _, isRoaming := l.currentLocked(); !isRoaming {
+		l.next = (l.next + 1) % len(l.configured)
+	}
+}
+
 // moveTo selects a URL for the next connection, because it is nearer: a configured one, or that of another region.
 func (l *endpointList) moveTo(url string) {
 	l.mu.Lock()

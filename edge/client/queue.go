@@ -35,8 +35,9 @@ type request struct {
 	notBefore time.Time  // not sent earlier
 	// isThrottled requests wait while the server has asked for a pause. These are messages and pages.
 	isThrottled bool
-	isInFlight  bool // sent on this connection and not answered
-	wasSent     bool // sent at least once
+	isInFlight  bool      // sent on this connection and not answered
+	wasSent     bool      // sent at least once
+	sentAt      time.Time // the latest time
 	// answer is called once, by the goroutine of run, unless the request is given up.
 	answer func(wire.ServerFrame, error)
 }
@@ -86,7 +87,7 @@ func (q *queue) next(now time.Time) (r *request, wait time.Duration) {
 			}
 			q.sending[r.conv] = true
 		}
-		r.isInFlight, r.wasSent = true, true
+		r.isInFlight, r.wasSent, r.sentAt = true, true, now
 		if r.id == 0 {
 			q.list = slices.Delete(q.list, i, i+1)
 		}

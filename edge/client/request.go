@@ -65,6 +65,9 @@ func (c *Client) next(l *connection) (*request, time.Duration) {
 func (c *Client) handleAnswer(f wire.ServerFrame) {
 	c.mu.Lock()
 	r := c.queue.takeAnswered(f)
+	if r != nil && r.isMessage() && time.Since(r.sentAt) < probeAfter {
+		c.patience = minPatience
+	}
 	c.mu.Unlock()
 	c.wakeWriter() // requests that waited for this answer may be sent now
 	if r == nil || r.answer == nil {

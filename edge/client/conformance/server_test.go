@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -20,6 +21,8 @@ const (
 	eu   = "eu-west.k3fa"
 	// patience is how long a client may take for a step.
 	patience = 30 * time.Second
+	// never is the pongDelay of a node that hangs.
+	never time.Duration = -1
 )
 
 type frame = map[string]any
@@ -111,10 +114,11 @@ func messageEvent(origin string, seq int) frame {
 
 // peer is the server's end of a connection.
 type peer struct {
-	server *server
-	ws     *websocket.Conn
-	frames chan frame
-	mu     sync.Mutex // held while writing
+	server    *server
+	ws        *websocket.Conn
+	frames    chan frame
+	mu        sync.Mutex   // held while writing
+	pongDelay atomic.Int64 // how long the answer to a ping takes, as a time.Duration
 }
 
 func (p *peer) read() {
@@ -127,7 +131,12 @@ func (p *peer) read() {
 		}
 		switch f["t"] {
 		case "ping":
-			p.send(frame{"t": "pong", "re": f["id"]})
+			pong := func() { p.send(frame{"t": "pong", "re": f["id"]}) }
+			if delay := time.Duration(p.pongDelay.Load()); delay == 0 {
+				pong()
+			} else if delay != never {
+				time.AfterFunc(delay, pong)
+			}
 		case "history":
 			p.send(p.server.page(f))
 		case "mark", "typing":

@@ -115,6 +115,32 @@ var situations = map[string]func(*testing.T, *server, *client){
 		require.GreaterOrEqual(t, time.Since(at), 200*time.Millisecond)
 		require.Equal(t, us+":4", cursor)
 	},
+	"leaves a node that hangs": func(t *testing.T, s *server, c *client) {
+		p, _ := s.welcome()
+		c.write(frame{"send": frame{"conv": conv, "text": "hello"}})
+		first := p.next("send")
+		p.pongDelay.Store(int64(never))
+		at := time.Now()
+		p, _ = s.welcome()
+		require.Less(t, time.Since(at), 10*time.Second, "the target is 4 s, on a machine that is not busy")
+		again := p.next("send")
+		require.Equal(t, first["key"], again["key"])
+		p.sent(again, 4)
+		c.writes("sent", us+"/4")
+	},
+	"stays with a node that answers pings while a message waits": func(t *testing.T, s *server, c *client) {
+		p, _ := s.welcome()
+		p.pongDelay.Store(int64(500 * time.Millisecond))
+		c.write(frame{"send": frame{"conv": conv, "text": "hello"}})
+		waiting := p.next("send")
+		select {
+		case <-s.peers:
+			require.FailNow(t, "the client has reconnected")
+		case <-time.After(4200 * time.Millisecond): // longer than it waits for a node that hangs
+		}
+		p.sent(waiting, 4)
+		c.writes("sent", us+"/4")
+	},
 	"connects again when the server says": func(t *testing.T, s *server, _ *client) {
 		p, hello := s.accept()
 		at := time.Now()

@@ -5,18 +5,25 @@
 // it measures the round trips to the other regions, and moves to one that is clearly nearer. On an event stream it regularly
 // tries a WebSocket, and continues on that.
 //
+// If nothing arrives while a send waits for its answer, it probes the node with a ping, and reconnects if that stays silent too.
+//
 // States: "connecting" (until welcome), "online", "waiting" (until retryAt), and "closed" (by close(), or because the token is
 // not valid).
 
 import { ServerClock } from './clock.mjs';
 import { isCookie } from './cookie.mjs';
 import { isNearer, Places } from './places.mjs';
-import { Transport } from './transport.mjs';
+import { OPEN_WITHIN, Transport } from './transport.mjs';
 
 const PING_EVERY = 15_000;
 const PING_FIRST = 400; // between the first few pings, which measure the server's clock
 const PING_FIRST_COUNT = 4;
 const ANSWER_WITHIN = 10_000; // for any frame after a ping, and for welcome after connecting
+const PROBE_AFTER = 1000; // of silence while a send is unanswered
+// For any frame after a probe: enough for a link that takes a second each way. It doubles with each connection that is given up,
+// so that a slower link or an overloaded node causes no loop. A send that is answered within PROBE_AFTER resets it.
+const PATIENCE_LEAST = 2500;
+const PATIENCE_MOST = 20_000;
 const RETRY_FIRST = 500;
 const RETRY_LONGEST = 30_000;
 const RETRY_SHARE = 1 / 4; // of the time without a connection, so that clients return soon after a short outage
@@ -62,6 +69,9 @@ export class Connection {
     this.socket = null;
     this.timers = new Map(); // name -> timer
     this.requests = new Map(); // id -> {resolve, reject}
+    this.sends = new Map(); // id of an unanswered send -> local time at which it was sent
+    this.patience = PATIENCE_LEAST;
+    this.openWithin = Infinity; // ms for a WebSocket to open, where one has opened before
     this.nextId = 1;
     this.homeEvery = HOME_EVERY;
     this.rtt = null; // round trips to send with the next ping: region -> ms
@@ -77,7 +87,19 @@ export class Connection {
       this.#wait(error.message); // the browser refuses connections to this URL
       return;
     }
-    socket.onopen = () => this.#hello();
+    const openedAt = this.env.now();
+    socket.onopen = () => {
+      this.#clear('open');
+      this.openWithin = socket.isStream ? Infinity : Math.max(PATIENCE_LEAST, 2 * (this.env.now() - openedAt));
+      this.#hello();
+    };
+    // A node that hangs still accepts connections. The next attempt waits longer, and can fall back to an event stream.
+    if (this.openWithin < OPEN_WITHIN) {
+      this.#timer('open', this.openWithin, () => {
+        this.openWithin = Infinity;
+        this.#wait('the region does not answer');
+      });
+    }
     this.#use(socket);
   }
 
@@ -131,7 +153,25 @@ export class Connection {
     const id = this.nextId++;
     return new Promise((resolve, reject) => {
       this.requests.set(id, { resolve, reject });
+      if (frame.t === 'send') {
+        this.sends.set(id, this.env.now());
+        if (this.sends.size === 1) this.#watchSends();
+      }
       this.socket.send(JSON.stringify({ ...frame, id }));
+    });
+  }
+
+  // watchSends starts to measure the silence anew, if a send is unanswered. A node answers a ping at once, also while the send
+  // waits for an election.
+  #watchSends() {
+    this.#clear('probe');
+    if (this.sends.size === 0) return;
+    this.#timer('probe', PROBE_AFTER, () => {
+      this.#timer('probe', this.patience, () => {
+        this.patience = Math.min(PATIENCE_MOST, 2 * this.patience);
+        this.#wait('the region has gone silent');
+      });
+      this.#ping();
     });
   }
 
@@ -148,6 +188,11 @@ export class Connection {
 
   #receive(frame) {
     if (this.state === 'online') this.#clear('answer');
+    if (this.sends.size > 0) {
+      if (this.sends.has(frame.re) && this.env.now() - this.sends.get(frame.re) < PROBE_AFTER) this.patience = PATIENCE_LEAST;
+      this.sends.delete(frame.re);
+      this.#watchSends();
+    }
     if (frame.t === 'goaway') {
       // The server closes the connection next. If it does not, the client does.
       this.leaving = frame;
@@ -378,6 +423,7 @@ export class Connection {
     }
     const requests = [...this.requests.values()];
     this.requests.clear();
+    this.sends.clear();
     for (const { reject } of requests) reject(new RequestError({ code: 'lost', message: `The connection was lost: ${reason}` }));
   }
 

@@ -3,7 +3,7 @@
 
 import { EventStream } from './event_stream.mjs';
 
-const OPEN_WITHIN = 5000; // ms for a WebSocket; some proxies never answer
+export const OPEN_WITHIN = 5000; // ms for a WebSocket; some proxies never answer
 
 export class Transport {
   // base is the base URL of a node or region. env.WebSocket may be missing, as in Node.js 20. With canStream: false, onclose is

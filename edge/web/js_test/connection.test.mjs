@@ -83,6 +83,73 @@ test('a node gone silent is left after an unanswered ping', async () => {
   assert.ok(t.net.all.length > 1);
 });
 
+// sending is a tab that has just sent a message, on a connection whose first pings are answered.
+async function sending() {
+  const t = await Tab.start();
+  await t.open();
+  t.pong = async () => {
+    for (const { id } of t.socket.take('ping')) await t.socket.frame({ t: 'pong', re: id });
+  };
+  t.send = async () => {
+    await t.time.pass(2000);
+    await t.pong();
+    t.client.send(CONV, { text: 'hello' });
+    await settle();
+  };
+  await t.send();
+  return t;
+}
+
+test('an unanswered send leads to a probe, and then to another connection within 4 s', async () => {
+  const t = await sending();
+  for (const seq of [4, 5]) { // the second hang costs no more than the first
+    const hung = t.socket;
+    const [{ key }] = hung.take('send');
+    await t.time.pass(1000);
+    assert.equal(hung.take('ping').length, 1);
+    await t.time.pass(2500);
+    assert.deepEqual([hung.closed, t.client.connection.state], [true, 'waiting']);
+    await t.time.pass(500);
+    await t.online();
+    assert.equal((await t.socket.answer('send', { t: 'sent', conv: CONV, origin: US, seq, ts: seq, n: 0 })).key, key);
+    await t.send();
+  }
+});
+
+test('a link that takes a second each way is kept while a send waits', async () => {
+  const t = await sending();
+  for (let i = 0; i < 10; i++) {
+    await t.time.pass(3000);
+    await t.pong();
+  }
+  assert.deepEqual([t.net.all.length, t.client.connection.state], [1, 'online']);
+});
+
+test('an overloaded node gets more time after each reconnect', async () => {
+  const t = await sending();
+  for (const silence of [3500, 6000]) {
+    await t.time.pass(silence - 1);
+    assert.equal(t.client.connection.state, 'online');
+    await t.time.pass(501);
+    await t.online();
+  }
+  for (let i = 0; i < 3; i++) {
+    await t.time.pass(8000);
+    await t.pong();
+  }
+  assert.deepEqual([t.net.all.length, t.client.connection.state], [3, 'online']);
+});
+
+test('a WebSocket that does not open is given up early, but only once', async () => {
+  const t = await Tab.start();
+  await t.socket.drop();
+  await t.time.pass(500 + 2500 + 1000);
+  assert.deepEqual(t.net.all.map(({ closed }) => closed), [true, true, false]);
+  await t.time.pass(3500);
+  await t.online();
+  assert.deepEqual([t.net.all.length, t.client.connection.state], [3, 'online']);
+});
+
 test('the clock trusts the shortest round trip', () => {
   const clock = new ServerClock();
   clock.add(1000, 1200, 6150); // lopsided: the true offset is 5000
@@ -142,7 +209,7 @@ test('a region that does not answer is left for another, and returned to when it
   await t.time.pass(35_000);
   assert.equal(t.hosts().length, 3, 'as long as it is not ready, nothing changes');
   t.ready = true;
-  await t.time.pass(10_000);
+  await t.time.pass(6000);
   assert.deepEqual(t.hosts().slice(3), ['us-east']);
   await t.online('us-east');
   assert.deepEqual([t.connection.state, t.connection.places.away], ['online', false]);
