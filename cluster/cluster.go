@@ -21,6 +21,7 @@ import (
 	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/transport"
 	"github.com/parley-chat/parley/region/transport/rpc"
 )
@@ -249,7 +250,11 @@ func isOtherRecovery(own commitlog.LogID, n gossip.Node) bool {
 	return own.FirstOrigin != "" && n.FirstOrigin != "" && (supersedes(own, logIDOf(n)) || supersedes(logIDOf(n), own))
 }
 
-// findLeader asks all present voters in parallel whether they lead a shard, and returns the first that does.
+// askAgainAfter is how long findLeader waits before it asks a voter again that does not lead.
+const askAgainAfter = 100 * time.Millisecond
+
+// findLeader asks all present voters in parallel whether they lead a shard, and returns the first that does. While it
+// waits for one that is silent, such as a former leader that hangs, it asks the others again. It fails if this node is elected.
 func (c *Cluster) findLeader(ctx context.Context, shard int) (string, error) {
 	var own commitlog.LogID
 	if log := c.currentLog(); log != nil {
@@ -257,8 +262,15 @@ func (c *Cluster) findLeader(ctx context.Context, shard int) (string, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.leaderTimeout()/5)
 	defer cancel()
+	if local, err := c.localShard(shard); err == nil {
+		go func() { // ends with ctx
+			if _, err := local.WaitLeadership(ctx); err == nil {
+				cancel()
+			}
+		}()
+	}
 	nodes := c.cfg.Members.Nodes()
-	asked, leaders := 0, make(chan string, len(nodes))
+	asked, leaders := 0, make(chan string, 2*len(nodes))
 	for _, n := range nodes {
 		if !n.Voter || n.Name == c.cfg.Node || isOtherRecovery(own, n) {
 			continue
@@ -270,11 +282,16 @@ func (c *Cluster) findLeader(ctx context.Context, shard int) (string, error) {
 		asked++
 		go func() { // ends with ctx
 			r := region.Shard{ShardClient: &remoteShard{node: n.Name, client: client, shard: uint32(shard)}} //nolint:gosec // a small number
-			if _, err := r.LastRow(ctx); err != nil {
+			_, err := r.LastRow(ctx)
+			if err != nil {
 				leaders <- ""
-				return
 			}
-			leaders <- n.Name
+			for err != nil && retry.Sleep(ctx, askAgainAfter) {
+				_, err = r.LastRow(ctx)
+			}
+			if err == nil {
+				leaders <- n.Name
+			}
 		}()
 	}
 	for range asked {

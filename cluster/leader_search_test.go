@@ -175,6 +175,33 @@ func TestRequestsSurviveStaleLeaderHint(t *testing.T) {
 	require.NoError(t, <-answered)
 }
 
+// hungVoter is a voter that answers nothing.
+type hungVoter struct {
+	clusterpb.UnimplementedNodeServer
+}
+
+// Ask implements the service.
+func (hungVoter) Ask(ctx context.Context, _ *querypb.AskRequest) (*querypb.AskReply, error) {
+	<-ctx.Done()
+	return nil, ctx.Err()
+}
+
+func TestSearchFindsANewLeaderWhileTheFormerOneHangs(t *testing.T) {
+	next := &voter{}
+	b, _ := serve(t, "b", hungVoter{})
+	c, _ := serve(t, "c", next)
+	s := shardAmongVoters(t, b, c)
+	s.cluster.cfg.Log.ElectionTimeout = time.Minute // the search would wait that long for b
+	go func() {
+		for next.asked.Load() < 2 && retry.Sleep(t.Context(), time.Millisecond) {
+		}
+		next.leads.Store(true)
+	}()
+	name, err := s.cluster.findLeader(t.Context(), 0)
+	require.NoError(t, err)
+	require.Equal(t, "c", name)
+}
+
 // Requests follow a leader that has restarted at another address.
 func TestRequestsFollowALeaderToAnotherAddress(t *testing.T) {
 	v := &voter{}
