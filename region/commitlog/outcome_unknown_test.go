@@ -1,6 +1,8 @@
 package commitlog
 
 import (
+	"errors"
+	"slices"
 	"testing"
 
 	"github.com/hashicorp/raft"
@@ -22,6 +24,12 @@ func (u silentTransport) AppendEntries(id raft.ServerID, to raft.ServerAddress, 
 	size := int64(0)
 	for _, e := range args.Entries {
 		size += int64(len(e.Data))
+		if name, _ := u.v.promotionOnlyFor.Load().(string); name != "" && name != string(id) && e.Type == raft.LogConfiguration {
+			promoted := raft.Server{Suffrage: raft.Voter, ID: raft.ServerID(name), Address: raft.ServerAddress(name)}
+			if slices.Contains(raft.DecodeConfiguration(e.Data).Servers, promoted) {
+				return errors.New("lost")
+			}
+		}
 	}
 	for most := u.v.largest.Load(); size > most && !u.v.largest.CompareAndSwap(most, size); most = u.v.largest.Load() {
 	}

@@ -195,8 +195,10 @@ func (s *Shard) startRaft(ctx context.Context, cfg Config, number int, dir strin
 			return err
 		}
 	}
+	var votes votingTransport
 	if cfg.Peers != nil {
-		s.transport = &batchingTransport{cfg.Peers.Transport(number, s.bootstrappedAt), store}
+		votes.Transport = cfg.Peers.Transport(number, s.bootstrappedAt)
+		s.transport = &batchingTransport{&votes, store}
 	}
 	if !hasState && len(plan.Voters) > 0 {
 		var all raft.Configuration
@@ -207,8 +209,11 @@ func (s *Shard) startRaft(ctx context.Context, cfg Config, number int, dir strin
 			return err
 		}
 	}
-	if s.raft, err = raft.NewRaft(c, fsm{s, snapshots}, store, store, snapshots, s.transport); err != nil || cfg.isOwnerKnown {
+	if s.raft, err = raft.NewRaft(c, fsm{s, snapshots}, store, store, snapshots, s.transport); err != nil {
 		return err
+	}
+	if votes.raft.Store(s.raft); cfg.isOwnerKnown {
+		return nil
 	}
 	if err := checkVoter(cfg, s.raft.GetConfiguration().Configuration()); err != nil {
 		return errors.Join(err, s.raft.Shutdown().Error())

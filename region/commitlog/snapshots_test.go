@@ -36,9 +36,10 @@ type voters struct {
 	links map[string]*raft.InmemTransport // of running voters
 	logs  map[string]*Log
 
-	unannouncedFrom atomic.Uint64                  // leaders do not announce the commit of entries from this one on, unless it is 0
-	largest         atomic.Int64                   // size of the largest request that a leader has sent
-	change          func(name string, cfg *Config) // changes the configuration of a voter before its start; may be nil
+	unannouncedFrom  atomic.Uint64                  // leaders do not announce the commit of entries from this one on, unless it is 0
+	promotionOnlyFor atomic.Value                   // a name: other followers receive no change of the voters that gives it a vote
+	largest          atomic.Int64                   // size of the largest request that a leader has sent
+	change           func(name string, cfg *Config) // changes the configuration of a voter before its start; may be nil
 }
 
 // voter implements Peers for one voter.

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hashicorp/raft"
 	"github.com/stretchr/testify/require"
 )
 
@@ -45,16 +46,39 @@ func TestVoterWithoutDiskRejoinsSafely(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, []Voter{{"n1", true}, {"n2", true}, {"n3", false}}, now)
 	v.admit("n3")
-	for _, l := range v.logs { // Raft gives no vote to a candidate whose promotion it has not seen
-		require.Eventually(t, func() bool {
-			known, err := l.Shards()[0].Voters()
-			return err == nil && slices.Contains(known, Voter{"n3", true})
-		}, time.Minute, time.Millisecond)
-	}
 	v.stop(v.leader().shard.name)
 	v.say(5)
 	v.holds(v.lead("n3").Reader)
 	require.NotZero(t, s.LastEntry())
+}
+
+// The leader fails when only it and the promoted voter have the promotion. The third voter must vote for a node that it
+// knows as a non-voter.
+func TestLeaderIsElectedAfterAPromotionThatOneVoterLacks(t *testing.T) {
+	t.Parallel()
+	v := newVoters(t)
+	v.say(5)
+	v.stop("n3")
+	require.NoError(t, os.RemoveAll(filepath.Join(v.dir, "n3")))
+	v.start("n3")
+	v.say(1)
+	v.promotionOnlyFor.Store("n3")
+	v.admit("n3")
+	var informed []string
+	for _, name := range []string{"n1", "n2"} {
+		known, err := v.logs[name].Shards()[0].Voters()
+		require.NoError(t, err)
+		if slices.Contains(known, Voter{"n3", true}) {
+			informed = append(informed, name)
+		}
+	}
+	require.Len(t, informed, 1, "only the leader")
+	v.links[informed[0]].DisconnectAll() // so that it cannot hand over
+	v.stop(informed[0])
+	require.Eventually(t, func() bool { return v.logs["n3"].Shards()[0].raft.State() == raft.Leader }, time.Minute, time.Millisecond)
+	v.promotionOnlyFor.Store("")
+	v.say(5)
+	v.holds(v.leader().Reader)
 }
 
 // Operators can add and remove voters, including the leader.
