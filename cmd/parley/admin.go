@@ -18,32 +18,50 @@ func controlWAN(mux *http.ServeMux, network *wan.WAN) {
 
 // wanChange is the request of admin wan.
 type wanChange struct {
-	From  string        `json:"from"`
-	To    string        `json:"to"`
-	Cut   bool          `json:"cut,omitempty"`
-	Reset bool          `json:"reset,omitempty"`
-	Delay time.Duration `json:"delay,omitempty"`
+	From    string        `json:"from"`
+	To      string        `json:"to"`
+	Cut     bool          `json:"cut,omitempty"`
+	Reset   bool          `json:"reset,omitempty"`
+	Delay   time.Duration `json:"delay,omitempty"`
+	OneWay  bool          `json:"one_way,omitempty"` // with Cut
+	Isolate string        `json:"isolate,omitempty"` // a region, instead of the other fields
 }
 
 func (c wanChange) apply(network *wan.WAN) error {
 	switch {
+	case c.Isolate != "":
+		return network.Isolate(c.Isolate)
+	case c.Cut && c.OneWay:
+		return network.CutOneWay(c.From, c.To)
 	case c.Cut:
 		return network.Cut(c.From, c.To)
+	case c.isResetOfAll():
+		network.ResetAll()
+		return nil
 	case c.Reset:
 		return network.Reset(c.From, c.To)
 	}
 	return network.SetDelay(c.From, c.To, c.Delay)
 }
 
+func (c wanChange) isResetOfAll() bool { return c.Reset && c.From == "" && c.To == "" }
+
 // String describes the change.
 func (c wanChange) String() string {
+	link := c.From + " and " + c.To
 	switch {
+	case c.Isolate != "":
+		return c.Isolate + ": cut off from all other regions"
+	case c.Cut && c.OneWay:
+		return link + ": cut, one way"
 	case c.Cut:
-		return "cut"
+		return link + ": cut"
+	case c.isResetOfAll():
+		return "all links: initial delays restored"
 	case c.Reset:
-		return "initial delays restored"
+		return link + ": initial delays restored"
 	}
-	return fmt.Sprintf("delay of %s, one way", c.Delay)
+	return fmt.Sprintf("%s: delay of %s, one way", link, c.Delay)
 }
 
 func newAdmin() *cobra.Command {
@@ -73,28 +91,39 @@ from the file that PARLEY_CREDENTIAL_FILE names, or from the variable PARLEY_CRE
 func newWan(admin *string) *cobra.Command {
 	var change wanChange
 	c := &cobra.Command{
-		Use:   "wan --from REGION --to REGION (--delay 200ms | --cut | --reset)",
-		Short: "Change the emulated network between two regions of parley dev",
+		Use:   "wan (--from REGION --to REGION (--delay 200ms | --cut | --reset) | --isolate REGION | --reset)",
+		Short: "Change the emulated network between the regions of parley dev",
 		Long: `Change the emulated network between two regions of parley dev. --delay sets the one-way delay from the first region to the other. --cut blocks
-both directions. --reset undoes a cut and restores the initial delays, in both directions.`,
+both directions, or with --one-way only that one. Traffic then takes a detour through a third region. --isolate cuts all links of a region.
+--reset undoes cuts and restores the initial delays: between two regions, or without --from and --to between all.`,
 		Example: `  parley admin wan --from us-east --to eu-west --delay 200ms
   parley admin wan --from us-east --to eu-west --cut
-  parley admin wan --from us-east --to eu-west --reset`,
+  parley admin wan --isolate eu-west
+  parley admin wan --reset`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			given := 0
-			for _, flag := range []string{"delay", "cut", "reset"} {
+			for _, flag := range []string{"delay", "cut", "isolate", "reset"} {
 				if cmd.Flags().Changed(flag) {
 					given++
 				}
 			}
-			if given != 1 {
-				return usagef("want one of --delay, --cut and --reset")
+			switch {
+			case given != 1:
+				return usagef("want one of --delay, --cut, --isolate and --reset")
+			case change.OneWay && !change.Cut:
+				return usagef("--one-way: want it with --cut")
+			case cmd.Flags().Changed("isolate"):
+				if change.Isolate == "" || change.From != "" || change.To != "" {
+					return usagef("--isolate: want a region, and neither --from nor --to")
+				}
+			case (change.From == "" || change.To == "") && !change.isResetOfAll():
+				return usagef("want the two regions of a link in --from and --to")
 			}
 			if _, err := callAdmin[struct{}](cmd.Context(), *admin, "/wan", change); err != nil {
 				return err
 			}
-			_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s and %s: %s\n", change.From, change.To, change)
+			_, err := fmt.Fprintln(cmd.OutOrStdout(), change)
 			return err
 		},
 	}
@@ -104,6 +133,7 @@ both directions. --reset undoes a cut and restores the initial delays, in both d
 	f.DurationVar(&change.Delay, "delay", 0, "one-way delay from the first region to the other")
 	f.BoolVar(&change.Cut, "cut", false, "block all traffic, in both directions")
 	f.BoolVar(&change.Reset, "reset", false, "undo a cut and restore the initial delays")
-	requireFlags(c, "from", "to")
+	f.BoolVar(&change.OneWay, "one-way", false, "with --cut: block only the traffic from the first region to the other")
+	f.StringVar(&change.Isolate, "isolate", "", "cut all links of a `REGION`")
 	return c
 }

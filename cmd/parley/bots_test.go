@@ -77,10 +77,10 @@ func TestBotKeepsItsTokenAfterAMoveAndALostLog(t *testing.T) {
 	}
 	deploys := bot(1, "deploys") // the name is free, also in the other region
 
-	d.admin(wanChange{From: "us-east", To: "eu-west", Cut: true})
+	d.admin(wanChange{Isolate: "eu-west"})
 	status, _ = d.api(1, ada, "DELETE", "bots/alerts", "")
 	require.Equal(t, http.StatusNoContent, status)
-	d.admin(wanChange{From: "us-east", To: "eu-west", Reset: true})
+	d.admin(wanChange{Reset: true})
 	for region := range d.Regions {
 		answers(region, alerts, http.StatusUnauthorized)
 		answers(region, deploys, http.StatusOK)

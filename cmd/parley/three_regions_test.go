@@ -263,7 +263,7 @@ func testCrowdedRooms(t *testing.T, d *devProcess) {
 	t.Logf("480 messages in %v; heard after %v (median), %v (99 %%)", time.Since(start).Round(time.Millisecond), delays[len(delays)/2], delays[len(delays)*99/100])
 }
 
-// A link is cut until both sides have accepted 300 more messages. Then all nodes are killed while users talk, and
+// A region is cut off until both sides have accepted 300 more messages. Then all nodes are killed while users talk, and
 // started again. No acknowledged message is lost or duplicated.
 func TestNothingIsLostAfterCutAndKill(t *testing.T) {
 	t.Parallel()
@@ -276,13 +276,13 @@ func TestNothingIsLostAfterCutAndKill(t *testing.T) {
 	c := gather(t, 12, 2, d.connect)
 	c.talk(c.times(5))
 
-	d.admin(wanChange{From: d.Regions[0].Name, To: d.Regions[1].Name, Cut: true})
+	d.admin(wanChange{Isolate: d.Regions[1].Name})
 	var accepted [3]atomic.Int64 // by region
 	c.talk(func(room, person int) bool {
 		accepted[person%3].Add(1)
 		return accepted[0].Load() > 300 && accepted[1].Load() > 300
 	})
-	d.admin(wanChange{From: d.Regions[0].Name, To: d.Regions[1].Name, Reset: true})
+	d.admin(wanChange{Reset: true})
 	c.agree(t)
 
 	var said atomic.Int64

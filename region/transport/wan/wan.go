@@ -115,6 +115,28 @@ func (w *WAN) Reset(a, b string) error {
 	return nil
 }
 
+// Isolate cuts a region off from all others.
+func (w *WAN) Isolate(region string) error {
+	if err := w.checkRegion(region); err != nil {
+		return err
+	}
+	for key, r := range w.routes {
+		if (key.from == region) != (key.to == region) {
+			r.setCut()
+		}
+	}
+	w.cfg.Logger.Info("emulated network: isolated", "region", region)
+	return nil
+}
+
+// ResetAll is Reset for all pairs of regions.
+func (w *WAN) ResetAll() {
+	for _, r := range w.routes {
+		r.reset()
+	}
+	w.cfg.Logger.Info("emulated network: reset")
+}
+
 func (w *WAN) routesBetween(a, b string) (forward, backward *route, err error) {
 	if err := errors.Join(w.checkRegion(a), w.checkRegion(b)); err != nil {
 		return nil, nil, err
