@@ -15,8 +15,8 @@ import (
 )
 
 // A standby serves the users of a lost region. It alone decides when: the leader of its first shard records in the log
-// that a region does not answer, and later that the region is back and has caught up. All other regions ask the standby for
-// its decisions. So regions differ only while they cannot reach the standby.
+// that a region answers neither directly nor through a detour, and later that it is back and has caught up. All other
+// regions ask the standby for its decisions. So regions differ only while they cannot reach the standby.
 //
 // The lost region may only be cut off, and continue to serve clients that reach it. Both regions then write events under
 // their own origins. These are exchanged when the link is back, like those of any two regions.
@@ -41,6 +41,9 @@ type RegionInfo struct {
 	Failovers   []*logpb.Failover // the regions whose standby it is
 	Version     uint32            // of the entries that its log writes, as last known; 0 if unknown
 	AnsweredAt  time.Time         // the time of its latest answer; before that, when the link began
+	// ReroutedAt is when the path to it last changed, or the present time while a detour remains to be tried. A request
+	// that began earlier and got no answer says nothing about the region.
+	ReroutedAt time.Time
 	// Reachable has the regions that it reaches, each with the lost regions whose users are served there.
 	Reachable map[string][]string
 }
@@ -266,7 +269,8 @@ type watchedRegion struct {
 	region     *Region
 	name       string
 	answeredAt time.Time // when the region last answered
-	isSilent   bool      // it has not answered the latest check
+	askedAt    time.Time // when the latest check began
+	isSilent   bool      // it has not answered that check
 	// remoteRows and localRows are the last rows of both regions' logs at the first answer of the lost region, by shard. Each
 	// region must have read those of the other one before the users return. Nil while the region does not answer.
 	remoteRows, localRows []uint64
@@ -284,26 +288,36 @@ func newWatchedRegion(r *Region, name string) *watchedRegion {
 
 // shouldServe reports whether this region should serve the users of w. isServing says whether it serves them now.
 func (w *watchedRegion) shouldServe(ctx context.Context, isServing bool, maxSilence time.Duration) bool {
-	if !isServing && w.isSilent && time.Since(w.answeredAt) >= maxSilence {
+	if !isServing && w.isSilent && w.isLost(maxSilence) {
 		w.isSilent = false // the next call asks the region again, in case this one's result is not recorded
 		return true
 	}
 	timeout := min(max(time.Until(w.answeredAt.Add(maxSilence)), minCheckTimeout), maxCheckTimeout, maxSilence)
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+	w.askedAt = time.Now()
 	at, err := w.region.others.Positions(ctx, w.name) // needs a leader of each shard there
 	w.isSilent = err != nil
 	if err != nil {
 		w.remoteRows, w.localRows = nil, nil
-		return isServing || time.Since(w.answeredAt) >= maxSilence
+		return isServing || w.isLost(maxSilence)
 	}
 	w.answeredAt = time.Now()
 	return isServing && !w.hasCaughtUp(ctx, at)
 }
 
+// isLost reports whether the region, which has not answered the latest check, has been silent for maxSilence, and that
+// check has used the best path that there is.
+func (w *watchedRegion) isLost(maxSilence time.Duration) bool {
+	return time.Since(w.answeredAt) >= maxSilence && !w.region.others.Info(w.name).ReroutedAt.After(w.askedAt)
+}
+
 // nextCheck returns the delay until the next call of shouldServe.
 func (w *watchedRegion) nextCheck(maxSilence time.Duration) time.Duration {
-	return min(failoverInterval, max(time.Until(w.answeredAt.Add(maxSilence)), 0))
+	if left := time.Until(w.answeredAt.Add(maxSilence)); left > 0 {
+		return min(failoverInterval, left)
+	}
+	return max(time.Until(w.askedAt.Add(pendingInterval)), 0) // checks may fail at once while a detour is being tried
 }
 
 // hasCaughtUp reports whether each region has read the rows that the other one had at the first answer of the lost region.
