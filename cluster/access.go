@@ -113,6 +113,10 @@ func claimedSender(m any) (region, node string) {
 		return m.GetRegion(), ""
 	case *linkpb.CompareRequest:
 		return m.GetRegion(), ""
+	case *linkpb.ProbeRequest:
+		return m.GetRegion(), ""
+	case *linkpb.TunnelRequest:
+		return m.GetRegion(), ""
 	case *linkpb.RelayedFrames:
 		return m.GetEntryPoint().GetRegion(), m.GetEntryPoint().GetNode()
 	}

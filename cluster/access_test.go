@@ -43,6 +43,7 @@ func guard(t *testing.T) *startGuardedPort {
 	server := rpc.NewServer(access.Check)
 	clusterpb.RegisterNodeServer(server, nodeServer{})
 	linkpb.RegisterRegionServer(server, linkpb.UnimplementedRegionServer{})
+	linkpb.RegisterDetourServer(server, detourServer{})
 	presencepb.RegisterPeopleServer(server, peopleServer{})
 	p := newPort(l, access, logger)
 	g.address, g.raft = l.Addr().String(), &raftLayer{portListener: newPortListener(l.Addr()), bootstrappedAt: func() int64 { return 0 }}
@@ -129,6 +130,13 @@ func TestPeersAreServedByTheirCertificates(t *testing.T) {
 				stream, err := linkpb.NewRegionClient(conn).Read(t.Context(), &linkpb.ReadRequest{Region: region})
 				require.NoError(t, err)
 				_, err = stream.Recv()
+				check(want, err)
+				_, err = linkpb.NewDetourClient(conn).Probe(t.Context(), &linkpb.ProbeRequest{Region: region})
+				check(want, err)
+				tunnel, err := linkpb.NewDetourClient(conn).Tunnel(t.Context())
+				require.NoError(t, err)
+				require.NoError(t, tunnel.Send(&linkpb.TunnelRequest{Region: region, To: "ap-south"}))
+				_, err = tunnel.Recv()
 				check(want, err)
 			}
 			told, err := presencepb.NewPeopleClient(conn).Tell(t.Context())
@@ -240,4 +248,16 @@ func TestDialledPeerMustProveItsName(t *testing.T) {
 	conn, err := transport.Expect(network, "us-east", "us-east-1").Dial(t.Context(), g.address)
 	require.NoError(t, err)
 	require.NoError(t, conn.Close())
+}
+
+// detourServer reads the first message of a tunnel, which Access checks.
+type detourServer struct {
+	linkpb.UnimplementedDetourServer
+}
+
+func (s detourServer) Tunnel(stream linkpb.Detour_TunnelServer) error {
+	if _, err := stream.Recv(); err != nil {
+		return err
+	}
+	return s.UnimplementedDetourServer.Tunnel(stream)
 }

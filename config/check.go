@@ -45,6 +45,7 @@ func (r *reader) check(c *Config) {
 	r.checkAdvertised(c)
 	r.checkVoters(c)
 	r.checkLinks(c)
+	r.checkDetours(c)
 	r.checkStandby(c)
 	r.checkZones(c)
 	r.checkKeys(c.Auth.Keys)

@@ -18,6 +18,7 @@ type Config struct {
 	Gossip  Gossip              `yaml:"gossip"`
 	Log     Log                 `yaml:"log"`
 	Links   map[string][]string `yaml:"links"` // peer addresses in each other region, tried in turn
+	Detours Detours             `yaml:"detours"`
 	// Standby is the region that serves this region's users while this region is lost, or "" for none.
 	Standby string `yaml:"standby"`
 	// StandbyAfter is after how long without an answer a region counts as lost. Its standby then serves its users, and new
@@ -258,6 +259,7 @@ type Limits struct {
 func defaults() *Config {
 	return &Config{
 		StandbyAfter: 10 * time.Second,
+		Detours:      Detours{Enabled: true},
 
 		Admin:         Admin{Listen: "127.0.0.1:9080"},
 		Log:           Log{Shards: 4, ElectionTimeout: 600 * time.Millisecond, Keep: 7 * 24 * time.Hour, PurgeWithin: 24 * time.Hour, FinalizeAfter: 24 * time.Hour, Format: LogText, Level: "info"},

@@ -33,6 +33,7 @@ func TestMinimalConfigurationHasDefaults(t *testing.T) {
 	require.Equal(t, &Config{
 		Region: "us-east", Node: "us-east-1", DataDir: filepath.Join(dir, "data"),
 		StandbyAfter: 10 * time.Second,
+		Detours:      Detours{Enabled: true},
 
 		Edge:          Edge{Listen: "127.0.0.1:8080", Advertise: "http://127.0.0.1:8080"},
 		Admin:         Admin{Listen: "127.0.0.1:9080"},
@@ -69,6 +70,7 @@ links:  { eu-west: ["203.0.113.7:7946"], ap-south: ["198.51.100.9:7946", "[2001:
 search: false
 standby: eu-west
 standby_after: 20s
+detours: { enabled: false, via: [us-east] }
 zones: { eu: [eu-west, eu-central] }
 notifications: { push_key_file: push.key, contact: ops@example.net, push_hosts: ["push.example.net:8443"], content: false, smtp: { url: "smtps://parley@mail.example.net", secret_file: mail, from: chat@example.net, after: 1h }, webhook: { url: "https://example.net/notify", secret_file: hook } }
 auth:   { keys: [ { id: k1, alg: HS256, secret_file: /secret } ], leeway: 1m, oidc: { issuer: "https://accounts.example.net", client_id: parley, secret_file: client, scopes: [email], user_claim: email, audiences: [chat], session_life: 24h,
@@ -98,7 +100,7 @@ func TestEveryKey(t *testing.T) {
 		Store:   Store{URL: "postgres://parley@db.example.net/parley", UnflushedBytes: 5_000_000},
 		Backup:  Backup{To: "s3://backups/us-east", Every: 6 * time.Hour, Keep: 48 * time.Hour, Endpoint: "https://s3.example.net", CredentialsFile: at("s3")},
 		Export:  []ExportTarget{{Name: "data", URL: "kafkas://parley@a.example.net:9093,b.example.net:9093", Topic: "chat", SecretFile: at("kafka"), CAFile: at("kafka.pem")}},
-		Standby: "eu-west", StandbyAfter: 20 * time.Second,
+		Standby: "eu-west", StandbyAfter: 20 * time.Second, Detours: Detours{Via: []string{"us-east"}},
 		Zones: map[string][]string{"eu": {"eu-west", "eu-central"}},
 		Files: Files{To: at("files"), FileBytes: 1000, UserBytes: 3_000_000, Types: []string{"image/*", "application/pdf"}, CopyBytes: 2_000_000, CDNURL: "https://files.example.net"},
 		Notifications: Notifications{

@@ -221,7 +221,10 @@ func (s *Server) closeRelayed(conn client, err error) error {
 		conn.close(c.Code, c.Reason)
 		return err
 	}
-	const reason = "your home region cannot be reached"
+	reason := "your home region cannot be reached"
+	if errors.Is(err, link.ErrRerouted) {
+		reason = "the path to your home region has changed"
+	}
 	_ = conn.write([]*message{{frame: &wire.Goaway{Reason: reason, RetryMS: s.reconnectMS(), Regions: s.cfg.RegionURLs()}}}) // the close frame has the reason too
 	conn.close(wire.CloseGoingAway, reason)
 	return err

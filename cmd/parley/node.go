@@ -58,6 +58,7 @@ type nodeConfig struct {
 	adminRules      *adminRules          // of the admin listener; nil for the rules of one without credentials
 	control         func(*http.ServeMux) // adds actions to the admin listener; may be nil
 	links           map[string][]string  // the other regions' peer addresses
+	detours         link.Detours         // which regions may carry the traffic between two others
 	zones           map[string][]string  // those whose rooms the region may hold, with their regions
 	standby         string               // the region that serves this one's users while it is lost, or ""
 	standbyAfter    time.Duration        // after how long without an answer a region counts as lost
@@ -96,6 +97,7 @@ type node struct {
 	cluster          *cluster.Cluster
 	disk             diskSpeed
 	links            *link.Links
+	linkService      *link.Service // serves other regions after startEdge
 	region           *region.Region
 	store            *store.Store     // nil without a database
 	backups          *backup.Schedule // nil without backups
@@ -153,7 +155,6 @@ type nodeStart struct {
 	notReady    prometheus.Collector // the metric parley_ready with the value 0, until startEdge
 	lateClients *lateHandler         // set by startEdge
 	lateAdmin   *lateHandler         // set when the cluster is starting, and by startEdge
-	linkService *link.Service        // serves other regions after startEdge
 	streams     *api.Peers
 }
 
@@ -226,7 +227,10 @@ func (n *nodeStart) startCluster(ctx context.Context) (err error) {
 // startRegion connects the region to others, and starts the readers of its log.
 func (n *nodeStart) startRegion(ctx context.Context) (err error) {
 	cfg := n.cfg
-	if n.links, err = link.New(link.Config{Peers: cfg.links, Network: cfg.network, Now: cfg.log.Now, OnCut: n.beginLinkOutage, AwayAfter: cfg.standbyAfter, Logger: cfg.logger}); err != nil {
+	if n.links, err = link.New(link.Config{
+		Peers: cfg.links, Detours: cfg.detours, Network: cfg.network, Now: cfg.log.Now,
+		OnCut: n.beginLinkOutage, OnDetour: n.beginDetour, AwayAfter: cfg.standbyAfter, Logger: cfg.logger,
+	}); err != nil {
 		return err
 	}
 	n.cluster.UseRegionClocks(ctx, n.links.Clocks)
@@ -285,6 +289,7 @@ func (n *nodeStart) startEdge() {
 	n.presence.Start(n.cluster.Conn, n.links.Conn, n.edge)
 	n.report.SetSources(n.reportSources(*cfg))
 	n.linkService.Open(n.region, n.edge)
+	n.linkService.CarryDetours(n.links)
 	n.links.Follow(n.region, n.cluster.WaitLeadership)
 	n.startBackground(cfg.standbyAfter, cfg.logger)
 	n.signIn.Store(&cfg.signIn)
@@ -325,6 +330,11 @@ func (n *node) misrouted() []report.MisroutedNetwork {
 // beginLinkOutage records an incident that may explain slow minutes, until restored is called.
 func (n *node) beginLinkOutage(region string) (restored func()) {
 	return n.latency.BeginIncident("link cut", region+" does not answer")
+}
+
+// beginDetour is like beginLinkOutage, for a link that takes a detour.
+func (n *node) beginDetour(region, via string) (ended func()) {
+	return n.latency.BeginIncident("detour", "to "+region+" via "+via)
 }
 
 // beginDatabaseOutage is like beginLinkOutage, for the region's database.

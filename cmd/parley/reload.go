@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge"
+	"github.com/parley-chat/parley/region/link"
 	"github.com/parley-chat/parley/region/transport"
 )
 
@@ -109,7 +110,9 @@ func (r *reloader) useRules(next *config.Config, files *configFiles) []string {
 	r.config.Links, r.config.Auth, r.config.Limits, r.config.Edge.Origins, r.config.Export = next.Links, next.Auth, next.Limits, next.Edge.Origins, next.Export
 	r.config.Users, r.config.Zones = next.Users, next.Zones
 	r.node.region.SetZones(r.config.HeldZones()) // r.config has the storage in use
-	return []string{"links", "zones", "export", "auth.", "limits.", "users.", "edge.origins", "admin.credentials_file", "admin.read_credentials_file", "admin.hosts"}
+	r.node.links.SetDetours(detoursOf(next))
+	r.config.Detours = next.Detours
+	return []string{"links", "detours.", "zones", "export", "auth.", "limits.", "users.", "edge.origins", "admin.credentials_file", "admin.read_credentials_file", "admin.hosts"}
 }
 
 // useConnections applies the log level, certificates, and the addresses and keys of gossip. It returns the names of the settings, or prefixes of them.
@@ -147,6 +150,11 @@ func (r *reloader) useConnections(next *config.Config, files *configFiles) []str
 // rulesOf returns the rules for clients in a configuration.
 func rulesOf(c *config.Config, f *configFiles) edge.Rules {
 	return edge.Rules{Verifier: f.verifier, Issuer: f.issuer, Limits: edge.Limits(c.Limits), Origins: c.Edge.Origins, Directory: c.Users.Directory}
+}
+
+// detoursOf returns the rules for detours in a configuration.
+func detoursOf(c *config.Config) link.Detours {
+	return link.Detours{Disabled: !c.Detours.Enabled, Via: c.Detours.Via}
 }
 
 // certificate returns the node's certificate for clients.

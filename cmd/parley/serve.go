@@ -133,7 +133,7 @@ func serve(ctx context.Context, c *config.Config, load func() (*config.Config, e
 		name: c.Node, log: shards, prepare: prepare,
 		voters: c.Log.Voters, members: members, client: l.client, clientLimiter: limiter, peer: l.peer, admin: l.admin, metrics: l.metrics,
 		adminRules: adminRulesOf(c, f, logger),
-		standby:    c.Standby, standbyAfter: c.StandbyAfter, zones: c.HeldZones(),
+		standby:    c.Standby, standbyAfter: c.StandbyAfter, zones: c.HeldZones(), detours: detoursOf(c),
 		links: c.Links, network: f.peers, url: url, rules: rulesOf(c, f), compression: c.Edge.Compression,
 		store: c.Store.URL, maxBacklogBytes: c.Store.UnflushedBytes, keepContent: c.Log.Keep, purgeWithin: c.Log.PurgeWithin, finalizeAfter: c.Log.FinalizeAfter, signIn: signInPage(c.Auth), logger: logger,
 		exports:    f.exports,

@@ -44,13 +44,14 @@ type stageNode struct {
 // stage has three regions. A test can damage their nodes, disks, clocks, certificates and links. Each node has its
 // own small disk. The last two nodes start later, if at all.
 type stage struct {
-	t        testing.TB
-	dir      string
-	port     int
-	nodes    []*stageNode
-	lines    []*line // between us-east and eu-west
-	database string  // of us-east
-	joined   bool    // sa-east is linked
+	t         testing.TB
+	dir       string
+	port      int
+	nodes     []*stageNode
+	lines     []*line // between us-east and eu-west
+	database  string  // of us-east
+	joined    bool    // sa-east is linked
+	noDetours bool
 }
 
 // disk is the size of a node's disk, as an option of mount.
@@ -131,6 +132,9 @@ func (s *stage) configure() {
 			voters = "us-east-1, us-east-2, us-east-3"
 			more = fmt.Sprintf("gossip: { listen: %q, join: [%q, %q] }\nstore: { url: %q, unflushed_bytes: %d }\n",
 				s.address(3000, i), s.address(3000, 0), s.address(3000, 1), s.database, 2<<20)
+		}
+		if s.noDetours {
+			more += "detours: { enabled: false }\n"
 		}
 		text := fmt.Sprintf(`
 region: %[1]s

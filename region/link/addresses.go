@@ -117,6 +117,14 @@ func (r *addressRotation) count() int {
 	return len(r.addresses)
 }
 
+// fromConnected returns the addresses in their order, starting with that of the latest connection.
+func (r *addressRotation) fromConnected() []string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	first := max(slices.Index(r.addresses, r.address), 0)
+	return slices.Concat(r.addresses[first:], r.addresses[:first])
+}
+
 // setAddresses replaces the addresses. It closes a connection to an address that was removed.
 func (r *addressRotation) setAddresses(addresses []string) {
 	r.mu.Lock()

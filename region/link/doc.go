@@ -4,6 +4,9 @@
 // For each other region and shard, one reader follows the log there, from the position in this region's log. It writes the
 // rows for this region in one entry with the new position. Without a valid position, the regions reconcile first.
 //
+// All calls to a region go through its router (router.go), which probes the direct link. If that is broken or slow, the
+// router takes a detour: a third region copies the bytes of the connection (tunnel_service.go).
+//
 // # Guarantees
 //
 //   - An interrupted reader continues without losing or duplicating events.
@@ -11,6 +14,8 @@
 //     region has them.
 //   - A region that has lost its log gets back the events that other regions have.
 //   - A broken link is detected within 5 s, and retried until it works. Until then requests fail with ErrUnavailable.
+//   - If a permitted third region reaches both ends of a broken link, a detour is in use within 5 s. It has one hop, and
+//     TLS and the checks of certificates remain between its ends. Traffic returns when the link has been good for a while.
 //
 // # Left to others
 //
@@ -18,5 +23,6 @@
 //
 // # Ownership
 //
-// Links owns its connections and readers. Close ends them. A Service has no state of its own.
+// Links owns its connections and readers. Close ends them. A Service only counts its tunnels. Links.mu is locked
+// before peer.mu, and path.mu last.
 package link

@@ -29,6 +29,10 @@ type Config struct {
 	// OnCut is called when this node cannot read another region's log any more. The function that it returns is
 	// called when the link works again. OnCut may be nil.
 	OnCut func(region string) (restored func())
+	// OnDetour is called when this node begins to reach a region through another one. The function that it returns is
+	// called when that ends. OnDetour may be nil.
+	OnDetour func(region, via string) (ended func())
+	Detours  Detours
 	// AwayAfter is how long a region must not answer until new users are registered without asking it.
 	AwayAfter time.Duration
 	Logger    *slog.Logger
@@ -42,6 +46,7 @@ type Links struct {
 	region     *region.Region // set by Follow, with leadership
 	leadership region.LeadershipFunc
 	peers      map[string]*peer // by region; the map is replaced as a whole, and never changed
+	detours    Detours
 	closed     bool
 }
 
@@ -52,7 +57,7 @@ func New(cfg Config) (*Links, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	l := &Links{cfg: cfg}
+	l := &Links{cfg: cfg, detours: cfg.Detours}
 	if err := l.SetAddresses(cfg.Peers); err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
@@ -89,7 +94,7 @@ func (l *Links) replacePeers(addresses map[string][]string) (removed []*peer, er
 		if peers[name] = l.peers[name]; peers[name] != nil {
 			continue
 		}
-		p, err := newPeer(name, peerAddresses, l.cfg)
+		p, err := newPeer(name, peerAddresses, l)
 		if err != nil {
 			return added, err
 		}
@@ -102,8 +107,7 @@ func (l *Links) replacePeers(addresses map[string][]string) (removed []*peer, er
 	}
 	for name, p := range l.peers {
 		if peers[name] != nil {
-			p.addresses.setAddresses(addresses[name])
-			p.relayAddresses.setAddresses(addresses[name])
+			p.conn.setAddresses(addresses[name])
 		} else {
 			removed = append(removed, p)
 		}
@@ -161,7 +165,7 @@ func (l *Links) allPeers() map[string]*peer {
 // IsUnreachable reports whether no address of a region answers. A cut is detected when this node next needs the region.
 func (l *Links) IsUnreachable(region string) bool {
 	p := l.allPeers()[region]
-	return p != nil && p.addresses.isUnreachable()
+	return p != nil && p.conn.isUnreachable()
 }
 
 // Close ends all links.
@@ -340,10 +344,11 @@ func (l *Links) Info(name string) region.RegionInfo {
 	if p == nil {
 		return region.RegionInfo{}
 	}
+	reroutedAt := p.conn.reroutedAt()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	info := p.info
-	info.AnsweredAt = p.greetedAt
+	info.AnsweredAt, info.ReroutedAt = p.greetedAt, reroutedAt
 	return info
 }
 

@@ -8,32 +8,25 @@ import (
 	"sync"
 	"time"
 
-	"google.golang.org/grpc"
-
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/slo"
-	"github.com/parley-chat/parley/region/transport"
-	"github.com/parley-chat/parley/region/transport/rpc"
 )
 
 // peer is another region.
 type peer struct {
-	name      string
-	log       *slog.Logger
-	addresses *addressRotation
-	// relayAddresses dials the connections for relays.
-	relayAddresses *addressRotation
-	now            func() time.Time
-	onCut          func(region string) (restored func())
-	clock          slo.Clock // how far the clock of the node that answers is ahead of this node's
-	conn           *grpc.ClientConn
-	client         linkpb.RegionClient
-	ctx            context.Context //nolint:containedctx // ends with the link to the region
-	cancel         context.CancelFunc
-	running        sync.WaitGroup
+	name    string
+	log     *slog.Logger
+	now     func() time.Time
+	onCut   func(region string) (restored func())
+	clock   slo.Clock // how far the clock of the node that answers is ahead of this node's
+	conn    *router
+	client  linkpb.RegionClient
+	ctx     context.Context //nolint:containedctx // ends with the link to the region
+	cancel  context.CancelFunc
+	running sync.WaitGroup
 
 	mu        sync.Mutex
 	relayConn *relayConn           // for the next relay; nil before the first one
@@ -48,21 +41,22 @@ type peer struct {
 	changed   chan struct{}        // closed and replaced when one of these fields changes
 }
 
-func newPeer(name string, addresses []string, cfg Config) (*peer, error) {
+func newPeer(name string, addresses []string, l *Links) (*peer, error) {
 	if len(addresses) == 0 {
 		return nil, fmt.Errorf("link to %s: no address, want one at least", name)
 	}
-	r := &addressRotation{network: transport.Expect(cfg.Network, name, ""), addresses: addresses}
-	conn, err := rpc.Dial(r, name)
+	cfg := l.cfg
+	ctx, cancel := context.WithCancel(context.Background())
+	conn, err := newRouter(ctx, l, name, addresses)
 	if err != nil {
+		cancel()
 		return nil, fmt.Errorf("link to %s: %w", name, err)
 	}
 	p := &peer{
-		name: name, log: cfg.Logger.With("link", name), addresses: r, relayAddresses: &addressRotation{network: cfg.Network, addresses: addresses},
+		name: name, log: cfg.Logger.With("link", name), ctx: ctx, cancel: cancel,
 		now: cfg.Now, onCut: cfg.OnCut, conn: conn, client: linkpb.NewRegionClient(conn),
 		greetedAt: time.Now(), reading: make(map[int]bool), alarms: make(map[string]time.Time), changed: make(chan struct{}),
 	}
-	p.ctx, p.cancel = context.WithCancel(context.Background())
 	p.running.Go(p.watchURL)
 	p.running.Go(p.watchVersion)
 	return p, nil
@@ -74,7 +68,8 @@ func (p *peer) close() error {
 	p.mu.Lock()
 	last := p.relayConn
 	p.mu.Unlock()
-	err := errors.Join(p.conn.Close(), p.retireRelayConn(last))
+	err := p.retireRelayConn(last)
+	p.conn.close()
 	p.running.Wait()
 	return err
 }
@@ -94,11 +89,15 @@ func (p *peer) watchURL() {
 	delays, isConnected := newDelays(), false
 	for p.ctx.Err() == nil {
 		wait := greetInterval
-		start := time.Now()
+		start, route := time.Now(), p.conn.route()
 		reply, err := p.greet(p.ctx)
 		switch {
 		case err == nil:
-			p.update(func() { p.url, p.roundTrip = reply.GetUrl(), smoothRoundTrip(p.roundTrip, time.Since(start)) })
+			p.update(func() {
+				if p.url = reply.GetUrl(); route.via == "" { // a detour says nothing about the distance
+					p.roundTrip = smoothRoundTrip(p.roundTrip, time.Since(start))
+				}
+			})
 			delays.Reset()
 			if len(reply.GetFailovers()) > 0 || reply.GetStandby() != "" {
 				wait = standbyGreetInterval
@@ -111,7 +110,7 @@ func (p *peer) watchURL() {
 		default:
 			wait = delays.NextBackOff()
 		}
-		retry.Sleep(p.ctx, wait)
+		retry.Sleep(route.replaced, wait)
 	}
 }
 
@@ -184,7 +183,7 @@ func (p *peer) sendGreeting(ctx context.Context, q *linkpb.GreetRequest) (*linkp
 func (p *peer) isAway(minSilence time.Duration) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.addresses.isUnreachable() && time.Since(p.greetedAt) >= minSilence
+	return p.conn.isUnreachable() && time.Since(p.greetedAt) >= minSilence
 }
 
 // update calls change, which changes fields guarded by mu, and wakes the callers of waitUntil.
@@ -234,7 +233,7 @@ func (p *peer) waitUntil(ctx context.Context, holds func() bool) error {
 // whileReachable returns a context for a request to the region, which ends with the link at the latest. If the region
 // cannot be reached, it returns an error at once.
 func (p *peer) whileReachable(ctx context.Context) (context.Context, context.CancelFunc, error) {
-	if p.addresses.isUnreachable() {
+	if p.conn.isUnreachable() {
 		return nil, nil, fmt.Errorf("%w: region %s cannot be reached", region.ErrUnavailable, p.name)
 	}
 	ctx, cancel := context.WithCancel(ctx)

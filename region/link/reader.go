@@ -61,10 +61,16 @@ func (r *reader) read(ctx context.Context) {
 	r.lastUp, r.hasWarned = time.Now(), false
 	defer r.markRestored()
 	for ctx.Err() == nil {
-		start := time.Now()
+		start, route := time.Now(), r.peer.conn.route()
 		wasUp, err := r.follow(ctx)
 		if ctx.Err() != nil {
 			return
+		}
+		if route != r.peer.conn.route() { // resume on the new path at once
+			if delays.Reset(); wasUp {
+				r.lastUp = time.Now()
+			}
+			continue
 		}
 		if status.Code(err) == codes.FailedPrecondition {
 			why := errors.New(status.Convert(err).Message())
@@ -79,7 +85,7 @@ func (r *reader) read(ctx context.Context) {
 			unavailable = 0
 		}
 		if unavailable > 1 {
-			r.peer.addresses.rotate() // another node of the region may reach the log
+			route.addresses.rotate() // another node of the region may reach the log
 			unavailable = 0
 		}
 		if time.Since(start) > 2*maxSilence {
@@ -87,7 +93,9 @@ func (r *reader) read(ctx context.Context) {
 		}
 		wait := delays.NextBackOff()
 		r.logFailure(wasUp, err, wait)
-		retry.Sleep(ctx, wait)
+		waiting, release := bindCall(ctx, route.replaced)
+		retry.Sleep(waiting, wait)
+		release()
 	}
 }
 

@@ -77,6 +77,7 @@ type Relay struct {
 	peer        *peer
 	conn        *relayConn
 	stream      grpc.BidiStreamingClient[linkpb.RelayedFrames, linkpb.RelayedFrames]
+	ctx         context.Context //nolint:containedctx // of the stream
 	cancel      context.CancelFunc
 	firstFrames [][]byte // the answer to the hello, until Receive has returned it
 }
@@ -99,8 +100,13 @@ func (l *Links) Relay(ctx context.Context, home string, entryPoint EntryPoint, h
 		return nil, err
 	}
 	start := time.Now()
-	for tries := p.relayAddresses.count(); ; tries-- {
+	for tries := p.conn.direct.relayAddresses.count(); ; tries-- {
+		route := p.conn.route()
 		r, err := p.relay(ctx, &linkpb.EntryPoint{Region: l.region.Name(), Node: entryPoint.Node, Nearest: entryPoint.Nearest}, hello)
+		if err != nil && route != p.conn.route() && ctx.Err() == nil {
+			tries++ // the attempt says nothing about the new path
+			continue
+		}
 		isSilent := errors.Is(err, region.ErrUnavailable) && time.Since(start) < maxRelaySearch && ctx.Err() == nil
 		if err == nil || !isDraining(err) && !isSilent || tries <= 1 {
 			return r, err
@@ -118,7 +124,8 @@ func (p *peer) relay(clientCtx context.Context, entryPoint *linkpb.EntryPoint, h
 		cancel()
 		return nil, err
 	}
-	r := &Relay{peer: p, conn: conn, cancel: cancel}
+	ctx, release := conn.route.bindRelay(ctx)
+	r := &Relay{peer: p, conn: conn, ctx: ctx, cancel: func() { release(); cancel() }}
 	if r.stream, err = conn.client.Travel(ctx); err == nil {
 		err = r.stream.Send(&linkpb.RelayedFrames{EntryPoint: entryPoint})
 	}
@@ -146,6 +153,7 @@ func (r *Relay) Send(frame []byte) error {
 }
 
 // Receive waits for frames to the client. After the home region has ended the connection, the error is a *CloseError.
+// It is ErrRerouted if a new relay would take another path.
 func (r *Relay) Receive() (frames [][]byte, err error) {
 	if frames, r.firstFrames = r.firstFrames, nil; frames != nil {
 		return frames, nil
@@ -154,7 +162,7 @@ func (r *Relay) Receive() (frames [][]byte, err error) {
 		return frames, nil
 	}
 	if !errors.As(err, new(*CloseError)) {
-		err = cmp.Or[error](closedBy(r.stream.Trailer()), err)
+		err = cmp.Or[error](closedBy(r.stream.Trailer()), explainRerouted(r.ctx, err))
 	}
 	if isDraining(err) {
 		_ = r.peer.retireRelayConn(r.conn) // an error does not matter, because the connection is not used again

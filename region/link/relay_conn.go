@@ -1,6 +1,7 @@
 package link
 
 import (
+	"context"
 	"errors"
 
 	"google.golang.org/grpc"
@@ -9,27 +10,31 @@ import (
 	"github.com/parley-chat/parley/region/transport/rpc"
 )
 
-// relayConn is a connection for relays to one node of another region. When that node drains, new relays use another
-// connection, and this one is closed after its last relay.
+// relayConn is a connection for relays to one node of another region. When that node drains or the route is
+// replaced, new relays use another connection, and this one is closed after its last relay.
 type relayConn struct {
 	conn   *grpc.ClientConn
 	client linkpb.RegionClient
+	route  *route
 
 	// Guarded by peer.mu.
-	relays  int  // in progress
-	retired bool // not used for new relays
+	relays       int         // in progress
+	retired      bool        // not used for new relays
+	stopWatching func() bool // for the end of the route
 }
 
-// acquireRelayConn returns the connection for a new relay. The caller must call releaseRelayConn.
+// acquireRelayConn returns the connection for a new relay, on the present route. The caller must call releaseRelayConn.
 func (p *peer) acquireRelayConn() (*relayConn, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.relayConn == nil {
-		conn, err := rpc.Dial(p.relayAddresses, p.name) // does not wait for the connection
+	if route := p.conn.route(); p.relayConn == nil || p.relayConn.route != route {
+		conn, err := rpc.Dial(route.relayAddresses, p.name) // does not wait for the connection
 		if err != nil {
 			return nil, err
 		}
-		p.relayConn = &relayConn{conn: conn, client: linkpb.NewRegionClient(conn)}
+		c := &relayConn{conn: conn, client: linkpb.NewRegionClient(conn), route: route}
+		c.stopWatching = context.AfterFunc(route.replaced, func() { _ = p.retireRelayConn(c) }) // it is not used again
+		p.relayConn = c
 	}
 	p.relayConn.relays++
 	return p.relayConn, nil
@@ -50,11 +55,14 @@ func (p *peer) releaseRelayConn(conn *relayConn) error {
 // retireRelayConn stops the use of conn for new relays. The next relay connects to the region's next address.
 func (p *peer) retireRelayConn(conn *relayConn) error {
 	p.mu.Lock()
-	if conn == nil || p.relayConn != conn {
+	if conn == nil || conn.retired {
 		p.mu.Unlock()
 		return nil
 	}
-	p.relayConn, conn.retired = nil, true
+	if conn.retired = true; p.relayConn == conn {
+		p.relayConn = nil
+	}
+	conn.stopWatching()
 	isUnused := conn.relays == 0
 	p.mu.Unlock()
 	if isUnused {

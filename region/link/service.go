@@ -37,12 +37,14 @@ type Service struct {
 	opened       chan struct{}
 	region       *region.Region
 	relayHandler RelayHandler
+	tunnels      *tunnelService
 }
 
 // Register adds the service to a server.
 func Register(s *grpc.Server) *Service {
-	service := &Service{opened: make(chan struct{})}
+	service := &Service{opened: make(chan struct{}), tunnels: &tunnelService{open: make(map[string]int)}}
 	linkpb.RegisterRegionServer(s, service)
+	linkpb.RegisterDetourServer(s, service.tunnels)
 	return service
 }
 

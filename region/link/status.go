@@ -18,6 +18,7 @@ type Status struct {
 	Region    string
 	Node      string        // the node that answers there; "" if there is none, or if the region cannot be read
 	URL       string        // for clients of the region, as last received
+	Via       string        // the region that carries a detour; "" for the direct link
 	RoundTrip time.Duration // to that node
 	Lag       uint64        // rows of the logs there that this region has not processed yet
 	Err       error         // why the node or the lag is unknown
@@ -91,6 +92,7 @@ func (p *peer) checkVersion(ctx context.Context, version uint32) error {
 const noAnswer = "no node answers"
 
 func (l *Links) status(ctx context.Context, p *peer) (s Status) {
+	s.Via = p.conn.route().via
 	p.mu.Lock()
 	s.Region, s.URL, s.Err = p.name, p.url, p.refusal
 	p.mu.Unlock()

@@ -22,9 +22,11 @@ import (
 	"github.com/parley-chat/parley/region/search"
 	"github.com/parley-chat/parley/region/transport"
 	"github.com/parley-chat/parley/region/transport/rpc"
+	"github.com/parley-chat/parley/region/transport/wan"
 )
 
 // testRegions is several regions of one node each, with real logs, on the loopback network. A region is dialled by its name.
+// Without wan no region carries detours, so that one cut link separates two regions.
 type testRegions struct {
 	t     *testing.T
 	dir   string
@@ -32,6 +34,7 @@ type testRegions struct {
 	sites map[string]*testRegion
 
 	network      transport.Network
+	wan          *wan.WAN          // replaces network and setCut, and lets the regions carry detours; may be nil
 	standbys     map[string]string // by region, for the next start
 	standbyAfter time.Duration     // how long a region is silent until its standby serves its users
 	mu           sync.Mutex
@@ -142,13 +145,26 @@ func (w *testRegions) start(name string) {
 			peers[other] = []string{other}
 		}
 	}
-	links, err := New(Config{Peers: peers, Network: networkOf{w, name}, AwayAfter: time.Second, Logger: cfg.Logger})
+	var network transport.Network = networkOf{w, name}
+	address := name
+	if w.wan != nil {
+		network, address = w.wan.Region(name), name+":1"
+		for other := range peers {
+			peers[other] = []string{other + ":1"}
+		}
+	}
+	links, err := New(Config{
+		Peers: peers, Network: network, Detours: Detours{Disabled: w.wan == nil},
+		AwayAfter: time.Second, Logger: cfg.Logger,
+	})
 	require.NoError(t, err)
 	s := &testRegion{Region: region.New(name, shards, links), t: t, log: log}
 	s.SetStandby(w.standbys[name])
 	server := rpc.NewServer()
-	Register(server).Open(s.Region, nil)
-	port, err := w.Listen(t.Context(), name)
+	service := Register(server)
+	service.Open(s.Region, nil)
+	service.CarryDetours(links)
+	port, err := network.Listen(t.Context(), address)
 	require.NoError(t, err)
 	var serving sync.WaitGroup
 	serving.Go(func() { _ = server.Serve(port) }) // until it is stopped

@@ -100,9 +100,14 @@ func ValidityOf(certificates ...*x509.Certificate) (first Validity) {
 // Dial connects to the node at an address, and accepts any node. IdentityOf returns which one it is. If the other
 // node refuses this one, the first Read returns the error.
 func (n *TLSNetwork) Dial(ctx context.Context, addr string) (net.Conn, error) {
+	return n.dialOver(ctx, n.base, addr)
+}
+
+// dialOver is Dial with another network below.
+func (n *TLSNetwork) dialOver(ctx context.Context, base Network, addr string) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, DialTimeout)
 	defer cancel()
-	conn, err := n.base.Dial(ctx, addr)
+	conn, err := base.Dial(ctx, addr)
 	if err != nil {
 		return nil, err
 	}

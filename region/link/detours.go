@@ -1,0 +1,102 @@
+package link
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/parley-chat/parley/region/link/linkpb"
+	"github.com/parley-chat/parley/region/transport"
+)
+
+// Detours says which regions may carry the traffic between two others. The zero value permits all.
+type Detours struct {
+	Disabled bool     // this region neither takes nor carries detours
+	Via      []string // the regions that may carry detours, which may include this one; empty for all
+}
+
+func (d Detours) permit(region string) bool {
+	return !d.Disabled && (len(d.Via) == 0 || slices.Contains(d.Via, region))
+}
+
+// SetDetours replaces Config.Detours. Detours and tunnels that are no longer permitted end within seconds.
+func (l *Links) SetDetours(d Detours) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.detours = d
+}
+
+// Via returns the region through which this node reaches another one, or "" for the direct link.
+func (l *Links) Via(region string) string {
+	if p := l.allPeers()[region]; p != nil {
+		return p.conn.route().via
+	}
+	return ""
+}
+
+// probeSender returns the name of this region, or "" if no paths need to be probed: a detour needs three regions.
+func (l *Links) probeSender() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.region == nil || l.detours.Disabled || len(l.peers) < 2 {
+		return ""
+	}
+	return l.region.Name()
+}
+
+// mayDetourVia reports whether this region may send its traffic through another one.
+func (l *Links) mayDetourVia(region string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.peers[region] != nil && l.detours.permit(region)
+}
+
+// mayTunnel reports whether this region may carry the traffic between two others.
+func (l *Links) mayTunnel(from, to string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.region != nil && l.detours.permit(l.region.Name()) && from != to && l.peers[from] != nil && l.peers[to] != nil
+}
+
+// detour is the offer of a third region to carry traffic.
+type detour struct {
+	via       *router
+	roundTrip time.Duration // the sum of both legs
+}
+
+// detoursTo returns the permitted detours to a region whose two legs work, the fastest first.
+func (l *Links) detoursTo(region string) []detour {
+	var all []detour
+	for name, p := range l.allPeers() {
+		health := p.conn.direct.health()
+		if name == region || !health.works() || !l.mayDetourVia(name) {
+			continue
+		}
+		if i := slices.IndexFunc(health.offers, func(o *linkpb.TunnelOffer) bool { return o.GetRegion() == region }); i >= 0 {
+			secondLeg := min(max(health.offers[i].GetRoundTripMicros(), 0), probeTimeout.Microseconds())
+			all = append(all, detour{p.conn, health.roundTrip + time.Duration(secondLeg)*time.Microsecond})
+		}
+	}
+	slices.SortFunc(all, func(a, b detour) int {
+		return cmp.Or(cmp.Compare(a.roundTrip, b.roundTrip), strings.Compare(a.via.to, b.via.to))
+	})
+	return all
+}
+
+// newPath returns the detour as a path to a region with a number of nodes. Its tunnels use the direct link to the third
+// region, so that a detour never takes another one. Its addresses are only labels: the third region uses its own.
+func (d detour) newPath(to string, nodes int) (*path, error) {
+	links, labels := d.via.links, make([]string, nodes)
+	for i := range labels {
+		labels[i] = fmt.Sprintf("node %d of %s via %s", i+1, to, d.via.to)
+	}
+	network := transport.Through(links.cfg.Network, func(ctx context.Context, label string) (net.Conn, error) {
+		skip := uint32(slices.Index(labels, label)) //nolint:gosec // a small index
+		return dialTunnel(ctx, d.via.direct.conn, &linkpb.TunnelRequest{Region: links.probeSender(), To: to, Skip: skip}, label)
+	})
+	return newPath(network, to, d.via.to, labels)
+}

@@ -1,0 +1,177 @@
+package link
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/region/link/linkpb"
+	"github.com/parley-chat/parley/region/transport"
+	"github.com/parley-chat/parley/region/transport/rpc"
+)
+
+const (
+	// probeInterval is how often a path is probed, and how often a router decides.
+	probeInterval = 500 * time.Millisecond
+	// probePatience is how much longer than the usual round trip a probe may take on a path that works.
+	probePatience = 750 * time.Millisecond
+	// probeTimeout ends a probe that gets no answer.
+	probeTimeout = 10 * time.Second
+	// roundTripSamples is the number of probes whose median is a path's round trip.
+	roundTripSamples = 7
+)
+
+// path is one way to another region: the direct link, or a detour through a third region.
+type path struct {
+	via            string           // the third region; "" for the direct link
+	addresses      *addressRotation // dials conn
+	relayAddresses *addressRotation // dials the connections for relays
+	conn           *grpc.ClientConn
+
+	mu         sync.Mutex
+	askedAt    time.Time // of the probe in progress; zero between probes
+	answeredAt time.Time // of the latest probe that was answered
+	hasFailed  bool      // the latest probe has failed, or its answer was overdue
+	samples    []time.Duration
+	offers     []*linkpb.TunnelOffer // in the latest answer
+}
+
+// pathHealth is what the probes of a path have shown.
+type pathHealth struct {
+	isBroken   bool          // the latest probe has failed, or is overdue
+	isMeasured bool          // roundTrip rests on enough probes to compare it with others
+	answeredAt time.Time     // zero before the first answer
+	roundTrip  time.Duration // 0 before the first answer
+	offers     []*linkpb.TunnelOffer
+}
+
+// works reports whether the path is known to work. A path that was not probed yet neither works nor is broken.
+func (h pathHealth) works() bool { return !h.isBroken && !h.answeredAt.IsZero() }
+
+// newPath returns a path that accepts only nodes of the region to. It connects when the first call needs it.
+func newPath(network transport.Network, to, via string, addresses []string) (*path, error) {
+	network = transport.Expect(network, to, "")
+	p := &path{
+		via:            via,
+		addresses:      &addressRotation{network: network, addresses: addresses},
+		relayAddresses: &addressRotation{network: network, addresses: addresses},
+	}
+	var err error
+	p.conn, err = rpc.Dial(p.addresses, to)
+	return p, err
+}
+
+// close ends the calls on the path.
+func (p *path) close() {
+	_ = p.conn.Close() // fails only if it is closed already
+}
+
+// keepProbing probes the path until ctx ends. sender returns the name of this region, or "" while no probes are needed.
+func (p *path) keepProbing(ctx context.Context, sender func() string) {
+	for {
+		if from := sender(); from != "" {
+			_ = p.probe(ctx, from) // health has the result
+		}
+		select {
+		case <-clock.Tick(probeInterval):
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// probe measures one round trip. Unlike a successful dial, an answer proves that data flows in both directions, also
+// behind a proxy.
+func (p *path) probe(ctx context.Context, from string) error {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	p.mu.Lock()
+	p.askedAt = time.Now()
+	p.mu.Unlock()
+	reply, err := linkpb.NewDetourClient(p.conn).Probe(ctx, &linkpb.ProbeRequest{Region: from})
+	if status.Code(err) == codes.Unimplemented { // an earlier version has answered
+		err = nil
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.hasFailed, p.offers = err != nil, reply.GetOffers(); err == nil {
+		p.answeredAt, p.hasFailed = time.Now(), len(p.samples) > 0 && p.isOverdueLocked()
+		p.samples = append(p.samples[max(len(p.samples)+1-roundTripSamples, 0):], time.Since(p.askedAt))
+	}
+	p.askedAt = time.Time{}
+	return err
+}
+
+func (p *path) health() pathHealth {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return pathHealth{
+		isBroken:   p.hasFailed || p.isOverdueLocked(),
+		isMeasured: len(p.samples) == roundTripSamples,
+		answeredAt: p.answeredAt,
+		roundTrip:  p.roundTripLocked(),
+		offers:     p.offers,
+	}
+}
+
+// isOverdueLocked reports whether a probe is in progress, and takes too long.
+func (p *path) isOverdueLocked() bool {
+	return !p.askedAt.IsZero() && time.Since(p.askedAt) > p.roundTripLocked()+probePatience
+}
+
+// roundTripLocked returns the median of the samples, or 0.
+func (p *path) roundTripLocked() time.Duration {
+	if len(p.samples) == 0 {
+		return 0
+	}
+	return slices.Sorted(slices.Values(p.samples))[(len(p.samples)-1)/2]
+}
+
+// directHeadStart is how long the direct link may answer after a detour, and still win a race.
+const directHeadStart = 100 * time.Millisecond
+
+// racePaths probes new paths at the same time, and returns the one that answers first, or an error if none does before
+// ctx ends. It closes the others.
+func racePaths(ctx context.Context, paths []*path, from string) (winner *path, err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var (
+		mu      sync.Mutex
+		errs    []error
+		probing sync.WaitGroup
+	)
+	for _, p := range paths {
+		probing.Go(func() {
+			err := p.probe(ctx, from)
+			if err == nil && p.via != "" {
+				select {
+				case <-time.After(directHeadStart):
+				case <-ctx.Done():
+				}
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			if errs = append(errs, err); err == nil && winner == nil {
+				winner = p
+				cancel()
+			}
+		})
+	}
+	probing.Wait()
+	for _, p := range paths {
+		if p != winner {
+			p.close()
+		}
+	}
+	if winner == nil {
+		return nil, errors.Join(errs...)
+	}
+	return winner, nil
+}

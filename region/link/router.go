@@ -1,0 +1,242 @@
+package link
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/region/retry"
+)
+
+const (
+	// minHold is how long the direct link must be good until traffic returns to it. The time doubles, up to maxHold,
+	// whenever the link fails again within maxHold of a return.
+	minHold, maxHold = 10 * time.Second, 160 * time.Second
+	// fasterInterval is the minimum time between two searches for a path that is faster than one that works.
+	fasterInterval = 5 * time.Second
+	// maxRacingDetours is how many detours one search tries.
+	maxRacingDetours = 3
+	// minSearchTime is the time for a search, to which searchRoundTrips of its longest detour are added: for the tunnel,
+	// TLS, HTTP/2 and the probe, and one to spare.
+	minSearchTime, searchRoundTrips = 2 * time.Second, 5
+)
+
+// isClearlyFaster reports whether a detour is worth leaving a path that works. Between healthy regions of a cloud, a
+// third one saves up to 30 %, which is not.
+func isClearlyFaster(detour, present time.Duration) bool {
+	return present > detour*3/2+50*time.Millisecond
+}
+
+// isFastEnough reports whether the direct link is worth leaving a detour. The gap to isClearlyFaster prevents flapping.
+func isFastEnough(direct, detour time.Duration) bool {
+	return direct <= detour*7/5+20*time.Millisecond
+}
+
+// router chooses the path to another region, and makes all calls to that region on it.
+type router struct {
+	to      string
+	links   *Links
+	log     *slog.Logger
+	direct  *path
+	current atomic.Pointer[route]
+	// hasSearched means that a search has found no detour since the present route broke.
+	hasSearched atomic.Bool
+	running     sync.WaitGroup
+
+	// Only for the goroutine of run.
+	hold       time.Duration // see minHold
+	goodSince  time.Time     // since when the direct link has been good during a detour; zero if it is not
+	searchedAt time.Time
+}
+
+// newRouter returns a router that uses the direct link. It works until ctx ends, and then close must be called.
+func newRouter(ctx context.Context, l *Links, to string, addresses []string) (*router, error) {
+	direct, err := newPath(l.cfg.Network, to, "", addresses)
+	if err != nil {
+		return nil, err
+	}
+	r := &router{to: to, links: l, log: l.cfg.Logger.With("link", to), direct: direct}
+	r.current.Store(newRoute(ctx, direct))
+	r.running.Go(func() { direct.keepProbing(ctx, l.probeSender) })
+	r.running.Go(func() { r.run(ctx) })
+	return r, nil
+}
+
+func (r *router) close() {
+	r.direct.close()
+	r.running.Wait()
+}
+
+// route returns the route for new calls.
+func (r *router) route() *route { return r.current.Load() }
+
+// isUnreachable reports whether no address answers on the present route.
+func (r *router) isUnreachable() bool { return r.route().addresses.isUnreachable() }
+
+// setAddresses replaces the addresses of the direct link.
+func (r *router) setAddresses(addresses []string) {
+	r.direct.addresses.setAddresses(addresses)
+	r.direct.relayAddresses.setAddresses(addresses)
+}
+
+// reroutedAt returns when the present route began, or the present time while it is silent and a detour remains to be tried.
+func (r *router) reroutedAt() time.Time {
+	route := r.route()
+	isSilent := time.Since(route.health().answeredAt) > probeInterval+probePatience
+	if isSilent && !r.hasSearched.Load() && len(r.links.detoursTo(r.to)) > 0 {
+		return time.Now()
+	}
+	return route.since
+}
+
+func (r *router) run(ctx context.Context) {
+	for {
+		select {
+		case <-clock.Tick(probeInterval):
+			r.decide(ctx)
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// decide replaces the route if it is broken, forbidden or slow, or is a detour that is no longer needed.
+func (r *router) decide(ctx context.Context) {
+	route := r.route()
+	health := route.health()
+	switch {
+	case route.via != "" && !r.links.mayDetourVia(route.via):
+		r.use(ctx, r.direct, "the configuration no longer permits the detour")
+		route.end()
+	case health.isBroken:
+		r.goodSince = time.Time{}
+		r.replaceBroken(ctx, route)
+	case route.via != "" && r.hasDirectRecovered(health):
+		r.use(ctx, r.direct, "the direct link has recovered")
+	default:
+		r.hasSearched.Store(false)
+		if health.isMeasured && time.Since(r.searchedAt) >= fasterInterval {
+			r.replaceSlow(ctx, route, health)
+		}
+	}
+}
+
+// hasDirectRecovered reports whether the direct link has been a match for a detour for the time hold.
+func (r *router) hasDirectRecovered(detour pathHealth) bool {
+	if direct := r.direct.health(); !direct.works() || !isFastEnough(direct.roundTrip, detour.roundTrip) {
+		r.goodSince = time.Time{}
+		return false
+	}
+	if r.goodSince.IsZero() {
+		r.goodSince = time.Now()
+	}
+	return time.Since(r.goodSince) >= r.hold
+}
+
+// replaceBroken looks for a path that answers. Without one the direct link remains, on which calls fail.
+func (r *router) replaceBroken(ctx context.Context, broken *route) {
+	detours := r.links.detoursTo(r.to)
+	if len(detours) == 0 && broken.via == "" {
+		r.hasSearched.Store(false)
+		return
+	}
+	found := r.search(ctx, detours)
+	switch {
+	case ctx.Err() != nil || !broken.health().isBroken: // it has recovered meanwhile
+		if found != nil {
+			found.close()
+		}
+	case found != nil:
+		r.use(ctx, found, "no answer")
+	case broken.via != "":
+		r.use(ctx, r.direct, "the detour does not answer")
+	default:
+		r.hasSearched.Store(true)
+	}
+}
+
+// replaceSlow takes a detour that is clearly faster than the present route.
+func (r *router) replaceSlow(ctx context.Context, slow *route, health pathHealth) {
+	detours := slices.DeleteFunc(r.links.detoursTo(r.to), func(d detour) bool {
+		return d.via.to == slow.via || !isClearlyFaster(d.roundTrip, health.roundTrip)
+	})
+	if len(detours) == 0 {
+		return
+	}
+	if found := r.search(ctx, detours); found != nil {
+		r.use(ctx, found, "the detour is clearly faster")
+	}
+}
+
+// search returns the first of the detours that answers, or nil. New direct connections to all addresses compete with
+// them. If one of those wins, the network is fine: a node has failed or the connection is busy, and no detour helps.
+func (r *router) search(ctx context.Context, detours []detour) *path {
+	defer func() { r.searchedAt = time.Now() }()
+	var paths []*path
+	add := func(p *path, err error) {
+		if err == nil { // only the name of the region could be invalid, which the direct link has too
+			paths = append(paths, p)
+		}
+	}
+	addresses, timeout := r.direct.addresses.fromConnected(), minSearchTime
+	for _, address := range addresses {
+		add(newPath(r.links.cfg.Network, r.to, "", []string{address}))
+	}
+	for _, d := range detours[:min(len(detours), maxRacingDetours)] {
+		add(d.newPath(r.to, len(addresses)))
+		timeout = minSearchTime + searchRoundTrips*d.roundTrip
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	winner, err := racePaths(ctx, paths, r.links.probeSender())
+	if err != nil {
+		r.log.Debug("no path to the region answers", "err", err)
+		return nil
+	}
+	if winner.via == "" {
+		winner.close()
+		r.direct.conn.ResetConnectBackoff()
+		return nil
+	}
+	return winner
+}
+
+// use replaces the route. The new one owns its path, unless that is the direct link.
+func (r *router) use(ctx context.Context, p *path, why string) {
+	next := newRoute(ctx, p)
+	previous := r.current.Swap(next)
+	r.hasSearched.Store(false)
+	if previous.health().isBroken {
+		previous.end()
+	}
+	previous.replace()
+	r.running.Go(func() {
+		retry.Sleep(previous.ended, routeDrainTime)
+		previous.end()
+	})
+	if p.via == "" {
+		r.log.Info("link is direct again", "reason", why)
+		return
+	}
+	r.log.Warn("link takes a detour: check the network to that region", "via", p.via, "reason", why)
+	if previous.via == "" {
+		if time.Since(previous.since) > maxHold {
+			r.hold = 0
+		}
+		r.hold, r.goodSince = min(max(2*r.hold, minHold), maxHold), time.Time{}
+	}
+	r.running.Go(func() {
+		if onDetour := r.links.cfg.OnDetour; onDetour != nil {
+			defer onDetour(r.to, p.via)()
+		}
+		p.keepProbing(next.replaced, r.links.probeSender)
+	})
+	r.running.Go(func() {
+		<-next.ended.Done()
+		p.close()
+	})
+}

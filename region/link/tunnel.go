@@ -1,0 +1,90 @@
+package link
+
+import (
+	"context"
+	"fmt"
+	"net"
+
+	"google.golang.org/grpc"
+
+	"github.com/parley-chat/parley/region/link/linkpb"
+)
+
+// tunnelChunk is the most data in one message of a tunnel.
+const tunnelChunk = 32 << 10
+
+// dialTunnel asks the node at the other end of conn for a tunnel. ctx bounds only the dialing. label is the remote address
+// of the result.
+func dialTunnel(ctx context.Context, conn grpc.ClientConnInterface, q *linkpb.TunnelRequest, label string) (net.Conn, error) {
+	streamCtx, cancel := context.WithCancel(context.Background())
+	defer context.AfterFunc(ctx, cancel)()
+	stream, err := linkpb.NewDetourClient(conn).Tunnel(streamCtx)
+	if err == nil {
+		_ = stream.Send(q) // Recv returns the error
+		_, err = stream.Recv()
+	}
+	if err != nil {
+		cancel()
+		return nil, fmt.Errorf("tunnel to %s: %w", label, err)
+	}
+	// The pipe provides the deadlines. Both goroutines end when it or the stream does.
+	near, far := net.Pipe()
+	go func() {
+		defer cancel()
+		copyToStream(far, func(data []byte) error { return stream.Send(&linkpb.TunnelRequest{Data: data}) })
+	}()
+	go func() {
+		defer far.Close()
+		copyFromStream(far, stream.Recv)
+	}()
+	return tunnelConn{near, tunnelAddr(label), cancel}, nil
+}
+
+// copyToStream sends what it reads from conn, until either fails.
+func copyToStream(conn net.Conn, send func([]byte) error) {
+	for buffer := make([]byte, tunnelChunk); ; {
+		n, err := conn.Read(buffer)
+		if n > 0 && send(buffer[:n]) != nil || err != nil {
+			return
+		}
+	}
+}
+
+// copyFromStream writes what it receives to conn, until either fails.
+func copyFromStream[M interface{ GetData() []byte }](conn net.Conn, receive func() (M, error)) {
+	for {
+		m, err := receive()
+		if err == nil {
+			_, err = conn.Write(m.GetData())
+		}
+		if err != nil {
+			return
+		}
+	}
+}
+
+// tunnelConn is the caller's end of a tunnel.
+type tunnelConn struct {
+	net.Conn
+
+	remote tunnelAddr
+	cancel context.CancelFunc // ends the stream
+}
+
+// RemoteAddr implements net.Conn.
+func (c tunnelConn) RemoteAddr() net.Addr { return c.remote }
+
+// Close implements net.Conn.
+func (c tunnelConn) Close() error {
+	c.cancel()
+	return c.Conn.Close()
+}
+
+// tunnelAddr describes the other end of a tunnel.
+type tunnelAddr string
+
+// Network implements net.Addr.
+func (tunnelAddr) Network() string { return "tunnel" }
+
+// String implements net.Addr.
+func (a tunnelAddr) String() string { return string(a) }

@@ -1,0 +1,176 @@
+package link
+
+import (
+	"context"
+	"maps"
+	"net"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/region/link/linkpb"
+	"github.com/parley-chat/parley/region/transport"
+)
+
+const (
+	// maxTunnels is how many tunnels a node carries for one other region. Each node there needs two for each detour.
+	maxTunnels = 256
+	// tunnelOpenTimeout bounds the wait for the first message of a tunnel, and then the dialing.
+	tunnelOpenTimeout = 5 * time.Second
+	// maxTunnelSilence ends a tunnel that has passed on nothing from its destination, which sends heartbeats.
+	maxTunnelSilence = 15 * time.Second
+)
+
+type tunnelStream = grpc.BidiStreamingServer[linkpb.TunnelRequest, linkpb.TunnelReply]
+
+// tunnelService carries the detours of other regions. It copies the bytes of their connections, which it cannot read if
+// they use TLS. It connects only linked regions, and only by its own addresses for them, never through another detour.
+type tunnelService struct {
+	linkpb.UnimplementedDetourServer
+
+	links atomic.Pointer[Links] // nil while the node carries no detours
+
+	mu   sync.Mutex
+	open map[string]int // the number of tunnels, by the region that has asked for them
+}
+
+// CarryDetours lets the regions of l reach each other through this node, as far as their Detours permit.
+func (s *Service) CarryDetours(l *Links) { s.tunnels.links.Store(l) }
+
+// Tunnels returns the number of tunnels through this node, by the region that has asked for them.
+func (s *Service) Tunnels() map[string]int {
+	s.tunnels.mu.Lock()
+	defer s.tunnels.mu.Unlock()
+	return maps.Clone(s.tunnels.open)
+}
+
+// Probe implements the gRPC service.
+func (s *tunnelService) Probe(_ context.Context, q *linkpb.ProbeRequest) (*linkpb.ProbeReply, error) {
+	s.mu.Lock()
+	isFull := s.open[q.GetRegion()] >= maxTunnels
+	s.mu.Unlock()
+	reply, l := &linkpb.ProbeReply{}, s.links.Load()
+	if l == nil || isFull {
+		return reply, nil
+	}
+	for name, p := range l.allPeers() {
+		if health := p.conn.direct.health(); health.works() && l.mayTunnel(q.GetRegion(), name) {
+			reply.Offers = append(reply.Offers, &linkpb.TunnelOffer{Region: name, RoundTripMicros: health.roundTrip.Microseconds()})
+		}
+	}
+	return reply, nil
+}
+
+// Tunnel implements the gRPC service. cluster.Access has checked the caller's region against its certificate.
+func (s *tunnelService) Tunnel(stream tunnelStream) error {
+	q, err := receiveFirst(stream)
+	if err != nil {
+		return err
+	}
+	l := s.links.Load()
+	isPermitted := func() bool { return l != nil && l.mayTunnel(q.GetRegion(), q.GetTo()) }
+	if !isPermitted() {
+		return status.Errorf(codes.PermissionDenied,
+			"no tunnel from %.64q to %.64q: want two regions in links of a region that detours.via permits", q.GetRegion(), q.GetTo())
+	}
+	if !s.acquire(q.GetRegion()) {
+		return status.Errorf(codes.ResourceExhausted, "%s has %d tunnels through this node: want fewer", q.GetRegion(), maxTunnels)
+	}
+	defer s.release(q.GetRegion())
+	conn, err := l.dialForTunnel(stream.Context(), q)
+	if err != nil {
+		return status.Errorf(codes.Unavailable, "no node of %s answers: %v", q.GetTo(), err)
+	}
+	defer conn.Close()
+	if err := stream.Send(&linkpb.TunnelReply{}); err != nil {
+		return err
+	}
+	return carry(stream, conn, isPermitted)
+}
+
+// receiveFirst waits for the first message of a tunnel. After an error the caller must end the stream.
+func receiveFirst(stream tunnelStream) (*linkpb.TunnelRequest, error) {
+	var q *linkpb.TunnelRequest
+	received := make(chan error, 1)
+	go func() { // ends with the stream
+		var err error
+		q, err = stream.Recv()
+		received <- err
+	}()
+	select {
+	case err := <-received:
+		return q, err
+	case <-time.After(tunnelOpenTimeout):
+		return nil, status.Errorf(codes.DeadlineExceeded, "want the first message within %s", tunnelOpenTimeout)
+	}
+}
+
+// acquire counts a tunnel for a region, unless that has maxTunnels.
+func (s *tunnelService) acquire(region string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.open[region] >= maxTunnels {
+		return false
+	}
+	s.open[region]++
+	return true
+}
+
+func (s *tunnelService) release(region string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.open[region]--; s.open[region] == 0 {
+		delete(s.open, region)
+	}
+}
+
+// dialForTunnel connects to the destination of a tunnel, without TLS: the caller makes the handshake.
+func (l *Links) dialForTunnel(ctx context.Context, q *linkpb.TunnelRequest) (net.Conn, error) {
+	p, err := l.peer(q.GetTo())
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, tunnelOpenTimeout)
+	defer cancel()
+	addresses := p.conn.direct.addresses.fromConnected()
+	first := int(q.GetSkip() % uint32(len(addresses))) //nolint:gosec // a small count
+	return (&addressRotation{network: transport.WithoutTLS(l.cfg.Network), addresses: addresses, next: first}).Dial(ctx, "")
+}
+
+// carry copies bytes between a stream and a connection until one of them ends, or the tunnel is silent or no longer
+// permitted. Its goroutines end when the caller has ended both.
+func carry(stream tunnelStream, conn net.Conn, isPermitted func() bool) error {
+	var hasSent atomic.Bool
+	ended := make(chan struct{}, 2)
+	go func() {
+		copyFromStream(conn, stream.Recv)
+		ended <- struct{}{}
+	}()
+	go func() {
+		copyToStream(conn, func(data []byte) error {
+			hasSent.Store(true)
+			return stream.Send(&linkpb.TunnelReply{Data: data})
+		})
+		ended <- struct{}{}
+	}()
+	for sentAt := time.Now(); ; {
+		select {
+		case <-ended:
+			return nil
+		case <-clock.Tick(time.Second):
+		}
+		switch {
+		case !isPermitted():
+			return status.Error(codes.PermissionDenied, "the configuration no longer permits this tunnel")
+		case hasSent.Swap(false):
+			sentAt = time.Now()
+		case time.Since(sentAt) >= maxTunnelSilence:
+			return status.Errorf(codes.DeadlineExceeded, "no data for %s", maxTunnelSilence)
+		}
+	}
+}
