@@ -131,6 +131,8 @@ type regionLocation struct {
 	RTTMS float64 `json:"rtt_ms,omitempty"`
 	// Unreachable means that this region cannot reach the other one at the moment.
 	Unreachable bool `json:"unreachable,omitempty"`
+	// Via is the region through which this region reaches the other one at the moment; "" for the direct link.
+	Via string `json:"via,omitempty"`
 }
 
 // locate returns the name of this region and the URLs of all regions.
@@ -145,6 +147,9 @@ func (s *Server) locate(w http.ResponseWriter, _ *http.Request) {
 		regions[i] = regionLocation{
 			Name: p.Name, URL: p.URL, RTTMS: float64(distances[p.Name].Microseconds()) / 1000,
 			Unreachable: s.cfg.Links != nil && s.cfg.Links.IsUnreachable(p.Name),
+		}
+		if s.cfg.Links != nil {
+			regions[i].Via = s.cfg.Links.Via(p.Name)
 		}
 	}
 	w.Header().Set("Content-Type", "application/json")

@@ -224,6 +224,13 @@ func (s *stage) incidents(p *monitor, database *storetest.Server, said *atomic.I
 			l.cut(is)
 		}
 	}
+	detours := func(is bool) {
+		s.noDetours = !is
+		s.configure()
+		for i := range 5 {
+			require.NoError(s.t, s.nodes[i].process.Process.Signal(syscall.SIGHUP))
+		}
+	}
 	down := func(is bool, nodes ...int) {
 		for _, i := range nodes {
 			if is {
@@ -253,8 +260,9 @@ func (s *stage) incidents(p *monitor, database *storetest.Server, said *atomic.I
 	}, {
 		name: "a link takes 300 ms more", alerts: []string{"ParleyBudgetBurnsFast"},
 		cause: func() func() {
+			detours(false)
 			delay(300 * time.Millisecond)
-			return func() { delay(0) }
+			return func() { delay(0); detours(true) }
 		},
 	}, {
 		name: "a node is killed", alerts: []string{"ParleyNodeGone"},
@@ -283,7 +291,14 @@ func (s *stage) incidents(p *monitor, database *storetest.Server, said *atomic.I
 		prepare: again(1, "strace", "-D", "-f", "--seccomp-bpf", "-qq", "-o", "/dev/null", "-e", "trace=fsync,fdatasync", "-e", "inject=fsync,fdatasync:delay_enter=200000", program),
 		cause:   func() func() { return again(1, program) },
 	}, {
-		name: "a link is cut", alerts: []string{"ParleyLinkDown"},
+		name: "a link is cut without a detour", alerts: []string{"ParleyLinkDown"},
+		cause: func() func() {
+			detours(false)
+			cut(true)
+			return func() { cut(false); detours(true) }
+		},
+	}, {
+		name: "a link is cut and takes a detour", alerts: []string{"ParleyLinkDetour"},
 		cause: func() func() {
 			cut(true)
 			return func() { cut(false) }

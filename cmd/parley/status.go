@@ -41,6 +41,7 @@ type linkStatus struct {
 	Region      string  `json:"region"`
 	Node        string  `json:"node,omitempty"` // the node that answers there; missing if none does
 	URL         string  `json:"url,omitempty"`  // for clients of the region, as last received
+	Via         string  `json:"via,omitempty"`  // the region that carries a detour; missing for the direct link
 	RoundTripMS float64 `json:"round_trip_ms,omitempty"`
 	LagRows     *uint64 `json:"lag_rows,omitempty"` // rows there that are not read yet; missing if unknown
 	Why         string  `json:"why,omitempty"`      // the reason for missing data
@@ -61,7 +62,7 @@ func (n *node) status(ctx context.Context, _ struct{}) (regionStatus, error) {
 	go func() {
 		all := []linkStatus{}
 		for _, l := range n.links.Statuses(ctx) {
-			s := linkStatus{Region: l.Region, Node: l.Node, URL: l.URL, RoundTripMS: float64(l.RoundTrip.Microseconds()) / 1000}
+			s := linkStatus{Region: l.Region, Node: l.Node, URL: l.URL, Via: l.Via, RoundTripMS: float64(l.RoundTrip.Microseconds()) / 1000}
 			if l.Err != nil {
 				s.Why = l.Err.Error()
 			} else {
@@ -158,6 +159,7 @@ ENTRIES   version of the log's entries in use, and the one that is possible once
 DATABASE  rows that are not yet written to it
 VOTERS    with the number of entries that each has not applied yet; (?) for one that does not answer
 LAG       rows of another region's log that this region has not read yet, or of this region's log that an export target or a search index lacks
+PATH      the region through which a link takes a detour; the column is missing while all links are direct
 STANDBY   the region that serves this one's users while it is lost, with the number of those whose conversations it has or is copying
 
 MISROUTED CLIENTS are those that GeoDNS has sent to this region in the last 12 to 24 hours although another one is clearly nearer to them. They have

@@ -72,6 +72,10 @@ func (s *regionStatus) problems() []problem {
 		if l.Why != "" {
 			all = append(all, problem{l.Region, l.Why})
 		}
+		if l.Via != "" {
+			what := "the direct link is down or slow, and traffic takes a detour via " + l.Via + ": check the network"
+			all = append(all, problem{l.Region, what})
+		}
 	}
 	if s.ServedBy != "" {
 		all = append(all, problem{s.Name, "its users are served by " + s.ServedBy + " until parley admin failover --back there"})

@@ -6,6 +6,7 @@ import (
 	"io"
 	"math"
 	"regexp"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -127,8 +128,16 @@ func (s *regionStatus) printSearch(w io.Writer) {
 }
 
 func (s *regionStatus) printLinks(w io.Writer) {
+	// Scripts read this table, so it has the column PATH only during a detour, and always ends with LAG and STATE.
+	hasDetour := slices.ContainsFunc(s.Links, func(l linkStatus) bool { return l.Via != "" })
+	printRow := func(region, node, trip, path, lag, state string) {
+		if hasDetour {
+			trip += "\t" + path
+		}
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", region, node, trip, lag, state)
+	}
 	if len(s.Links) > 0 {
-		fmt.Fprint(w, "\nLINK TO\tANSWERS\tROUND TRIP\tLAG\tSTATE\n")
+		printRow("\nLINK TO", "ANSWERS", "ROUND TRIP", "PATH", "LAG", "STATE")
 	}
 	for _, l := range s.Links {
 		trip, lag, state := "-", "-", "ready"
@@ -141,7 +150,11 @@ func (s *regionStatus) printLinks(w io.Writer) {
 		if l.Why != "" {
 			state = "NOT READY"
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", l.Region, cmp.Or(l.Node, "-"), trip, lag, state)
+		path := "direct"
+		if l.Via != "" {
+			path = "via " + l.Via
+		}
+		printRow(l.Region, cmp.Or(l.Node, "-"), trip, path, lag, state)
 	}
 }
 

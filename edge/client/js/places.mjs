@@ -7,7 +7,7 @@ export class Places {
   // own is a base URL, such as https://chat.example.net.
   constructor(own) {
     this.own = { name: '', url: own };
-    this.others = []; // {name, url, unreachable?: from the region that was asked}
+    this.others = []; // {name, url, unreachable?, via?: from the region that was asked}
     this.at = this.own;
     this.failures = 0; // one after the other, at this place
     this.knowing = new Set(); // names of other regions that have the session of this browser

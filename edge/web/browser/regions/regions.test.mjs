@@ -111,6 +111,16 @@ async function cut() {
   assert.deepEqual((await agree('nobody answers')).slice(-2).sort(), ['bob is cut off', 'nobody answers']);
 }
 
+// detour: messages pass a cut link through the third region, and the network view shows the path.
+async function detour() {
+  const { alice, bob } = people;
+  await wan('--cut', ['us-east']);
+  await bob.send('the long way round');
+  await alice.receives('the long way round');
+  await alice.page.locator('.regions li', { hasText: 'eu-west via ap-south' }).waitFor();
+  await wan('--reset');
+}
+
 // offline: messages written without a network arrive once and in order, and so do missed ones.
 async function offline() {
   const { alice, bob } = people;
@@ -316,7 +326,7 @@ const more = [changes, thread, offline, filesLater, direct, ...points, removed, 
 test('three users chat in three regions', async () => {
   const come = ([name, url]) => Person.open(browser, name, url, { routes: name === 'alice' ? between : undefined });
   for (const person of await Promise.all(Object.entries(LINKS).map(come))) people[person.name] = person;
-  const steps = [room, talk, changes, thread, cut, offline, files, filesLater, invited, direct, blocked, ...points, removed, profile, levels, elsewhere];
+  const steps = [room, talk, changes, thread, detour, cut, offline, files, filesLater, invited, direct, blocked, ...points, removed, profile, levels, elsewhere];
   for (const step of steps) if (PARLEY_ALL || !more.includes(step)) await step();
   await all((p) => p.leave());
 });

@@ -25,5 +25,5 @@ export async function agree(last) {
   });
 }
 
-// wan cuts the links from the other regions to bob's with '--cut', and mends them with '--reset'.
-export const wan = (how) => Promise.all(['us-east', 'ap-south'].map((region) => run(PARLEY_PROGRAM, ['admin', 'wan', '--admin', PARLEY_ADMIN, '--from', region, '--to', 'eu-west', how])));
+// wan cuts the links from some regions, or all others, to bob's with '--cut', and mends them with '--reset'.
+export const wan = (how, from = ['us-east', 'ap-south']) => Promise.all(from.map((region) => run(PARLEY_PROGRAM, ['admin', 'wan', '--admin', PARLEY_ADMIN, '--from', region, '--to', 'eu-west', how])));

@@ -34,8 +34,9 @@ export class ListView {
     this.where = h('span', { class: 'meta net' });
     this.regions = h('ul', { class: 'regions net', 'aria-label': 'Regions' });
     this.links = new Rows(this.regions, {
-      face: ({ name, unreachable = false }) => ({ key: name, unreachable }),
-      make: ({ key, unreachable }) => h('li', { class: `region ${hue(key)}${unreachable ? ' cut' : ''}` }, key, unreachable && h('span', {}, ' cannot be reached')),
+      face: ({ name, unreachable = false, via = '' }) => ({ key: name, unreachable, via }),
+      make: ({ key, unreachable, via }) => h('li', { class: `region ${hue(key)}${unreachable ? ' cut' : ''}` }, key,
+        unreachable ? h('span', {}, ' cannot be reached') : via !== '' && h('strong', { class: 'detour' }, ` via ${via}`)),
     });
     const decide = (f) => () => f().catch((error) => client.on.notice(error.message)).finally(() => this.update());
     this.offer = h('div', { class: 'offer', role: 'group', 'aria-label': 'Notifications' }, h('span', {}, 'Notify you of new messages?'),

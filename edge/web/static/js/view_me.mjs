@@ -11,6 +11,12 @@ import { shortcuts } from './view_keys.mjs';
 import { notifications } from './view_notify.mjs';
 import { profile } from './view_profile.mjs';
 
+// describePlace returns the name of another region, and the path to it unless that is direct.
+function describePlace({ name, unreachable, via }) {
+  if (unreachable) return `${name} (cannot be reached)`;
+  return via ? `${name} (via ${via})` : name;
+}
+
 // me returns the dialog, and what draws it anew. onSignOut(everywhere) signs out, or throws the reason why not.
 export function me(client, onSignOut) {
   const { connection, outbox } = client;
@@ -28,7 +34,7 @@ export function me(client, onSignOut) {
       ['Node', online && welcome.node],
       ['Round trip', online && clock.rtt !== null && duration(clock.rtt)],
       ['Your home', welcome?.home, welcome?.home],
-      ['Other regions', places.others.map(({ name, unreachable }) => (unreachable ? `${name} (cannot be reached)` : name)).join(', ')],
+      ['Other regions', places.others.map(describePlace).join(', ')],
       ['Not sent yet', outbox.items.length > 0 && count(outbox.items.length, 'message')],
     ].filter(([, value]) => value));
   };
@@ -36,7 +42,7 @@ export function me(client, onSignOut) {
   const looks = h('fieldset', { class: 'choice', onchange: (event) => settings.set('theme', event.target.value) }, h('legend', {}, 'Colours'),
     ['system', 'light', 'dark'].map((name) => h('label', {},
       h('input', { type: 'radio', name: 'theme', value: name, checked: settings.get('theme') === name }), name)));
-  const network = toggle('Network view', 'Shows the region and the delivery time of each message, and which links between regions are cut.',
+  const network = toggle('Network view', 'Shows the region and the delivery time of each message, and which links between regions are cut or take a detour.',
     settings.get('view') === 'network', (on) => settings.set('view', on ? 'network' : 'calm'));
   const problem = h('p', { class: 'problem', role: 'alert' });
   const notify = toggle('Notifications', 'For messages that arrive while you do not look at their conversation.', settings.get('notify') === 'on' && allowed(), async (on, box) => {

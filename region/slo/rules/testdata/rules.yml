@@ -214,6 +214,15 @@ groups:
           description: Messages from there arrive when the link is up again.
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleylinkdown"
           summary: "{{ $labels.region }} cannot reach {{ $labels.to }}"
+      - alert: ParleyLinkDetour
+        expr: max by (region, to) (parley_link_detour) == 1
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          description: The direct link is down or slow. Messages take longer, and depend on a third region.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleylinkdetour"
+          summary: "{{ $labels.region }} reaches {{ $labels.to }} only through a detour"
       - alert: ParleyLinkBehind
         expr: min by (region, to) (parley_link_lag_rows) > 1000
         for: 5m
