@@ -29,6 +29,7 @@ type changes struct {
 	dropped         []event.Conv               // conversations to delete, before the other changes are written
 	withDeletions   []event.Conv               // conversations with deletions of events that were copied from other regions, for which the log has no rows
 	homes           map[string]*logpb.UserHome
+	records         recordColumns
 }
 
 type eventID struct {

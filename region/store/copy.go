@@ -46,8 +46,9 @@ func (w *writer) copyState(ctx context.Context, at position, origin string) (pos
 			return at, err
 		}
 	}
-	next := position{origin: origin, row: end}
-	return next, w.writeCopy(ctx, newChanges(w.s.cfg.Region), at, next)
+	next, c := position{origin: origin, row: end}, newChanges(w.s.cfg.Region)
+	c.records.removed = [][]byte{completeKey} // so that startRecords copies them too
+	return next, w.writeCopy(ctx, c, at, next)
 }
 
 // writeCopy writes a part of the copy, and the position next.

@@ -6,7 +6,8 @@
 //   - Rows are written in the same transaction as the position after them. So the database has each event once, and
 //     after a crash the writer continues from that position.
 //   - Each region writes to its own partitions, and reads no others to serve its users.
-//   - After the recovery of a log, the writer first copies into it what the database has and the log lacks.
+//   - After the recovery of a log, the writer first copies into it what the database has and the log lacks: events, and
+//     the records beside them, such as revocations and blocks. No secret of an invitation or a bot is in the database.
 //   - Sending a message does not wait for the database. While it is unavailable, the log keeps the rows that it lacks, up
 //     to Config.MaxBacklogBytes.
 //

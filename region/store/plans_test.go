@@ -29,18 +29,23 @@ func TestQueriesUseOnePartitionAndAnIndex(t *testing.T) {
 			INSERT INTO members (region, conv, member, home, role)
 			SELECT '%s', md5((s / 10)::text)::uuid, 'user' || s, 'us-east', 'member' FROM generate_series(1, 10000) AS s RETURNING ''`, region))
 	}
+	rows(t, url, `
+		INSERT INTO records (region, shard, key, item, expires)
+		SELECT 'us-east', s % 2, int4send(s), '', s FROM generate_series(1, 10000) AS s RETURNING ''`)
+	rows(t, url, "ANALYZE records")
 	rows(t, url, "ANALYZE events")
 	rows(t, url, "ANALYZE members")
 	queries, err := postgres.queries()
 	require.NoError(t, err)
 	conv := event.NewRoom()
 	for name, args := range map[string][]any{
-		"read":           {"us-east", conv, []string{"us-east.1", "us-east.1"}, []int64{5, 6}},
-		"leavers":        {"us-east", []event.Conv{conv}, []string{"ann"}},
-		"delete_members": {"us-east", []event.Conv{conv}},
-		"delete_events":  {"us-east", []event.Conv{conv}},
-		"erased":         {"us-east", []event.Conv{conv}, rowsAtOnce},
-		"homes":          {"us-east", []string{"user1"}, []string{"eu-west"}, rowsAtOnce},
+		"read":            {"us-east", conv, []string{"us-east.1", "us-east.1"}, []int64{5, 6}},
+		"leavers":         {"us-east", []event.Conv{conv}, []string{"ann"}},
+		"delete_members":  {"us-east", []event.Conv{conv}},
+		"delete_events":   {"us-east", []event.Conv{conv}},
+		"erased":          {"us-east", []event.Conv{conv}, rowsAtOnce},
+		"records_expired": {"us-east", 0, 10, restoreRows},
+		"homes":           {"us-east", []string{"user1"}, []string{"eu-west"}, rowsAtOnce},
 	} {
 		plan := strings.Join(rows(t, url, "EXPLAIN "+queries[name], args...), "\n")
 		require.Contains(t, plan, "us-east", name)

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -23,10 +24,14 @@ const (
 	restoreBytes = 256 << 10
 )
 
-// restoreLog writes the users, conversations and events of the shard that only the database has into the log. Nothing
-// is written to the database meanwhile.
-func (w *writer) restoreLog(ctx context.Context) error {
+// restoreLog writes the users, conversations, events and records of the shard that only the database has into the log,
+// whose entries have this version. Nothing is written to the database meanwhile.
+func (w *writer) restoreLog(ctx context.Context, version uint32) error {
 	w.log.Info("the log was bootstrapped again: restoring missing events from the database")
+	early, late := state.RecordPrefixes(version)
+	if err := w.restoreRecords(ctx, early...); err != nil {
+		return err
+	}
 	if err := w.restoreUsers(ctx); err != nil {
 		return err
 	}
@@ -54,6 +59,9 @@ func (w *writer) restoreLog(ctx context.Context) error {
 			}
 			events += n
 		}
+	}
+	if err := w.restoreRecords(ctx, late...); err != nil {
+		return err
 	}
 	w.log.Info("restored the log from the database", "events", events)
 	return nil
@@ -130,6 +138,11 @@ func (w *writer) restoreConversation(ctx context.Context, c storedConversation, 
 	}
 	if own == nil {
 		if err := w.restoreMembers(ctx, c); err != nil {
+			return 0, err
+		}
+	}
+	if own == nil && c.kind == event.ConvDM {
+		if err := w.restoreRecords(ctx, state.DirectRecordsPrefix(c.id)); err != nil {
 			return 0, err
 		}
 	}

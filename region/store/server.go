@@ -59,7 +59,7 @@ func (s server) queries() (map[string]string, error) {
 }
 
 // tables lists the tables that have a partition for each region.
-var tables = []string{"conversations", "members", "events", "marks", "written", "older", "users"}
+var tables = []string{"conversations", "members", "events", "marks", "written", "older", "users", "records"}
 
 // addRegion creates missing partitions for a region in PostgreSQL. In CockroachDB an administrator adds regions: if
 // the region is missing, the error says how.
@@ -78,7 +78,7 @@ func (s server) addRegion(ctx context.Context, conn *pgx.Conn, region string) er
 			return fmt.Errorf("store: %w", err)
 		}
 		if !hasParent {
-			return errors.New("store: the database has no tables yet: run parley store migrate")
+			return fmt.Errorf("store: the database lacks the table %s: run parley store migrate", table)
 		}
 		if partitionExists {
 			continue

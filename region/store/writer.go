@@ -145,11 +145,12 @@ func (w *writer) follow(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	after := at.row
+	after, restored := at.row, uint32(0) // restored is the version of the entries that have restored the log
 	if at.origin != bootstrap.GetOrigin() {
 		after = 0 // read a log with a new bootstrap from its first row
 		if at.origin != "" {
-			if err := w.restoreLog(ctx); err != nil {
+			restored = bootstrap.GetInUse()
+			if err := w.restoreLog(ctx, restored); err != nil {
 				return fmt.Errorf("restore the log from the database: %w", err)
 			}
 		}
@@ -169,8 +170,11 @@ func (w *writer) follow(ctx context.Context) error {
 	w.writtenUpTo.Store(after)
 	w.assumedUpTo.Store(0)
 	w.failure.Store(nil)
-	for {
+	for hasRecords := false; ; {
 		b, err := feed.Next(ctx)
+		if err == nil && !hasRecords {
+			hasRecords, err = w.startRecords(ctx, at, restored)
+		}
 		if err != nil {
 			return err
 		}
@@ -185,7 +189,7 @@ func (w *writer) follow(ctx context.Context) error {
 			continue
 		}
 		next := position{origin: bootstrap.GetOrigin(), row: b.Upto}
-		if err := w.write(ctx, b, at, next); err != nil {
+		if err := w.write(ctx, b, at, next, hasRecords); err != nil {
 			return err
 		}
 		at = next
@@ -197,10 +201,15 @@ func (w *writer) follow(ctx context.Context) error {
 }
 
 // write writes a batch of rows and the position after them.
-func (w *writer) write(ctx context.Context, b commitlog.Batch, at, next position) error {
+func (w *writer) write(ctx context.Context, b commitlog.Batch, at, next position, withRecords bool) (err error) {
 	c := newChanges(w.s.cfg.Region)
 	for _, r := range b.Rows {
 		if err := c.add(ctx, w.shard, r); err != nil {
+			return err
+		}
+	}
+	if withRecords {
+		if c.records, err = w.changedRecords(ctx, b.Rows); err != nil {
 			return err
 		}
 	}
@@ -216,6 +225,7 @@ func (w *writer) writeChanges(ctx context.Context, c *changes, at, next position
 	err := w.s.transact(ctx, func(b *pgx.Batch, queries map[string]string) {
 		w.queuePosition(b, queries, at, next)
 		c.queue(b, queries)
+		w.queueRecords(b, queries, c.records)
 		if len(c.withOlderEvents) > 0 {
 			b.Queue(queries[olderStatement], w.s.cfg.Region, w.number, c.withOlderEvents)
 		}

@@ -1,0 +1,161 @@
+package state
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// Records are what the state has beside events and must not lose in a recovery: revocations, bindings, bots, accounts,
+// profiles, and the settings for notifications and direct conversations. The database keeps a copy of each, as the item
+// in which another region would send it. A recovered log merges these items like those of a reconciliation, so an old
+// copy never undoes a later change.
+
+// VersionRecords is the first version of entries whose records the database keeps. A program that does not know
+// records, and would leave erased ones in the database, cannot lead such a log.
+const VersionRecords = 4
+
+// Record is the present state of a record.
+type Record struct {
+	Key     []byte                 // as in the state
+	Item    *logpb.ReplicationItem // nil if the region does not keep the record
+	Expires int64                  // when the record may be removed, in Unix milliseconds; 0 for never
+}
+
+// RecordPrefixes returns the beginnings of the keys of the records that entries of a version can restore, the most
+// urgent first. Those in late must follow the events: a deactivation hands over the rooms that the user owns by then.
+func RecordPrefixes(version uint32) (early, late [][]byte) {
+	if version >= 3 {
+		early = [][]byte{{tableRevocation}, {tableBot}, {tableReadMark}}
+		late = [][]byte{{tableNotifications}, {tableProfile}}
+	}
+	if version >= 4 {
+		early, late = append(early, []byte{tableBinding}), slices.Insert(late, 0, []byte{tableAccount})
+	}
+	return early, late
+}
+
+// DirectRecordsPrefix returns the beginning of the keys of a direct conversation's records. They can only be restored
+// to a log that has the conversation.
+func DirectRecordsPrefix(conv event.Conv) []byte { return readMarkKey(conv, "") }
+
+// RecordSource returns the key under which Records finds what a row may have changed, or nil.
+func RecordSource(row *Row) []byte {
+	switch c := row.Change.(type) {
+	case *TokensRevoked:
+		return revocationKey(c.Revocation)
+	case *BindingChanged:
+		return bindingKey(c.Binding.GetUser())
+	case *BotChanged:
+		return botKey(c.Bot.GetUser())
+	case *AccountChanged:
+		return accountKey(c.Account.GetUser())
+	case *ProfileChanged:
+		return profileKey(c.Profile.GetUser())
+	case *NotificationsChanged:
+		return notificationsKey(c.Settings.GetUser())
+	case *ReadMarksRaised:
+		if slices.ContainsFunc(c.Marks, func(m *logpb.ReadMark) bool { return m.GetDmSettings() != nil }) {
+			return convKey(event.Conv(c.Marks[0].GetConv()))
+		}
+	case *EventAdded:
+		if c.Info != nil && c.Info.Kind == event.ConvDM {
+			return convKey(c.Event.Conv)
+		}
+	case *MembersChanged:
+		if c.Info.Kind == event.ConvDM {
+			return convKey(c.Conv())
+		}
+	case *ReplicaDropped:
+		return convKey(c.Conv)
+	}
+	return nil
+}
+
+// Records returns the records for a result of RecordSource.
+func (r Reader) Records(source []byte) (records []Record, err error) {
+	err = r.scan(source, append(bytes.Clone(source), 0), func(key, value []byte) (bool, error) {
+		records, err = r.decodeRecords(key, value)
+		return false, err
+	})
+	return records, err
+}
+
+// recordTables are the tables in which AllRecords finds records, in ascending order.
+var recordTables = []byte{tableBot, tableAccount, tableBinding, tableProfile, tableNotifications, tableConv, tableRevocation}
+
+// AllRecords returns a page of all records. start is nil for the first call, and then next from the call before. next is
+// nil at the end.
+func (r Reader) AllRecords(start []byte) (records []Record, next []byte, err error) {
+	keys, size := 0, 0
+	for _, table := range recordTables {
+		from, end := slices.MaxFunc([][]byte{start, {table}}, bytes.Compare), []byte{table + 1}
+		if from[0] != table {
+			continue // an earlier call has returned it
+		}
+		err := r.scan(from, end, func(key, value []byte) (bool, error) {
+			if keys++; keys > maxReconcileKeys || size >= maxReconcileBytes {
+				next = bytes.Clone(key)
+				return false, nil
+			}
+			found, err := r.decodeRecords(key, value)
+			for _, record := range found {
+				records, size = append(records, record), size+record.Item.SizeVT()
+			}
+			return true, err
+		})
+		if err != nil || next != nil {
+			return records, next, err
+		}
+	}
+	return records, nil, nil
+}
+
+// decodeRecords returns the records for a key of recordTables and its value.
+func (r Reader) decodeRecords(key, value []byte) (records []Record, err error) {
+	add := func(item *logpb.ReplicationItem) {
+		records = append(records, Record{Key: bytes.Clone(key), Item: item, Expires: item.GetUserHome().GetRevocation().GetExpires()})
+	}
+	switch key[0] {
+	case tableConv:
+		return r.directRecords(event.Conv(key[1:]))
+	case tableNotifications:
+		x := &logpb.NotificationSettings{}
+		if err = x.UnmarshalVT(value); x.GetEmailCode() != nil {
+			x.EmailCode = &logpb.EmailCode{} // one that has ended: a reader of the database must not confirm addresses
+		}
+		add(NotificationsItem(x))
+		return records, err
+	}
+	for _, part := range r.reconciledTables(r.region, add) {
+		if part.table == key[0] {
+			err = part.add(key, value)
+		}
+	}
+	return records, err
+}
+
+// directRecords returns the settings of both users if conv is a direct conversation.
+func (r Reader) directRecords(conv event.Conv) (records []Record, err error) {
+	c, err := r.conversation(conv)
+	if err != nil || c == nil || c.kind != event.ConvDM {
+		return nil, err
+	}
+	isDropped := c.membersAt(r.region) == 0 && c.historyStart.Covers(c.heads)
+	marks, err := r.readMarks(conv)
+	for _, m := range marks {
+		if m.GetDmSettings() == nil {
+			continue
+		}
+		record := Record{Key: readMarkKey(conv, m.GetUser())}
+		if !isDropped {
+			record.Item = &logpb.ReplicationItem{Snapshot: &logpb.ConversationSnapshot{
+				Conv: conv[:], Kind: c.kind, ReadMarks: []*logpb.ReadMark{{User: m.GetUser(), DmSettings: m.GetDmSettings()}},
+			}}
+		}
+		records = append(records, record)
+	}
+	return records, err
+}

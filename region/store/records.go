@@ -1,0 +1,192 @@
+package store
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// The table records has a copy of each state.Record of a shard. A row only says which record has changed: the writer
+// reads its present state. So the table never goes back to an earlier one, also when a recovered log is read from its
+// first row, and an erased profile replaces the former one like any other change.
+
+// completeKey is the key of a row in the table that is no record. Its item is the origin of the log whose records were
+// copied completely, so that later rows keep the table up to date.
+var completeKey = []byte{0}
+
+// startRecords makes the table complete, if the log's version allows it, and reports whether it does. It first merges
+// the table into the log unless restored is a version that has restored all records: a log that was recovered from a
+// backup of an earlier version could not take them all.
+func (w *writer) startRecords(ctx context.Context, at position, restored uint32) (bool, error) {
+	bootstrap, err := w.shard.Bootstrap(ctx)
+	if err != nil || bootstrap.GetInUse() < state.VersionRecords {
+		return false, err
+	}
+	origin := []byte(bootstrap.GetOrigin())
+	complete, err := w.readRecords(ctx, completeKey, completeKey)
+	if err != nil || len(complete) > 0 && bytes.Equal(complete[0].item, origin) {
+		return err == nil, err
+	}
+	if restored < state.VersionRecords {
+		early, late := state.RecordPrefixes(bootstrap.GetInUse())
+		if err := w.restoreRecords(ctx, slices.Concat(early, late)...); err != nil {
+			return false, err
+		}
+	}
+	for start, more := []byte(nil), true; more; more = start != nil {
+		var records []state.Record
+		err := w.shard.ReadAsLeader(ctx, func(l *commitlog.Leader) (err error) {
+			records, start, err = l.AllRecords(start)
+			return err
+		})
+		if err != nil {
+			return false, err
+		}
+		columns, err := newRecordColumns(records)
+		if err != nil {
+			return false, err
+		}
+		if start == nil {
+			columns.add(completeKey, origin, 0)
+		}
+		err = w.s.transact(ctx, func(b *pgx.Batch, queries map[string]string) {
+			w.queuePosition(b, queries, at, at)
+			w.queueRecords(b, queries, columns)
+		})
+		if err != nil {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+// changedRecords returns the records that rows have changed.
+func (w *writer) changedRecords(ctx context.Context, rows []*state.Row) (recordColumns, error) {
+	sources := make(map[string]struct{})
+	for _, row := range rows {
+		if source := state.RecordSource(row); source != nil {
+			sources[string(source)] = struct{}{}
+		}
+	}
+	if len(sources) == 0 {
+		return recordColumns{}, nil
+	}
+	var records []state.Record
+	err := w.shard.ReadAsLeader(ctx, func(l *commitlog.Leader) error {
+		records = nil // a query may run again
+		for source := range sources {
+			found, err := l.Records([]byte(source))
+			if err != nil {
+				return err
+			}
+			records = append(records, found...)
+		}
+		return nil
+	})
+	if err != nil {
+		return recordColumns{}, err
+	}
+	return newRecordColumns(records)
+}
+
+// recordColumns has records as columns, and the keys of records to delete.
+type recordColumns struct {
+	keys, items [][]byte
+	expires     []int64
+	removed     [][]byte
+}
+
+func newRecordColumns(records []state.Record) (c recordColumns, err error) {
+	for _, r := range records {
+		if r.Item == nil {
+			c.removed = append(c.removed, r.Key)
+			continue
+		}
+		item, err := r.Item.MarshalVT()
+		if err != nil {
+			return c, fmt.Errorf("encode record %q: %w", r.Key, err)
+		}
+		c.add(r.Key, item, r.Expires)
+	}
+	return c, nil
+}
+
+func (c *recordColumns) add(key, item []byte, expires int64) {
+	c.keys, c.items, c.expires = append(c.keys, key), append(c.items, item), append(c.expires, expires)
+}
+
+// queueRecords adds the statements that write records. Like the state, it removes expired ones when it adds one that
+// will expire.
+func (w *writer) queueRecords(b *pgx.Batch, queries map[string]string, c recordColumns) {
+	region := w.s.cfg.Region
+	if len(c.removed) > 0 {
+		b.Queue(queries["delete_records"], region, w.number, c.removed)
+	}
+	size := func(i int) int { return columnBytes + len(c.keys[i]) + len(c.items[i]) }
+	queueRows(b, queries["records"], len(c.keys), size, func(i, j int) []any {
+		return []any{region, w.number, c.keys[i:j], c.items[i:j], c.expires[i:j]}
+	})
+	if slices.ContainsFunc(c.expires, func(at int64) bool { return at > 0 }) {
+		b.Queue(queries["records_expired"], region, w.number, time.Now().UnixMilli(), len(c.keys)+restoreRows)
+	}
+}
+
+// storedRecord is a row of the table.
+type storedRecord struct{ key, item []byte }
+
+// readRecords returns a page of the records whose keys begin with a prefix, from a key on.
+func (w *writer) readRecords(ctx context.Context, prefix, from []byte) ([]storedRecord, error) {
+	end := slices.Concat(prefix, bytes.Repeat([]byte{0xff}, len(event.Conv{})+1)) // above any conversation and name
+	return queryPage(ctx, w.s, "restore_records", func(row pgx.CollectableRow) (r storedRecord, err error) {
+		return r, row.Scan(&r.key, &r.item)
+	}, w.number, from, end, restoreRows)
+}
+
+// restoreRecords merges the records whose keys begin with one of some prefixes into the log.
+func (w *writer) restoreRecords(ctx context.Context, prefixes ...[]byte) error {
+	for _, prefix := range prefixes {
+		for from, more := prefix, true; more; {
+			page, err := w.readRecords(ctx, prefix, from)
+			if err != nil {
+				return err
+			}
+			if err := w.appendRecords(ctx, page); err != nil {
+				return err
+			}
+			if more = len(page) == restoreRows; more {
+				from = slices.Concat(page[len(page)-1].key, []byte{0})
+			}
+		}
+	}
+	return nil
+}
+
+// appendRecords writes records into the log, in entries of about restoreBytes.
+func (w *writer) appendRecords(ctx context.Context, records []storedRecord) error {
+	var items []*logpb.ReplicationItem
+	size := 0
+	for i, r := range records {
+		item := &logpb.ReplicationItem{}
+		if err := item.UnmarshalVT(r.item); err != nil {
+			return fmt.Errorf("record %q in the database: %w", r.key, err)
+		}
+		items = append(items, item)
+		if size += len(r.item); size < restoreBytes && i+1 < len(records) {
+			continue
+		}
+		if err := w.appendToLog(ctx, items...); err != nil {
+			return err
+		}
+		items, size = nil, 0
+	}
+	return nil
+}

@@ -1,0 +1,204 @@
+package store
+
+import (
+	"bytes"
+	"encoding/hex"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/store/storetest"
+)
+
+// hasInRecords reports whether the table of records contains a text.
+func hasInRecords(t *testing.T, url, text string) bool {
+	t.Helper()
+	for _, value := range rows(t, url, "SELECT encode(key || item, 'hex') FROM records") {
+		if strings.Contains(value, hex.EncodeToString([]byte(text))) {
+			return true
+		}
+	}
+	return false
+}
+
+// restored waits until the database follows the recovered log, which it does after the log has got what it lacked.
+func (s *testRegion) restored(st *Store) {
+	s.t.Helper()
+	for i, shard := range s.Shards() {
+		bootstrap, err := shard.Bootstrap(s.t.Context())
+		require.NoError(s.t, err)
+		require.Eventually(s.t, func() bool {
+			at, err := st.position(s.t.Context(), i)
+			return err == nil && at.origin == bootstrap.GetOrigin()
+		}, time.Minute, 5*time.Millisecond)
+	}
+}
+
+// run executes a command in the shard of a user.
+func (s *testRegion) run(user string, cmd *logpb.Command) {
+	s.t.Helper()
+	_, err := s.UserShard(user).Execute(s.t.Context(), cmd)
+	require.NoError(s.t, err)
+}
+
+// block lets ann block a user, in a direct conversation that it creates if necessary.
+func (s *testRegion) block(user, kind string) event.Conv {
+	s.t.Helper()
+	dm := event.Direct("ann", user)
+	members := []*logpb.Member{{User: "ann", Home: s.Name(), Role: event.RoleMember}, {User: user, Home: s.Name(), Role: event.RoleMember}}
+	s.do(dm, &logpb.Command{CreateConversation: &logpb.ConversationChange{Conv: dm[:], By: "ann", Kind: event.ConvDM, Members: members}})
+	s.do(dm, &logpb.Command{ChangeRoom: &logpb.ConversationChange{Conv: dm[:], By: "ann", Kind: kind}})
+	return dm
+}
+
+func (s *testRegion) requireBlocked(user string) {
+	s.t.Helper()
+	dm := event.Direct("ann", user)
+	_, err := s.ShardOf(dm).Execute(s.t.Context(), &logpb.Command{
+		PostEvent: &logpb.Event{Conv: dm[:], From: user, Key: "k", Kind: event.KindMessage, Text: "hello"},
+	})
+	require.ErrorContains(s.t, err, "this message cannot be sent")
+}
+
+// The region has no standby and no links. The second recovery finds the table as the first has left it.
+func TestRecoveredLogGetsItsRecordsFromTheDatabase(t *testing.T) {
+	t.Parallel()
+	storetest.Each(t, testRecordsReturn)
+}
+
+func testRecordsReturn(t *testing.T, url string) {
+	migrate(t, url)
+	us, ctx, now := newTestRegion(t, "us-east", url), t.Context(), time.Now()
+	st := us.open()
+	room := us.room("ann", "ben", "dan")
+	invitation := &logpb.Invitation{Conv: room[:], Secret: "the secret", By: "ann", Uses: 5, Expires: now.Add(time.Hour).UnixMilli()}
+	us.do(room, &logpb.Command{Invitation: &logpb.InvitationChange{Invitation: invitation}})
+	us.block("ben", state.UnblockUser)
+	us.run("ann", &logpb.Command{PutBot: &logpb.Bot{User: "ann:old", Hash: make([]byte, 32)}})
+	require.NoError(t, us.SetProfile(ctx, &logpb.Profile{User: "eve", Name: "Evelyn", Words: []string{"evelyn"}}))
+	require.NoError(t, us.ChangeNotifications(ctx, &logpb.NotificationChange{User: "eve", Email: new("evelyn@example.net")}))
+	push := &logpb.PushSubscription{Endpoint: "https://push.example.net/stolen", TokenId: "stolen"}
+	require.NoError(t, us.ChangeNotifications(ctx, &logpb.NotificationChange{User: "ann", Subscribe: push}))
+	us.written(st)
+	require.True(t, hasInRecords(t, url, "Evelyn") && hasInRecords(t, url, "evelyn@") && hasInRecords(t, url, push.GetEndpoint()))
+	backup := filepath.Join(t.TempDir(), "backup")
+	us.save(backup)
+
+	us.do(room, &logpb.Command{Invitation: &logpb.InvitationChange{Invitation: invitation, WithdrawnBy: "ann"}})
+	us.block("ben", state.BlockUser)
+	us.block("cem", state.BlockUser)
+	us.do(room, &logpb.Command{ChangeRoom: &logpb.ConversationChange{
+		Conv: room[:], By: "ann", Kind: event.KindRole, Members: []*logpb.Member{{User: "ben", Role: event.RoleOwner}},
+	}})
+	us.run("ann", &logpb.Command{PutBot: &logpb.Bot{User: "ann:old"}})
+	us.run("ann", &logpb.Command{PutBot: &logpb.Bot{User: "ann:new", Hash: make([]byte, 32)}})
+	binding := &logpb.Binding{User: "ben", Issuer: "https://id.example.net", Subject: make([]byte, 32)}
+	us.run("ben", &logpb.Command{SetBinding: binding})
+	require.NoError(t, us.Revoke(ctx, &logpb.Revocation{TokenId: "stolen"}))
+	require.NoError(t, us.Deactivate(ctx, "dan", now, time.Time{}))
+	require.NoError(t, us.SetProfile(ctx, &logpb.Profile{User: "ann", Name: "Ann", Words: []string{"ann"}, Picture: []byte("picture")}))
+	require.NoError(t, us.ChangeNotifications(ctx, &logpb.NotificationChange{
+		User: "ann", Level: state.NotifyNone,
+		Email: new("ann@example.net"), NewCode: &logpb.EmailCode{Code: "the code", Expires: invitation.GetExpires()},
+	}))
+	_, err := us.Erase(ctx, "eve", false)
+	require.NoError(t, err)
+	us.written(st)
+
+	for _, recoverLog := range []func(){
+		func() { us.restore(backup) },
+		func() { us.dir = t.TempDir(); us.restart() },
+	} {
+		for _, text := range []string{"the secret", "the code", "velyn", push.GetEndpoint()} {
+			require.False(t, hasInRecords(t, url, text), text)
+		}
+		require.NoError(t, st.Close())
+		recoverLog()
+		st = us.open()
+		us.restored(st)
+
+		us.requireBlocked("ben")
+		us.requireBlocked("cem")
+		join := &logpb.InvitationChange{Invitation: invitation, Joins: &logpb.Member{User: "cem", Home: "us-east"}}
+		require.ErrorContains(t, us.ChangeInvitation(ctx, "us-east", join), "withdrawn")
+		view, err := us.ShardOf(room).View(ctx, room, "ben")
+		require.NoError(t, err)
+		require.Equal(t, event.RoleOwner, view.Role)
+		bots, err := us.Bots(ctx, "ann")
+		require.NoError(t, err)
+		require.Len(t, bots, 2)
+		require.Equal(t, []bool{false, true}, []bool{bots[0].GetRemoved(), bots[1].GetRemoved()})
+		_, err = us.UserShard("ben").Execute(ctx, &logpb.Command{ClaimAccount: &logpb.Binding{
+			User: "ben", Issuer: binding.GetIssuer(), Subject: bytes.Repeat([]byte{1}, 32),
+		}})
+		require.ErrorContains(t, err, "belongs to another person")
+		revocations, err := us.Revocations(ctx, "ann", "stolen")
+		require.NoError(t, err)
+		require.Len(t, revocations, 1)
+		for _, shard := range us.Shards() {
+			account, err := shard.Account(ctx, "dan")
+			require.NoError(t, err)
+			require.True(t, state.IsDeactivated(account))
+		}
+		for user, want := range map[string]string{"ann": "Annpicture", "eve": ""} {
+			profile, err := us.Profile(ctx, user)
+			require.NoError(t, err)
+			require.Equal(t, want, profile.GetName()+string(profile.GetPicture()))
+		}
+		settings, err := us.Notifications(ctx, []string{"ann", "eve"})
+		require.NoError(t, err)
+		require.Equal(t, []string{state.NotifyNone, "ann@example.net"}, []string{settings["ann"].GetLevel(), settings["ann"].GetEmail()})
+		require.Empty(t, settings["ann"].GetSubscriptions())
+		require.Empty(t, state.ConfirmedEmail(settings["ann"])+settings["eve"].GetEmail())
+		us.written(st)
+	}
+	require.NoError(t, st.Close())
+}
+
+// After an upgrade, the database has a position behind the rows of the existing records.
+func TestEarlierRecordsAreCopiedAndExpiredOnesRemoved(t *testing.T) {
+	t.Parallel()
+	storetest.Each(t, testEarlierRecords)
+}
+
+func testEarlierRecords(t *testing.T, url string) {
+	migrate(t, url)
+	us, ctx := newTestRegion(t, "us-east", url), t.Context()
+	st := us.open()
+	us.block("ben", state.BlockUser)
+	var revocations []*logpb.ReplicationItem // more than a page of the state, and than two of the table
+	for i := range 2*restoreRows + 10 {
+		revocations = append(revocations, state.RevocationItem(&logpb.Revocation{TokenId: fmt.Sprint("token ", i)}))
+	}
+	_, err := us.Shards()[0].Replicate(ctx, &logpb.ReplicationBatch{Database: true, Items: revocations})
+	require.NoError(t, err)
+	us.written(st)
+	require.NoError(t, st.Close())
+	rows(t, url, "DELETE FROM records RETURNING ''")
+	rows(t, url, "INSERT INTO records VALUES ('us-east', 0, 'an expired record', '', 1) RETURNING ''")
+
+	st = us.open()
+	require.NoError(t, us.Revoke(ctx, &logpb.Revocation{TokenId: "later", Expires: time.Now().Add(time.Hour).UnixMilli()}))
+	us.written(st)
+	require.False(t, hasInRecords(t, url, "an expired record"))
+	require.NoError(t, st.Close())
+
+	us.dir = t.TempDir()
+	us.restart()
+	st = us.open()
+	us.restored(st)
+	require.NoError(t, st.Close())
+	us.requireBlocked("ben")
+	for _, item := range revocations {
+		found, err := us.Shards()[0].Revocation(ctx, item.GetUserHome().GetRevocation())
+		require.NoError(t, err)
+		require.NotNil(t, found)
+	}
+}

@@ -1,0 +1,1 @@
+DELETE FROM records WHERE region = $1::region_type AND shard = $2 AND key = ANY ($3::bytea[])
