@@ -58,3 +58,14 @@ func TestDigestHasTheLatestEdits(t *testing.T) {
 		})
 	}
 }
+
+func TestNotificationHasTheEditOfADup(t *testing.T) {
+	t.Parallel()
+	now := time.Now()
+	first := &event.Event{Origin: "aa.1", Seq: 1, Stamp: event.Stamp{TS: now.UnixMilli()}, Kind: event.KindMessage, Text: "old"}
+	dup := &event.Event{Origin: "bb.1", Seq: 1, Kind: event.KindDup, Ref: first.ID()}
+	edit := &event.Event{Origin: "bb.1", Seq: 2, Kind: event.KindEdit, Ref: dup.ID(), Text: "new"}
+	messages := notifyingMessages([]*event.Event{first, dup, edit}, now)
+	require.Len(t, messages, 1)
+	require.Equal(t, "new", messages[0].Text)
+}

@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -53,9 +54,13 @@ func withLatest(messages []*event.Event, n *logpb.Notice, read event.Cursor, now
 // the text and the mentions of its latest edit among the events, which are in order.
 func notifyingMessages(events []*event.Event, now time.Time) (messages []*event.Event) {
 	edits := make(map[event.ID]*event.Event)
+	originals := make(map[event.ID]event.ID) // by dup
 	for _, e := range events {
+		if e.Kind == event.KindDup {
+			originals[e.ID()] = e.Ref
+		}
 		if e.Kind == event.KindEdit && !e.IsDeleted() {
-			edits[e.Ref] = e
+			edits[cmp.Or(originals[e.Ref], e.Ref)] = e
 		}
 	}
 	for _, e := range events {

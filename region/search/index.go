@@ -30,11 +30,14 @@ const (
 	MaxOpenFiles = 100
 	// format changes when an index must be built again.
 	format = 4
+	// revision rises when an index must be compared with all messages. It answers searches meanwhile.
+	revision = 1
 )
 
 // meta describes an index. It is written with each change.
 type meta struct {
 	Format   int
+	Revision int
 	Origin   string // of the log
 	Row      uint64 // the index has all changes up to this row
 	Messages int64

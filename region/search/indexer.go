@@ -203,6 +203,10 @@ func (ix *indexer) step(ctx context.Context, x *index) (hasMore bool, err error)
 	case isCompacted:
 		ix.indexes.cfg.Logger.Info("rows missing from the log: comparing the search index with all messages", "shard", ix.number)
 		return true, ix.skipToLastRow(x)
+	case m.Revision < revision: // addOlder compares the index with all messages
+		b := x.batch()
+		defer b.close()
+		return true, b.commit(meta{Revision: revision, Origin: m.Origin, Row: m.Row, Messages: m.Messages})
 	}
 	ix.lastRow.Store(last)
 	if len(rows) == 0 {
@@ -226,7 +230,7 @@ func (ix *indexer) step(ctx context.Context, x *index) (hasMore bool, err error)
 // skipToLastRow makes the index continue after the last row of the shard. addOlder then compares it with the earlier messages
 // of the state.
 func (ix *indexer) skipToLastRow(x *index) error {
-	m := meta{Messages: x.meta.Load().Messages}
+	m := meta{Revision: revision, Messages: x.meta.Load().Messages}
 	err := ix.replica.Read(func(r state.Reader) error {
 		log, err := r.Meta()
 		m.Origin, m.Row = log.GetBootstrap().GetOrigin(), log.GetRows()
@@ -262,6 +266,7 @@ func (ix *indexer) checkOrigin(x *index) error {
 // messages of a dropped conversation, it returns without the other changes, and must be called again.
 func (ix *indexer) addRows(ctx context.Context, x *index, rows []*state.Row) error {
 	changed := make(map[eventID]struct{}, len(rows))
+	var referring []*event.Event // edits and dups
 	for _, row := range rows {
 		if dropped, ok := row.Change.(*state.ReplicaDropped); ok {
 			if isDone, err := x.drop(dropped.Conv); err != nil || !isDone {
@@ -272,13 +277,23 @@ func (ix *indexer) addRows(ctx context.Context, x *index, rows []*state.Row) err
 		switch {
 		case e == nil:
 		case e.Kind == event.KindEdit:
-			changed[eventID{e.Conv, e.Ref}] = struct{}{}
-		case e.Kind == event.KindMessage || e.Kind == event.KindDup:
+			referring = append(referring, e)
+		case e.Kind == event.KindDup:
+			referring = append(referring, e)
+			fallthrough
+		case e.Kind == event.KindMessage:
 			changed[eventID{e.Conv, e.ID()}] = struct{}{}
 		}
 	}
 	var sources []source
 	err := ix.replica.Read(func(r state.Reader) error {
+		for _, e := range referring {
+			id, err := r.AffectedMessage(e)
+			if err != nil {
+				return err
+			}
+			changed[eventID{e.Conv, id}] = struct{}{}
+		}
 		for at := range changed {
 			e, err := r.Event(at.conv, at.id)
 			if err != nil {

@@ -135,3 +135,31 @@ func TestReturnedConversationIsWrittenWhole(t *testing.T) {
 	require.Equal(t, []string{"al", "ann", "eva"}, rows(t, url, "SELECT member FROM members ORDER BY 1"))
 	require.ElementsMatch(t, []string{"old", "mine", "meanwhile", "al"}, rows(t, url, "SELECT text FROM events"))
 }
+
+// The deletion may name the message or its dup.
+func TestDeletionsReachAllCopiesOfOlderEvents(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("needs PostgreSQL")
+	}
+	var said []event.Event
+	for first := uint64(1); first < 9; first += 3 {
+		said = append(said,
+			event.Event{Kind: event.KindMessage, Text: "old"},
+			event.Event{Kind: event.KindDup, Ref: event.ID{Origin: origin, Seq: first}},
+			event.Event{Kind: event.KindEdit, Text: "new", Ref: event.ID{Origin: origin, Seq: first + 1}},
+		)
+	}
+	url := storetest.Database(t)
+	us, _, room := introduced(t, url, said...)
+	st := us.open()
+	defer func() { require.NoError(t, st.Close()) }()
+	us.copied(st, url)
+	for _, seq := range []uint64{1, 5} {
+		us.do(room, &logpb.Command{PostEvent: &logpb.Event{
+			Conv: room[:], From: "ann", Key: event.NewRoom().String(), Kind: event.KindDelete, RefOrigin: origin, RefSeq: seq,
+		}})
+	}
+	us.written(st)
+	require.Equal(t, []string{"7", "9"}, rows(t, url, "SELECT seq::text FROM events WHERE text <> '' ORDER BY ts"))
+}

@@ -220,10 +220,18 @@ func (s *testRegion) check(conv event.Conv, u *expectedConversation) {
 	}
 	counts, err := s.Replies(conv, have)
 	require.NoError(t, err)
+	dups := make(map[event.ID]*event.Event)
+	for _, e := range have {
+		if e.Kind == event.KindDup {
+			dups[e.ID()] = e
+		}
+	}
 	for i, e := range have {
 		replies := 0
 		for _, other := range have {
-			if other.Root() == e.ID() && isReply(other) {
+			dup := dups[other.Root()]
+			isToCopy := dup != nil && e.Kind == event.KindMessage && dup.Ref == e.ID()
+			if (other.Root() == e.ID() || isToCopy) && isReply(other) {
 				replies++
 			}
 		}

@@ -36,10 +36,7 @@ func (t *txn) deduplicate(c *conversation, e *event.Event, unusedKey []byte) (*e
 			return nil, err
 		}
 	case event.KindEdit:
-		if err := t.set(editKey(e.Conv, e.Ref, e.ID()), nil); err != nil {
-			return nil, err
-		}
-		if isDeleted, err := t.isDeleted(e.Conv, e.Ref); err != nil {
+		if isDeleted, err := t.indexEdit(e); err != nil {
 			return nil, err
 		} else if isDeleted {
 			e = e.Emptied()

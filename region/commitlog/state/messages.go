@@ -9,21 +9,14 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// LatestEdit returns the latest edit of an event that was not deleted, or nil. Its content may be in the database only.
-func (r Reader) LatestEdit(conv event.Conv, id event.ID) (latest *event.Event, err error) {
-	prefix := idKey(tableEdit, conv, id)
-	err = r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
-		id, err := decodeID(key, len(prefix))
-		if err != nil {
-			return false, err
-		}
-		edit, err := r.Event(conv, id)
-		if edit != nil && edit.Kind == event.KindEdit && !edit.IsDeleted() && (latest == nil || event.Order(edit, latest) > 0) {
-			latest = edit
-		}
-		return true, err
-	})
-	return latest, err
+// LatestEdit returns the latest edit of an event or of its dups that was not deleted, or nil. Its content may be in the
+// database only.
+func (r Reader) LatestEdit(conv event.Conv, id event.ID) (*event.Event, error) {
+	copies, err := r.copiesOfID(conv, id)
+	if err != nil {
+		return nil, err
+	}
+	return r.latestEditOf(conv, copies, func(e *event.Event) bool { return e.Kind == event.KindEdit && !e.IsDeleted() })
 }
 
 // MessagesWithEdits returns those of some messages that are stored here, and the latest edit of each. An edit may be

@@ -196,17 +196,23 @@ func (r Reader) Replies(conv event.Conv, events []*event.Event) ([]uint32, error
 		if !e.Root().IsZero() || e.Kind == event.KindDup {
 			continue // only the first event of a thread has replies
 		}
-		var x logpb.Thread
-		if _, err := r.get(threadKey(conv, e.ID()), &x); err != nil {
+		copies, err := r.copiesOf(e)
+		if err != nil {
 			return nil, err
 		}
-		counts[i] = x.GetReplies()
+		for _, id := range copies {
+			var x logpb.Thread
+			if _, err := r.get(threadKey(conv, id), &x); err != nil {
+				return nil, err
+			}
+			counts[i] += x.GetReplies()
+		}
 	}
 	return counts, nil
 }
 
-// eachThreadEvent is eachEvent for the events of the thread q.Thread.
-func (r Reader) eachThreadEvent(c *conversation, q Query, f func(*event.Event) (more bool)) (err error) {
+// eachIndexedEvent is eachEvent for the event q.Thread and those that the index has under it.
+func (r Reader) eachIndexedEvent(c *conversation, q Query, f func(*event.Event) (more bool)) (err error) {
 	isSelected := func(id event.ID) bool {
 		return id.Seq > q.After.Get(id.Origin) && (q.Upto == nil || id.Seq <= q.Upto.Get(id.Origin))
 	}

@@ -141,19 +141,11 @@ func (r Reader) withLatestEdit(conv event.Conv, id event.ID) (*event.Event, erro
 	if err != nil || e == nil {
 		return nil, err
 	}
-	prefix := idKey(tableEdit, conv, id)
-	var latest *event.Event
-	err = r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
-		id, err := decodeID(key, len(prefix))
-		if err != nil {
-			return false, err
-		}
-		edit, err := r.Event(conv, id)
-		if edit != nil && edit.HasContent() && (latest == nil || event.Order(edit, latest) > 0) {
-			latest = edit
-		}
-		return true, err
-	})
+	copies, err := r.copiesOf(e)
+	if err != nil {
+		return nil, err
+	}
+	latest, err := r.latestEditOf(conv, copies, (*event.Event).HasContent)
 	if latest != nil {
 		e.Text, e.Data, e.Mentions = latest.Text, latest.Data, latest.Mentions
 	}
