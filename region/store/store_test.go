@@ -33,6 +33,8 @@ type testRegion struct {
 	dir string
 	cfg Config
 	now atomic.Pointer[Store] // the store that writes
+
+	sharedVersion func() uint32 // as in commitlog.Config
 }
 
 func newTestRegion(t testing.TB, name, url string) *testRegion {
@@ -48,7 +50,7 @@ func newTestRegion(t testing.TB, name, url string) *testRegion {
 func (s *testRegion) start() {
 	s.t.Helper()
 	full := func(shard int) bool { st := s.now.Load(); return st != nil && st.IsBacklogFull(shard) }
-	l, err := commitlog.Open(s.t.Context(), commitlog.Config{Region: s.cfg.Region, Dir: s.dir, Shards: 2, SegmentBytes: 256 << 10, IsBacklogFull: full, Logger: s.cfg.Logger})
+	l, err := commitlog.Open(s.t.Context(), commitlog.Config{Region: s.cfg.Region, Dir: s.dir, Shards: 2, SegmentBytes: 256 << 10, IsBacklogFull: full, Logger: s.cfg.Logger, SharedVersion: s.sharedVersion})
 	require.NoError(s.t, err)
 	s.log = l
 	require.NoError(s.t, l.WaitLeadership(s.t.Context()))
