@@ -148,6 +148,7 @@ func (rs *testRegions) check() {
 	for conv, said := range rs.said {
 		u := expectedOf(said, rs.remainingEvents(conv)...)
 		u.locate(rs)
+		u.homes = slices.DeleteFunc(u.homes, func(region string) bool { return !zones[conv].Allows(region) })
 		for _, e := range rs.lost[conv] {
 			u.lost = append(u.lost, class{e.From, e.Key}, u.classes[e.Ref])
 		}
@@ -172,6 +173,7 @@ func (rs *testRegions) check() {
 	}
 	for _, s := range rs.sites {
 		s.checkRows()
+		s.checkZones()
 	}
 }
 
@@ -198,7 +200,7 @@ func (s *testRegion) check(conv event.Conv, u *expectedConversation) {
 	require.Equal(t, u.pins, isPinned, "pinned messages in %s", s.region)
 	var homes []string
 	for _, r := range c.replicas {
-		if r.isNeeded() {
+		if r.isNeeded() && c.zone.Allows(r.region) {
 			homes = append(homes, r.region)
 		}
 	}

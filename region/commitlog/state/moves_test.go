@@ -63,7 +63,7 @@ func (rs *testRegions) drawMove(t *rapid.T) {
 	}
 	t.Logf("%s moves: home %s, next %q", user, next.GetHome(), next.GetNextHome())
 	if next.GetNextHome() != "" && rapid.Bool().Draw(t, "prepared") {
-		for _, conv := range rooms[:rapid.IntRange(1, len(rooms)).Draw(t, "prepare")] {
+		for _, conv := range rs.rooms[:rapid.IntRange(1, len(rs.rooms)).Draw(t, "prepare")] {
 			home.do(&logpb.Command{PrepareMove: &logpb.PrepareMove{UserHome: next, Convs: [][]byte{conv[:]}}})
 			home.clock++
 			home.append(home.draw(t))

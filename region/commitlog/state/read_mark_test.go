@@ -48,7 +48,7 @@ func (s *testRegion) mark(conv event.Conv, user string, upto event.Cursor) Resul
 
 // drawMark sets a read mark, up to the head of some region or beyond.
 func (s *testRegion) drawMark(t *rapid.T) {
-	conv := rapid.SampledFrom(rooms).Draw(t, "room")
+	conv := rapid.SampledFrom(s.w.rooms).Draw(t, "room")
 	c, err := s.w.at(rapid.SampledFrom(regions).Draw(t, "as in")).Conversation(conv)
 	require.NoError(t, err)
 	var upto event.Cursor

@@ -178,7 +178,7 @@ func (t *txn) applyReconciliation(from string, batch *logpb.ReplicationBatch) (R
 	if err != nil {
 		return Result{}, err
 	}
-	if isReadable(p, batch.GetOrigin()) {
+	if isReadable(p, batch.GetOrigin()) && !t.haveZonesChanged(p, batch.GetReconciliation()) {
 		return refuse(WrongPosition, "the log continues from row %d of %s: no reconciliation is needed", p.GetRow(), batch.GetOrigin()), nil
 	}
 	if refusal, err := t.writeItems(from, batch); refusal != nil || err != nil {

@@ -14,24 +14,30 @@ import (
 
 // Whatever is written, in whatever order the links transfer it, and with restarts, crashes and copies: when the links
 // are idle, all regions with a replica have the same data. And the state of a region depends on its log alone.
-func TestReplicasConverge(t *testing.T) { agree(t, steps) }
+func TestReplicasConverge(t *testing.T) { agree(t, steps, rooms) }
 
 // The same if logs are lost and replaced by a copy or an empty one: all regions reach what is left in any of them.
-func TestReplicasConvergeAfterLosses(t *testing.T) { agree(t, steps+losses) }
+func TestReplicasConvergeAfterLosses(t *testing.T) { agree(t, steps+losses, rooms) }
+
+// The same for pinned rooms, whose members also move and fail over to regions outside. Those never have anything of them.
+func TestPinnedRoomsConvergeInTheirZone(t *testing.T) { agree(t, steps, pinnedRooms) }
+
+func TestPinnedRoomsStayInTheirZoneAfterLosses(t *testing.T) { agree(t, steps+losses, pinnedRooms) }
 
 const (
 	steps  = 20 // number of kinds
 	losses = 4
 )
 
-func agree(t *testing.T, kinds int) {
+func agree(t *testing.T, kinds int, rooms []event.Conv) {
 	rapid.Check(t, func(t *rapid.T) {
 		rs := newTestRegions(t, regions...)
 		defer rs.close()
-		rs.pause = rs.interrupt(t)
+		rs.pause, rs.rooms = rs.interrupt(t), rooms
 		for i, room := range rooms {
 			users := rapid.SliceOfNDistinct(rapid.SampledFrom(users), 1, 4, rapid.ID).Draw(t, "members")
-			rs.sites[i].append(&logpb.Command{CreateConversation: membership(room, creators[room], append(users, creators[room])...)})
+			users = slices.DeleteFunc(users, func(user string) bool { return !zones[room].Allows(member(user).Home) })
+			rs.sites[i].do(creation(room, append(users, creators[room])...))
 		}
 		for range rapid.IntRange(20, 120).Draw(t, "steps") {
 			rs.step(t, kinds)
@@ -52,7 +58,7 @@ var (
 	wrong    = []int64{0, 0, 0, maxClockLead - 1, 10 * maxClockLead, 365 * 24 * 60 * maxClockLead} // errors of the clocks, in milliseconds
 	users    = []string{"a0", "a1", "b0", "b1", "c0", "c1"}
 	rooms    = []event.Conv{event.KeyedRoom("a0", "one"), event.KeyedRoom("b0", "two")}
-	creators = map[event.Conv]string{rooms[0]: "a0", rooms[1]: "b0"}
+	creators = map[event.Conv]string{rooms[0]: "a0", rooms[1]: "b0", pinnedRooms[0]: "a0", pinnedRooms[1]: "b0"}
 )
 
 // interrupt interrupts a reconciliation, or runs another step meanwhile.
@@ -91,8 +97,11 @@ func (rs *testRegions) step(t *rapid.T, kinds int) {
 		s.fillOne(rapid.IntRange(1, 4).Draw(t, "fill"))
 	case 6, 7:
 		if kinds <= steps { // otherwise a lost event may remain in a copy of a region that has dropped its replica
-			s.partOne(rooms[rapid.IntRange(0, 1).Draw(t, "part")])
+			s.partOne(rs.rooms[rapid.IntRange(0, 1).Draw(t, "part")])
 		}
+	}
+	if rs.rooms[0].IsPinned() {
+		s.drawAroundZones(t)
 	}
 	switch what := rapid.IntRange(0, kinds-1).Draw(t, "what"); {
 	case what < 2:
@@ -123,7 +132,7 @@ func (rs *testRegions) step(t *rapid.T, kinds int) {
 
 // draw returns a command that may or may not be allowed.
 func (s *testRegion) draw(t *rapid.T) *logpb.Command {
-	conv := rooms[rapid.IntRange(0, 1).Draw(t, "room")]
+	conv := s.w.rooms[rapid.IntRange(0, 1).Draw(t, "room")]
 	by := rapid.SampledFrom(users).Draw(t, "by")
 	// In most cases a user who may do it, as far as this region knows.
 	if members, _, err := s.Members(conv, "", 10); err == nil && len(members) > 0 && rapid.IntRange(0, 9).Draw(t, "may") > 0 {
@@ -150,7 +159,7 @@ func (s *testRegion) draw(t *rapid.T) *logpb.Command {
 		m.Members[0].Role = rapid.SampledFrom([]string{event.RoleOwner, event.RoleMember}).Draw(t, "role")
 		return &logpb.Command{ChangeRoom: m}
 	case what == 7:
-		return &logpb.Command{CreateConversation: membership(conv, creators[conv], append(some, creators[conv])...)}
+		return creation(conv, append(some, creators[conv])...)
 	case what == 8:
 		m := membership(event.Direct(by, some[0]), by, by, some[0])
 		m.Kind = event.ConvDM

@@ -20,6 +20,7 @@ import (
 type testRegions struct {
 	t     tester
 	sites []*testRegion
+	rooms []event.Conv                  // those that random steps use
 	said  map[event.Conv][]*event.Event // all events that any region has accepted, in their original form
 	lost  map[event.Conv][]*event.Event // those events in said that no region has any more
 	reads map[event.Conv]reads          // the valid read marks
@@ -54,7 +55,7 @@ type testRegion struct {
 }
 
 func newTestRegions(t tester, regions ...string) *testRegions {
-	rs := &testRegions{t: t, said: make(map[event.Conv][]*event.Event), lost: make(map[event.Conv][]*event.Event), reads: make(map[event.Conv]reads), pause: goOn}
+	rs := &testRegions{t: t, rooms: rooms, said: make(map[event.Conv][]*event.Event), lost: make(map[event.Conv][]*event.Event), reads: make(map[event.Conv]reads), pause: goOn}
 	for _, region := range regions {
 		s := &testRegion{w: rs, region: region, origin: region + ".1", founded: 1, clock: 1_000, version: Version, fs: vfs.NewCrashableMem(), parted: make(map[event.Conv]bool)}
 		s.open("state")
@@ -114,6 +115,7 @@ func (s *testRegion) apply(e *logpb.Entry) []Result {
 		require.Equal(s.w.t, uint64(len(s.live)-len(rows)+i+1), r.N, "rows are dense")
 	}
 	if e.GetReplicated() != nil {
+		s.checkNothingPinnedIn(data)
 		s.recordUnrequested(rows)
 	}
 	return results[0]

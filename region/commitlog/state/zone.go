@@ -62,6 +62,12 @@ func (t *txn) zoneOf(snapshot *logpb.ConversationSnapshot) *logpb.Zone {
 	return snapshot.GetZone()
 }
 
+// haveZonesChanged reports whether a reconciliation is for other zones than the one that has set a position. The rows
+// since may have left out rooms that the region needs now.
+func (t *txn) haveZonesChanged(p *logpb.LinkPosition, x *logpb.Reconciliation) bool {
+	return t.version >= VersionZones && !slices.Equal(p.GetZones(), x.GetZones())
+}
+
 // checkHomesInZone refuses a join to a pinned room if the latest known home of one of its users is outside the zone.
 func (t *txn) checkHomesInZone(c *conversation, join *event.Event) (*Refusal, error) {
 	if c.zone == nil {
