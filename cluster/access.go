@@ -117,6 +117,10 @@ func claimedSender(m any) (region, node string) {
 		return m.GetRegion(), ""
 	case *linkpb.TunnelRequest:
 		return m.GetRegion(), ""
+	case *linkpb.PageRequest:
+		return m.GetRegion(), ""
+	case *linkpb.IntroduceRequest:
+		return m.GetRegion(), ""
 	case *linkpb.RelayedFrames:
 		return m.GetEntryPoint().GetRegion(), m.GetEntryPoint().GetNode()
 	}

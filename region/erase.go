@@ -127,7 +127,7 @@ func (x *erasure) eraseConversation(ctx context.Context, shard Shard, c *logpb.C
 	var homes []string
 	hasReplica := false
 	for _, m := range c.GetMemberships() {
-		if !m.GetLeft() {
+		if !m.GetLeft() && c.GetZone().Allows(m.GetMember().GetHome()) { // a home outside the zone has nothing to erase
 			homes = append(homes, m.GetMember().GetHome())
 			hasReplica = hasReplica || m.GetMember().GetHome() == x.region.name || m.GetNextHome() == x.region.name
 		}

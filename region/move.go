@@ -69,6 +69,11 @@ func (r *Region) MoveUser(ctx context.Context, user, newHome string, report func
 	if newHome == r.name {
 		return r.cancelMove(ctx, u, report)
 	}
+	if u.GetHome() == r.name {
+		if err := r.CheckMove(ctx, user, newHome); err != nil {
+			return err
+		}
+	}
 	if err := r.recordMoveStart(ctx, user); err != nil {
 		return err
 	}
@@ -84,6 +89,9 @@ func (r *Region) MoveUser(ctx context.Context, user, newHome string, report func
 			return err
 		}
 		if err := r.waitProgress(ctx, newHome, u, report, func(a MoveProgress) bool { return a.HomeApplied && a.Backfilling == 0 }); err != nil {
+			return err
+		}
+		if err := r.checkMoveAgain(ctx, u); err != nil {
 			return err
 		}
 		u = &logpb.UserHome{User: user, Home: newHome, Moves: u.GetMoves() + 1}

@@ -123,6 +123,9 @@ func (r *Region) ChangeInvitation(ctx context.Context, regionName string, x *log
 		return &state.Refusal{Code: state.BadRequest, Message: "invitation: " + err.Error()}
 	}
 	if x.GetJoins() != nil {
+		if err := r.CheckJoin(ctx, conv, x.GetJoins()); err != nil {
+			return err
+		}
 		return r.joins.join(ctx, r.ShardOf(conv), invitationID{conv, x.GetInvitation().GetSecret()}, x.GetJoins())
 	}
 	_, err = r.ShardOf(conv).Execute(ctx, &logpb.Command{Invitation: x})

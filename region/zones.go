@@ -2,9 +2,11 @@ package region
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -75,4 +77,86 @@ func (r *Region) ZoneOf(ctx context.Context, conv event.Conv) (*logpb.Zone, erro
 	}
 	r.zones.rooms[conv] = v.Zone
 	return v.Zone, nil
+}
+
+// mayHold reports whether a region may store the rooms of a zone. It uses what this node knows, and waits for nothing. A
+// listed region that has not answered yet may store them: if it turns out not to hold the zone, it gets nothing.
+func (r *Region) mayHold(region string, zone *logpb.Zone) bool {
+	switch {
+	case zone == nil:
+		return true
+	case !zone.Allows(region):
+		return false
+	case region == r.name:
+		return slices.Contains(r.Zones(), zone.GetName())
+	case r.others == nil:
+		return true
+	}
+	info := r.others.Info(region)
+	isUpgraded := info.Version == 0 || info.Version >= state.VersionZones
+	return isUpgraded && (!info.IsKnown || slices.Contains(info.Zones, zone.GetName()))
+}
+
+// Holds reports whether this region may store the rooms of a zone now.
+func (r *Region) Holds(zone *logpb.Zone) bool { return r.mayHold(r.name, zone) }
+
+// CheckHomes refuses new members of a room if the home of one of them may not store the rooms of its zone.
+func (r *Region) CheckHomes(zone *logpb.Zone, members ...*logpb.Member) error {
+	for _, m := range members {
+		if !r.mayHold(m.GetHome(), zone) {
+			return state.OutsideZone(m, zone)
+		}
+	}
+	return nil
+}
+
+// CheckJoin is CheckHomes for an existing conversation. The log refuses one that this region does not have.
+func (r *Region) CheckJoin(ctx context.Context, conv event.Conv, members ...*logpb.Member) error {
+	zone, err := r.ZoneOf(ctx, conv)
+	if err != nil || zone.GetName() == "" {
+		return err
+	}
+	return r.CheckHomes(zone, members...)
+}
+
+// ErrOutsideZone means that a user cannot move to a region, because it may not store one of their rooms.
+var ErrOutsideZone = errors.New("the move would leave a zone")
+
+// CheckMove returns ErrOutsideZone if a user is in a pinned room that the region newHome may not store.
+func (r *Region) CheckMove(ctx context.Context, user, newHome string) error {
+	if newHome == r.name {
+		return nil
+	}
+	var rooms []*state.View
+	for _, shard := range r.shards {
+		views, err := shard.Conversations(ctx, user, 0)
+		if err != nil {
+			return err
+		}
+		rooms = append(rooms, slices.DeleteFunc(views, func(v *state.View) bool { return r.mayHold(newHome, v.Zone) })...)
+	}
+	if len(rooms) == 0 {
+		return nil
+	}
+	room, others := rooms[0], ""
+	if len(rooms) > 1 {
+		others = fmt.Sprintf(", and in %d more that %s cannot store", len(rooms)-1, newHome)
+	}
+	if room.Zone.Allows(newHome) {
+		return fmt.Errorf("%w: %s is in room %s of zone %s%s: finalize the upgrade of %s, and put it and its storage in that zone",
+			ErrOutsideZone, user, room.ID, room.Zone.GetName(), others, newHome)
+	}
+	return fmt.Errorf("%w: %s is in room %s of zone %s (%s)%s: want one of those regions, or have the user leave first",
+		ErrOutsideZone, user, room.ID, room.Zone.GetName(), strings.Join(room.Zone.GetRegions(), ", "), others)
+}
+
+// checkMoveAgain is CheckMove for a user whose conversations were copied: they may have joined a pinned room meanwhile.
+// Then it reverts the move.
+func (r *Region) checkMoveAgain(ctx context.Context, u *logpb.UserHome) error {
+	err := r.CheckMove(ctx, u.GetUser(), u.GetNextHome())
+	if errors.Is(err, ErrOutsideZone) {
+		_, revertErr := r.revertMove(ctx, u)
+		return errors.Join(err, revertErr)
+	}
+	return err
 }

@@ -31,6 +31,7 @@ type peer struct {
 	mu        sync.Mutex
 	relayConn *relayConn           // for the next relay; nil before the first one
 	ownRegion string               // the name of this region; "" before follow
+	own       *region.Region       // this region; nil before follow
 	info      region.RegionInfo    // as last received
 	greetedAt time.Time            // when info was received; before that, when the link began
 	roundTrip time.Duration        // to the node that answers; 0 if unknown
@@ -175,6 +176,7 @@ func (p *peer) sendGreeting(ctx context.Context, q *linkpb.GreetRequest) (*linkp
 	}
 	p.mu.Lock()
 	p.info, p.greetedAt = region.RegionInfo{IsKnown: true, Standby: reply.GetStandby(), Failovers: reply.GetFailovers(), Reachable: reachable, Version: p.info.Version}, time.Now()
+	p.info.Zones = reply.GetZones()
 	p.mu.Unlock()
 	return reply, nil
 }

@@ -39,6 +39,8 @@ type reader struct {
 	log        *slog.Logger
 	onRestored func() // called when the link works again; nil while it works
 
+	zones, configuredZones []string // see updateZones
+
 	lastUp    time.Time // when the link last worked, or its first attempt
 	hasWarned bool      // it was logged that the link is down
 }
@@ -46,7 +48,7 @@ type reader struct {
 // follow starts the readers for a region.
 func (p *peer) follow(r *region.Region, leadership region.LeadershipFunc) {
 	p.mu.Lock()
-	p.ownRegion = r.Name()
+	p.ownRegion, p.own = r.Name(), r
 	p.mu.Unlock()
 	for shard := range r.Shards() {
 		reader := &reader{peer: p, region: r, shard: shard, log: p.log.With("shard", shard)}
@@ -156,13 +158,16 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *time.Timer,
 	if err != nil {
 		return err
 	}
+	if err := r.updateZones(ctx); err != nil {
+		return err
+	}
 	silenceTimer.Reset(maxSilence)
 	readCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	sentAt := r.peer.now()
 	stream, err := r.peer.client.Read(readCtx, &linkpb.ReadRequest{
 		Region: r.region.Name(), Shard: uint32(r.shard), Shards: uint32(len(r.region.Shards())), //nolint:gosec // small counts
-		Origin: position.GetOrigin(), After: position.GetRow(),
+		Origin: position.GetOrigin(), After: position.GetRow(), Zones: r.zones,
 	})
 	if err != nil {
 		return err
@@ -174,7 +179,8 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *time.Timer,
 	r.peer.compareClock(sentAt, rows.GetClock())
 	r.log.Info("link established", "origin", rows.GetOrigin(), "position", rows.GetAfter())
 	onConnected()
-	if rows.GetOrigin() != position.GetOrigin() { // another log, or the rows after the position were removed
+	isSameLog := rows.GetOrigin() == position.GetOrigin() // otherwise another log, or the rows after the position were removed
+	if !isSameLog || !slices.Equal(position.GetZones(), r.zones) {
 		cancel()
 		return r.reconcile(ctx, silenceTimer, position.GetOrigin())
 	}
@@ -186,6 +192,9 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *time.Timer,
 				return nil // ended by sendPositions
 			}
 			return err
+		}
+		if r.haveZonesChanged() {
+			return nil
 		}
 		if rows.GetUpto() == rows.GetAfter() {
 			continue
@@ -265,7 +274,7 @@ func countForEntry(items []*logpb.ReplicationItem) int {
 func (r *reader) fetchMissing(ctx context.Context, rows *linkpb.Rows, refusal *state.Refusal) error {
 	if refusal.UnknownConversation {
 		r.log.Warn("missing replica of a conversation: requesting a snapshot", "conversation", refusal.Conv)
-		snapshot, err := r.peer.client.Introduce(ctx, &linkpb.IntroduceRequest{Conv: refusal.Conv[:]})
+		snapshot, err := r.peer.client.Introduce(ctx, &linkpb.IntroduceRequest{Conv: refusal.Conv[:], Region: r.region.Name(), Zones: r.zones})
 		if err != nil {
 			return r.peer.fromStatus(err)
 		}
@@ -285,10 +294,13 @@ func (r *reader) writeFetched(ctx context.Context, rows *linkpb.Rows, items []*l
 	return err
 }
 
-// check refuses invalid events, which would harm every reader of the log.
+// check refuses invalid events, which would harm every reader of the log, and rooms that may not be stored here.
 func (r *reader) check(items []*logpb.ReplicationItem) error {
 	maxTS := r.peer.now().Add(maxClockAhead).UnixMilli()
 	for _, item := range items {
+		if err := r.checkZone(item); err != nil {
+			return err
+		}
 		if item.GetEvent() == nil {
 			continue
 		}

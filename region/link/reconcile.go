@@ -47,6 +47,9 @@ func (s *Service) Compare(q *linkpb.CompareRequest, stream grpc.ServerStreamingS
 		if items, place, err = shard.Reconcile(ctx, q.GetRegion(), place); err != nil {
 			return toStatus(err)
 		}
+		if items, err = s.itemsFor(ctx, q, items); err != nil {
+			return toStatus(err)
+		}
 		if err := stream.Send(&linkpb.ReconcileBatch{Origin: origin, Row: row, Items: items}); err != nil {
 			return err
 		}
@@ -61,7 +64,11 @@ func (r *reader) reconcile(ctx context.Context, silenceTimer *time.Timer, former
 	r.log.Info("reconciling with another region: no usable position in its log")
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	if err := r.updateZones(ctx); err != nil {
+		return err
+	}
 	stream, err := r.peer.client.Compare(ctx, &linkpb.CompareRequest{
+		Zones:  r.zones,
 		Region: r.region.Name(), Shard: uint32(r.shard), Shards: uint32(len(r.region.Shards())), Origin: &formerOrigin, //nolint:gosec // small counts
 	})
 	if err != nil {
@@ -102,6 +109,7 @@ func (r *reader) writeReconciled(ctx context.Context, source *linkpb.ReconcileBa
 		return err
 	}
 	batch := &logpb.ReplicationBatch{Origin: source.GetOrigin(), Shard: uint32(r.shard), Items: items, Reconciliation: &logpb.Reconciliation{Done: isLast}} //nolint:gosec // a small count
+	batch.Reconciliation.Zones = r.zones
 	if isLast {
 		batch.Upto = source.GetRow()
 	}

@@ -138,6 +138,9 @@ func (s *Service) Read(q *linkpb.ReadRequest, stream grpc.ServerStreamingServer[
 				rows.Items = append(rows.Items, &logpb.ReplicationItem{Reconcile: true})
 			}
 		}
+		if rows.Items, err = s.itemsFor(stream.Context(), q, rows.GetItems()); err != nil {
+			return toStatus(err)
+		}
 		if err := stream.Send(rows); err != nil {
 			return err
 		}
@@ -178,6 +181,7 @@ func (s *Service) Greet(ctx context.Context, q *linkpb.GreetRequest) (*linkpb.Gr
 	}
 	clock := s.clockAtRequest()
 	reply := &linkpb.GreetReply{Region: s.region.Name(), Node: s.Node, Url: s.URL, Standby: s.region.Standby(), Failovers: s.region.Failovers()}
+	reply.Zones = s.region.Zones()
 	for name, serves := range s.region.ReachableRegions() {
 		reply.Reachable = append(reply.Reachable, &linkpb.ReachableRegion{Region: name, Serves: serves})
 	}
@@ -271,7 +275,13 @@ func (s *Service) Introduce(ctx context.Context, q *linkpb.IntroduceRequest) (*l
 	if err == nil && snapshot == nil {
 		return nil, status.Errorf(codes.NotFound, "%s has no replica of %s", s.region.Name(), conv)
 	}
-	return snapshot, toStatus(err)
+	if err != nil {
+		return nil, toStatus(err)
+	}
+	if err := s.checkRequester(ctx, q, conv); err != nil {
+		return nil, err
+	}
+	return snapshot, nil
 }
 
 // Page implements the gRPC service.
@@ -296,6 +306,11 @@ func (s *Service) Page(ctx context.Context, q *linkpb.PageRequest) (*linkpb.Page
 	page, err := s.region.Page(ctx, conv, query)
 	if err != nil {
 		return nil, toStatus(err)
+	}
+	if len(page.Events) > 0 { // a region outside the zone has none, and says so to a region that asks all others
+		if err := s.checkRequester(ctx, q, conv); err != nil {
+			return nil, err
+		}
 	}
 	reply := &linkpb.PageReply{
 		More: page.More, BeforeTs: page.BeforeAt.Stamp.Packed(), BeforeN: uint32(page.BeforeAt.Stamp.N), BeforeOrigin: page.BeforeAt.Origin,

@@ -34,9 +34,11 @@ type testRegions struct {
 	sites map[string]*testRegion
 
 	network      transport.Network
-	wan          *wan.WAN          // replaces network and setCut, and lets the regions carry detours; may be nil
-	standbys     map[string]string // by region, for the next start
-	standbyAfter time.Duration     // how long a region is silent until its standby serves its users
+	wan          *wan.WAN                       // replaces network and setCut, and lets the regions carry detours; may be nil
+	zones        map[string]map[string][]string // by region, for the next start
+	versions     map[string]uint32              // of the log, if it is not the latest; by region, for the next start
+	standbys     map[string]string              // by region, for the next start
+	standbyAfter time.Duration                  // how long a region is silent until its standby serves its users
 	mu           sync.Mutex
 	addresses    map[string]string
 	cut          map[[2]string]bool // links that a region cannot dial: from, to
@@ -132,6 +134,9 @@ func (w *testRegions) start(name string) {
 	t := w.t
 	t.Helper()
 	cfg := w.config(name)
+	if version := w.versions[name]; version != 0 {
+		cfg.SharedVersion = func() uint32 { return version }
+	}
 	log, err := commitlog.Open(t.Context(), cfg)
 	require.NoError(t, err)
 	require.NoError(t, log.WaitLeadership(t.Context()))
@@ -160,6 +165,7 @@ func (w *testRegions) start(name string) {
 	require.NoError(t, err)
 	s := &testRegion{Region: region.New(name, shards, links), t: t, log: log}
 	s.SetStandby(w.standbys[name])
+	s.SetZones(w.zones[name])
 	server := rpc.NewServer()
 	service := Register(server)
 	service.Open(s.Region, nil)

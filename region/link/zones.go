@@ -1,0 +1,112 @@
+package link
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// Each request for a conversation's data names the zones that the requesting region holds. The answer has a pinned room
+// only if its zone is among these, and the room lists that region. Released binaries name no zones, and neither does a
+// region whose upgrade is not finalized. A region whose zones have changed reconciles, and gets what was left out.
+
+// requester is a request that names its region, and the zones that this region holds.
+type requester interface {
+	GetRegion() string
+	GetZones() []string
+}
+
+// mayStore reports whether a region that holds some zones may store a room with a zone, which is nil if it is not pinned.
+func mayStore(region string, held []string, zone *logpb.Zone) bool {
+	return zone == nil || zone.Allows(region) && slices.Contains(held, zone.GetName())
+}
+
+// maySend reports whether the data of a conversation may be sent to a region.
+func (s *Service) maySend(ctx context.Context, to requester, conv event.Conv) (bool, error) {
+	zone, err := s.region.ZoneOf(ctx, conv)
+	return err == nil && mayStore(to.GetRegion(), to.GetZones(), zone), err
+}
+
+// checkRequester returns a gRPC status if the data of a conversation may not be sent to a region. The caller may succeed
+// later, when it holds the zone.
+func (s *Service) checkRequester(ctx context.Context, to requester, conv event.Conv) error {
+	isAllowed, err := s.maySend(ctx, to, conv)
+	if err == nil && !isAllowed {
+		err = fmt.Errorf("%w: %s is pinned to a zone that %q does not hold", region.ErrUnavailable, conv, to.GetRegion())
+	}
+	return toStatus(err)
+}
+
+// itemsFor removes the items of pinned rooms that a region may not store. It changes the slice, but no item.
+func (s *Service) itemsFor(ctx context.Context, to requester, items []*logpb.ReplicationItem) ([]*logpb.ReplicationItem, error) {
+	maySend := func(conv event.Conv) (bool, error) { return s.maySend(ctx, to, conv) }
+	allowed := items[:0]
+	for _, item := range items {
+		isAllowed, err := maySend(convOf(item))
+		if err != nil {
+			return nil, err
+		}
+		if notices := item.GetUserHome().GetNotices(); notices != nil {
+			if notices, err = state.FilterNotices(notices, maySend); err != nil {
+				return nil, err
+			}
+			item, isAllowed = state.NoticesItem(notices), notices.SizeVT() > 0
+		}
+		if isAllowed {
+			allowed = append(allowed, item)
+		}
+	}
+	return allowed, nil
+}
+
+// convOf returns the conversation to which an item belongs, or the zero value.
+func convOf(item *logpb.ReplicationItem) event.Conv {
+	for _, id := range [][]byte{item.GetEvent().GetConv(), item.GetSnapshot().GetConv(), item.GetReadMark().GetConv()} {
+		if len(id) == len(event.Conv{}) {
+			return event.Conv(id)
+		}
+	}
+	return event.Conv{}
+}
+
+// updateZones determines the zones that the reader names in its next requests.
+func (r *reader) updateZones(ctx context.Context) error {
+	r.configuredZones, r.zones = r.region.Zones(), nil
+	if len(r.configuredZones) == 0 {
+		return nil
+	}
+	bootstrap, err := r.localShard().Bootstrap(ctx)
+	if bootstrap.GetInUse() >= state.VersionZones { // an earlier log would store a room without its zone
+		r.zones = r.configuredZones
+	}
+	return err
+}
+
+// haveZonesChanged reports whether the configuration has other zones than at the last updateZones.
+func (r *reader) haveZonesChanged() bool { return !slices.Equal(r.configuredZones, r.region.Zones()) }
+
+// checkZone refuses an item of a pinned room that this region may not store. The log would refuse it too, but only after
+// Raft has written it to disk.
+func (r *reader) checkZone(item *logpb.ReplicationItem) error {
+	conv, snapshot := convOf(item), item.GetSnapshot()
+	if conv.IsPinned() && len(r.zones) == 0 || !mayStore(r.region.Name(), r.zones, snapshot.GetZone()) {
+		return fmt.Errorf("%s sent data of %s, which is pinned to a zone that this region does not hold", r.peer.name, conv)
+	}
+	return nil
+}
+
+// zonesInRequest returns this region's name and zones, for a request about a conversation that its log has.
+func (p *peer) zonesInRequest() (name string, zones []string) {
+	p.mu.Lock()
+	own := p.own
+	p.mu.Unlock()
+	if own == nil {
+		return "", nil
+	}
+	return own.Name(), own.Zones()
+}
