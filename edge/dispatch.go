@@ -110,7 +110,11 @@ func (s *session) run(record *frameRecord, f wire.ClientFrame, q request, lastCh
 	var answer wire.ServerFrame
 	err := cmp.Or(waitFor(ctx, lastChange), waitFor(ctx, lastWatch))
 	if err == nil {
-		answer, err = record.handle(s, ctx, f)
+		if refusal := s.refusePinned(ctx, f.RequestID(), q); refusal != nil {
+			answer = refusal
+		} else {
+			answer, err = record.handle(s, ctx, f)
+		}
 	}
 	if err != nil {
 		answer = s.errorFrame(f.RequestID(), q.conv, err)

@@ -33,6 +33,11 @@ func (s *session) checkForwarded(f *wire.Send) ([]*logpb.File, string, error) {
 	if err != nil {
 		return nil, "", err
 	}
+	if original != nil {
+		if err := s.checkForwardInZone(ctx, f.Forward.Conv, f.Conv); err != nil {
+			return nil, "", err
+		}
+	}
 	if original != nil && original.Text == f.Text && slices.EqualFunc(original.Files, f.Files, func(file event.File, id string) bool { return file.ID == id }) {
 		return logpb.FromFiles(original.Files), cmp.Or(original.Forwarded, original.From), nil
 	}

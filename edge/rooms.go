@@ -114,6 +114,9 @@ func (s *session) add(ctx context.Context, f *wire.Add) (wire.ServerFrame, error
 	if err != nil {
 		return nil, err
 	}
+	if err := s.srv.region.CheckJoin(ctx, f.Conv, logpb.FromMembers(members)...); err != nil {
+		return nil, err
+	}
 	return s.runCommand(ctx, f.ID, f.Conv, &logpb.Command{AddMembers: &logpb.ConversationChange{Conv: f.Conv[:], By: s.user, Members: logpb.FromMembers(members)}})
 }
 

@@ -108,10 +108,11 @@ func (s *session) welcome(views []*state.View) {
 		rank[v.ID] = i
 	}
 	frame := s.welcomeFrame(conversations(listed), len(views) > len(listed))
+	leftAtHome := s.roomsLeftAtHome(rank)
 	s.srv.hub.mu.Lock()
 	defer s.srv.hub.mu.Unlock()
 	if u := s.srv.hub.users[s.user]; u != nil && slices.Contains(u.sessions, s) { // otherwise the session has ended
-		s.welcomeLocked(u, frame, rank)
+		s.welcomeLocked(u, frame, rank, leftAtHome)
 	}
 }
 
@@ -130,12 +131,16 @@ func (s *session) welcomeFrame(latest []*wire.Conversation, more bool) *wire.Wel
 }
 
 // welcomeLocked sends the welcome and starts the replay of events after the client's cursors. rank is the place of each
-// conversation in the list.
-func (s *session) welcomeLocked(u *user, frame *wire.Welcome, rank map[event.Conv]int) {
+// conversation in the list. leftAtHome is the result of roomsLeftAtHome.
+func (s *session) welcomeLocked(u *user, frame *wire.Welcome, rank map[event.Conv]int, leftAtHome map[event.Conv]bool) {
 	s.answer(frame)
 	s.replayQueue = nil
 	for _, c := range s.hello.Cursors {
 		lc := u.conversations[c.Conv]
+		if lc == nil && leftAtHome[c.Conv] {
+			s.answer(unavailableRoom(0, c.Conv, notOnStandby))
+			continue
+		}
 		if lc == nil {
 			s.answer(&wire.Error{Conv: c.Conv, Code: wire.CodeNotFound, Message: "cursors: no conversation " + c.Conv.String() + " that you are in"})
 			continue
