@@ -33,6 +33,7 @@ type moveCandidates struct {
 	Moved         []string `json:"moved,omitempty"`        // those of People who have moved already, and may have left replicas
 	Conversations int      `json:"conversations"`          // of one user
 	IncludesNew   bool     `json:"includes_new,omitempty"` // users who sign in for the first time get the new home too
+	Refused       []string `json:"refused,omitempty"`      // in a dry run: why each user would stay who is not in People
 }
 
 // moveCandidates returns the users whom a rehome concerns. The node must be in their present home region.
@@ -57,8 +58,9 @@ func (n *node) moveCandidates(ctx context.Context, q rehomeRequest) (moveCandida
 		people, moved, err := n.region.UsersToMove(ctx, q.To)
 		isProbe := func(user string) bool { return strings.HasPrefix(user, probeUserPrefix) }
 		people, moved = slices.DeleteFunc(people, isProbe), slices.DeleteFunc(moved, isProbe)
-		if q.Dry {
-			return moveCandidates{People: people}, err
+		if q.Dry && err == nil {
+			people, refused, err := n.withinZones(ctx, people, q.To)
+			return moveCandidates{People: people, Refused: refused}, err
 		}
 		return moveCandidates{People: append(people, moved...), Moved: moved, IncludesNew: includesNew}, err
 	}
@@ -82,6 +84,11 @@ func (n *node) moveCandidates(ctx context.Context, q rehomeRequest) (moveCandida
 		home, homeErr := n.region.Home(ctx, b.GetUser())
 		if err = errors.Join(err, homeErr); home == n.region.Name() || home == q.To {
 			l.People = append(l.People, b.GetUser())
+		}
+	}
+	for _, user := range l.People { // none of them moves unless all can
+		if err == nil && home != q.To {
+			err = n.region.CheckMove(ctx, user, q.To)
 		}
 	}
 	return l, err
@@ -147,6 +154,8 @@ removed, ask one of the new home: it has the conversations of which another regi
 
 With --from, users who sign in for the first time get the new home too, so that the region can be removed. To end that, name the region itself in --to.
 
+Members of a room that is pinned to a zone can move only to the regions of that room.
+
 A user's bots move with them. The new region first copies their conversations. Then it becomes their home, and their clients reconnect within a second. The former home region removes
 the conversations that none of its other users needs. If the command was interrupted, run it again to continue. Otherwise the move is undone after a
 day, or completed if the home has already changed.`,
@@ -162,6 +171,7 @@ day, or completed if the home has already changed.`,
 				_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s would move to %s, with %d conversations\n", q.User, q.To, candidates.Conversations)
 			case q.Dry:
 				_, err = fmt.Fprintf(cmd.OutOrStdout(), "%d users would move from %s to %s\n", len(candidates.People), q.From, q.To)
+				printRefusals(cmd.OutOrStdout(), candidates.Refused)
 			default:
 				if q.From != "" && q.From != q.To && candidates.IncludesNew {
 					fmt.Fprintf(cmd.ErrOrStderr(), "new users of %s get the home region %s too, until parley admin rehome --from %[1]s --to %[1]s\n", q.From, q.To)
