@@ -7,6 +7,7 @@
 //     applied the same entries hold the same state.
 //   - Apply writes all changes of an entry at once, together with the entry's index. It skips entries that are applied.
 //   - Regions that have replicated the same events hold the same events and members, in whatever order they arrived.
+//   - No row or reconciliation of a pinned room is for a region outside its zone, and such a region refuses the room.
 //   - A new bootstrap, on this state or on an empty one, never reuses an event ID.
 //   - A Snapshot shows the state between two entries. Reads without one may see part of a later entry.
 //   - A request that is applied twice changes nothing the second time, and returns the first outcome.
