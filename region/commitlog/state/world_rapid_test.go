@@ -14,23 +14,26 @@ import (
 
 // Whatever is written, in whatever order the links transfer it, and with restarts, crashes and copies: when the links
 // are idle, all regions with a replica have the same data. And the state of a region depends on its log alone.
-func TestReplicasConverge(t *testing.T) { agree(t, steps, rooms) }
+func TestReplicasConverge(t *testing.T) { agree(t, rooms, steps) }
 
 // The same if logs are lost and replaced by a copy or an empty one: all regions reach what is left in any of them.
-func TestReplicasConvergeAfterLosses(t *testing.T) { agree(t, steps+losses, rooms) }
+func TestReplicasConvergeAfterLosses(t *testing.T) { agree(t, rooms, steps+losses) }
 
 // The same for pinned rooms, whose members also move and fail over to regions outside. Those never have anything of them.
-func TestPinnedRoomsConvergeInTheirZone(t *testing.T) { agree(t, steps, pinnedRooms) }
-
-func TestPinnedRoomsStayInTheirZoneAfterLosses(t *testing.T) { agree(t, steps+losses, pinnedRooms) }
+func TestPinnedRoomsConvergeInTheirZone(t *testing.T) { agree(t, pinnedRooms, steps, steps+losses) }
 
 const (
 	steps  = 20 // number of kinds
 	losses = 4
 )
 
-func agree(t *testing.T, kinds int, rooms []event.Conv) {
+// agree runs random cases, each with one of some numbers of kinds of steps.
+func agree(t *testing.T, rooms []event.Conv, choices ...int) {
 	rapid.Check(t, func(t *rapid.T) {
+		kinds := choices[0]
+		if len(choices) > 1 {
+			kinds = rapid.SampledFrom(choices).Draw(t, "kinds")
+		}
 		rs := newTestRegions(t, regions...)
 		defer rs.close()
 		rs.pause, rs.rooms = rs.interrupt(t), rooms
