@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -34,13 +35,19 @@ func (w *worker) contentOf(n *notification, names map[string]string) content {
 	latest := n.latest()
 	id := latest.ID().String()
 	c := content{Conv: n.chat.ID.String(), Event: id, Count: len(n.unread), subject: id}
-	if w.cfg.HidesContent {
+	if w.hidesContentOf(n.chat) {
 		return c
 	}
 	c.From = cmp.Or(names[latest.From], latest.From)
 	c.Title = cmp.Or(n.chat.Name, c.From)
 	c.Text = textOf(latest)
 	return c
+}
+
+// hidesContentOf reports whether the notifications of a conversation have no names and texts. Those of a pinned room never
+// have any: push services, mail servers and the webhook may store them outside its zone.
+func (w *worker) hidesContentOf(chat *state.View) bool {
+	return w.cfg.HidesContent || chat.ID.IsPinned()
 }
 
 // textOf returns the text of a message, or the names of its files.

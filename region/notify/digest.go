@@ -212,7 +212,7 @@ func (w *worker) addToDigest(ctx context.Context, d *digest, chat *state.View, u
 	part := digestChat{count: len(unread)}
 	d.unread += len(unread)
 	defer func() { d.chats = append(d.chats, part) }()
-	if w.cfg.HidesContent {
+	if w.hidesContentOf(chat) {
 		return nil
 	}
 	var users []string
