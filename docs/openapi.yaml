@@ -577,7 +577,7 @@ paths:
     get:
       operationId: openFile
       summary: Get the URL of a file
-      description: Only members of the conversation get it. Then it works without a token for one to two weeks, also through a CDN.
+      description: Only members of the conversation get it. Then it works without a token for one to two weeks, also through a CDN unless the room is pinned to a zone.
       tags: [files]
       parameters:
         - { name: redirect, in: query, description: 'With `false`, the URL is returned instead', schema: { type: boolean, default: true } }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
 )
 
@@ -65,7 +66,11 @@ func (h *handler) serveFileURL(w http.ResponseWriter, r *http.Request) {
 		writeError(w, failure)
 		return
 	}
-	path, expires, err := h.files.SignedPath(ctx, r.PathValue("id"))
+	sign, base := h.files.SignedPath, h.files.URL
+	if conv, err := event.ParseConv(r.PathValue("conv")); err == nil && conv.IsPinned() {
+		sign, base = h.files.PrivatePath, "" // a CDN would store the file outside the room's zone
+	}
+	path, expires, err := sign(ctx, r.PathValue("id"))
 	if err != nil {
 		writeError(w, refusalOf(err))
 		return
@@ -74,12 +79,12 @@ func (h *handler) serveFileURL(w http.ResponseWriter, r *http.Request) {
 		body, _ := json.Marshal(struct {
 			URL     string `json:"url"`
 			Expires int64  `json:"expires"`
-		}{h.files.URL + path, expires.UnixMilli()}) // only plain fields
+		}{base + path, expires.UnixMilli()}) // only plain fields
 		write(w, "application/json", http.StatusOK, body)
 		return
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	w.Header().Set("Location", h.files.URL+path)
+	w.Header().Set("Location", base+path)
 	w.WriteHeader(http.StatusFound)
 }
 
@@ -118,6 +123,9 @@ func (h *handler) serveFile(w http.ResponseWriter, r *http.Request) {
 	header.Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; sandbox")
 	header.Set("X-Content-Type-Options", "nosniff")
 	header.Set("Cache-Control", fmt.Sprintf("public, max-age=%d, immutable", int(time.Until(expires).Seconds())))
+	if files.IsPrivate(r.PathValue("signature")) {
+		header.Set("Cache-Control", "private, no-store")
+	}
 	header.Set("ETag", strconv.Quote(id))
 	if strings.Count(r.Header.Get("Range"), ",") >= maxRanges {
 		r.Header.Del("Range") // the answer is the whole file, as RFC 9110 permits

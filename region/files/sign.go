@@ -16,12 +16,27 @@ const urlPeriod = 7 * 24 * time.Hour
 // SignedPath returns a path at which everybody can download a file until it expires. All users get the same one, so
 // that browsers and CDNs can keep the file.
 func (f *Files) SignedPath(ctx context.Context, id string) (path string, expires time.Time, err error) {
+	return f.signedPath(ctx, id, "")
+}
+
+// privateMark begins the signature in the path of a file that caches must not store. The signature covers it.
+const privateMark = "private-"
+
+// PrivatePath is SignedPath for a file that caches must not store.
+func (f *Files) PrivatePath(ctx context.Context, id string) (path string, expires time.Time, err error) {
+	return f.signedPath(ctx, id, privateMark)
+}
+
+// IsPrivate reports whether a valid signature is from PrivatePath.
+func IsPrivate(signature string) bool { return strings.HasPrefix(signature, privateMark) }
+
+func (f *Files) signedPath(ctx context.Context, id, mark string) (path string, expires time.Time, err error) {
 	m, err := f.bucketMarker(ctx)
 	if err != nil {
 		return "", time.Time{}, err
 	}
 	expires = f.cfg.Now().Truncate(urlPeriod).Add(2 * urlPeriod)
-	until := strconv.FormatInt(expires.Unix(), 36)
+	until := mark + strconv.FormatInt(expires.Unix(), 36)
 	return "/v1/files/" + id + "/" + until + "." + m.sign(id, until), expires, nil
 }
 
@@ -38,7 +53,7 @@ func (f *Files) CheckSignature(ctx context.Context, id, signature string) (expir
 		return time.Time{}, err
 	}
 	until, mac, _ := strings.Cut(signature, ".")
-	seconds, err := strconv.ParseInt(until, 36, 64)
+	seconds, err := strconv.ParseInt(strings.TrimPrefix(until, privateMark), 36, 64)
 	if err != nil || !hmac.Equal([]byte(mac), []byte(m.sign(id, until))) || !f.cfg.Now().Before(time.Unix(seconds, 0)) {
 		return time.Time{}, ErrNotFound
 	}
