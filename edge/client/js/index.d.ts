@@ -49,6 +49,31 @@ export interface Sent {
   dup?: true;
 }
 
+/** The request that creates a room, or finds a direct conversation. */
+export interface Create {
+  t: 'create';
+  kind: 'room' | 'dm';
+  name?: string;
+  members?: string[];
+  /** A request with the same key returns the same room. */
+  key?: string;
+  /** Pins a room to one of the `zones` in `welcome`, permanently: only the regions of that zone store it. */
+  zone?: string;
+}
+
+export interface Conversation extends Frame {
+  id: string;
+  kind: string;
+  name?: string;
+  /** The zone to which the room is pinned. */
+  zone?: string;
+}
+
+export interface Welcome extends Frame {
+  /** The zones to which this user can pin a new room. */
+  zones?: string[];
+}
+
 export interface Options {
   /** The base URL of a node or region, such as https://chat.example.net. */
   url: string;
@@ -75,9 +100,11 @@ export class Client {
   /** Other frames that answer no request, by type, such as `conversation`, `mark` and `presence`. */
   on(name: string, f: (frame: any) => void): this;
   /** Resolves with `welcome` once there is a connection. */
-  connected(): Promise<Frame>;
+  connected(): Promise<Welcome>;
   /** Sends a message, and repeats it until the server has it. Messages of one conversation keep their order. */
   send(message: Message): Promise<Sent>;
+  /** Creates a conversation. After a lost connection, repeat the request with the same `key`. */
+  request(frame: Create): Promise<Conversation>;
   /** Sends any frame that has an answer. After a lost connection it fails with the code `lost`: the outcome is unknown. */
   request(frame: Frame): Promise<any>;
   /** Sends a frame without an answer, such as `typing`. Returns false if there is no connection. */

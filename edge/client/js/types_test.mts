@@ -8,6 +8,10 @@ client.on('event', (event) => events.push(event)).on('state', ({ online }) => co
 const sent: Sent = await client.send({ conv: events[0].conv, text: 'hello', ref: idOf(events[0]) });
 await client.request({ t: 'rename', conv: sent.conv, name: 'Tea' });
 events.sort(compare);
+const { zones = [] } = await client.connected();
+const room = await client.request({ t: 'create', kind: 'room', name: 'Payroll', zone: zones[0] });
+// @ts-expect-error A room may have no zone.
+console.log(room.zone.length);
 // @ts-expect-error A message needs a conversation.
 await client.send({ text: 'hello' });
 // @ts-expect-error A frame needs a type.

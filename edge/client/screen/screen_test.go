@@ -288,6 +288,15 @@ func TestMemberChangesUpdateTheCount(t *testing.T) {
 	})
 }
 
+func TestHeaderShowsTheZoneOfAPinnedRoom(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		about := *room
+		about.Zone = "eu"
+		p.join(&about)
+		require.Regexp(t, `#plans +stored in eu · \d+ members?`, p.screen())
+	})
+}
+
 // Messages that match a query are listed with their place and sender, and the pinned messages of a room.
 func TestSearchListsMessages(t *testing.T) {
 	perform(t, Config{}, func(t *testing.T, p *play) {

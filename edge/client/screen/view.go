@@ -122,6 +122,9 @@ func (m *model) header(width int) string {
 	case t.info != nil:
 		right = count(t.info.MemberCount, "member")
 	}
+	if t.info != nil && t.info.Zone != "" {
+		right = "stored in " + t.info.Zone + " · " + right
+	}
 	title := m.cells.clip(m.title(t.conv), width-1)
 	name := m.styles.strong.Render(title)
 	if t.info != nil && t.info.Topic != "" {

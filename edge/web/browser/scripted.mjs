@@ -19,6 +19,7 @@ export class Scripted {
     this.sessions = new Set();
     this.ts = 0;
     this.pushKey = undefined; // with one, it has notifications
+    this.zones = undefined; // to which rooms can be pinned
     this.notified = new Map(); // user -> their settings
     this.subscriptions = new Map(); // endpoint -> user
     this.gate = null; // a promise that pages of history wait for
@@ -34,14 +35,14 @@ export class Scripted {
     };
   }
 
-  create(by, { kind, name = '', members = [], key = randomUUID() }) {
+  create(by, { kind, name = '', members = [], key = randomUUID(), zone }) {
     const users = [...new Set([by, ...members])];
     const unknown = users.find((user) => !this.homes[user]);
     if (unknown) throw refusal('not_found', `user ${unknown} is not registered`);
     const pair = kind === 'dm' ? [by, members[0] ?? by].sort().join('\n') : `${by}\n\n${key}`;
     const id = uuid5(pair);
     if (this.conversations.has(id)) return this.conversations.get(id);
-    const conv = { id, kind, name, owner: by, users: [], heads: new Map(), events: [], reads: new Map() };
+    const conv = { id, kind, name, zone, owner: by, users: [], heads: new Map(), events: [], reads: new Map() };
     this.conversations.set(id, conv);
     this.#join(conv, by, users);
     return conv;
@@ -100,7 +101,7 @@ export class Scripted {
     const read = conv.reads.get(user) ?? '';
     const news = conv.events.filter((e) => e.kind === 'message' && e.from !== user && e.seq > (parse(read).get(e.origin) ?? 0));
     const unread = { messages: news.length, mentions: news.filter((e) => e.text.includes(`@${user}`)).length };
-    return { id: conv.id, kind: conv.kind, name: conv.name, topic: conv.topic, role: conv.kind === 'dm' ? undefined : user === conv.owner ? 'owner' : 'member', member_count: conv.users.length, head, read, unread, last, ...members };
+    return { id: conv.id, kind: conv.kind, name: conv.name, topic: conv.topic, zone: conv.zone, role: conv.kind === 'dm' ? undefined : user === conv.owner ? 'owner' : 'member', member_count: conv.users.length, head, read, unread, last, ...members };
   }
 
   #receive(session, { t, id, ...frame }) {
@@ -230,7 +231,7 @@ export class Scripted {
     for (const s of this.sessions) if (s.watched.has(user)) this.#sendPresence(s, user);
     const all = [...this.conversations.values()].filter((c) => c.users.includes(user)).sort((a, b) => b.events.at(-1).ts - a.events.at(-1).ts);
     answer({
-      t: 'welcome', user, session: randomUUID(), region: session.region, home: this.homes[user], node: `${session.region}-1`, heartbeat_ms: 20_000, push_key: this.pushKey,
+      t: 'welcome', user, session: randomUUID(), region: session.region, home: this.homes[user], node: `${session.region}-1`, heartbeat_ms: 20_000, zones: this.zones, push_key: this.pushKey,
       conversations: all.slice(0, 200).map((c) => this.#frame(c, user)), more: all.length > 200, limits: { frame_bytes: 131_072, text_bytes: 16_384 },
     });
     for (const [id, cursor] of Object.entries(cursors)) {

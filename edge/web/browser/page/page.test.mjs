@@ -253,3 +253,39 @@ test('on a phone one pane fills the window, and all targets are large enough for
   await looks('a new conversation');
   await carol.leave();
 });
+
+test('a room can be pinned to a zone, which its header, its members and the list for forwarding show', async () => {
+  await alice.page.getByRole('button', { name: 'New conversation' }).click();
+  assert.equal(await alice.page.getByLabel('Data residency').count(), 0, 'a server without zones');
+  await alice.page.keyboard.press('Escape');
+  world.zones = ['de', 'eu'];
+  const bob = await open('bob', { context: null });
+  world.zones = undefined;
+  const { page } = bob;
+  await page.getByRole('button', { name: 'New conversation' }).click();
+  const residency = page.getByRole('combobox', { name: 'Data residency' });
+  assert.deepEqual(await residency.locator('option').allTextContents(), ['No restriction', 'Store only in de', 'Store only in eu']);
+  await residency.selectOption('eu');
+  await page.getByLabel('With whom?').fill('carol');
+  await page.getByLabel('With whom?').press('Tab');
+  await page.getByLabel('Name of the room').press('Enter');
+  await page.getByRole('alert').filter({ hasText: 'Direct messages can’t be restricted' }).waitFor();
+  await check(page, 'the choice of a zone');
+  await page.getByLabel('Name of the room').fill('Payroll');
+  await page.getByRole('button', { name: 'Start', exact: true }).click();
+  await page.locator('.conversation-title .zone', { hasText: 'Stored in eu' }).waitFor();
+  assert.equal([...world.conversations.values()].find(({ name }) => name === 'Payroll').zone, 'eu');
+  await check(page, 'a pinned room');
+
+  await page.getByRole('button', { name: 'Members' }).click();
+  await page.getByRole('dialog').getByText('stored only in the eu zone').waitFor();
+  await page.keyboard.press('Escape');
+  world.create('bob', { kind: 'room', name: 'Anywhere' });
+  await bob.send('salaries');
+  await bob.act('salaries', 'Forward…');
+  assert.deepEqual(await page.locator('.targets .member').allTextContents(), ['Payroll']);
+  await page.keyboard.press('Escape');
+  await bob.choose('Anywhere');
+  await page.locator('.conversation-title .zone').waitFor({ state: 'hidden' });
+  await bob.leave();
+});

@@ -248,9 +248,9 @@ export class Client {
     return c.isUnread || this.notify.isMarkedUnread(c);
   }
 
-  // create makes a conversation, or finds the one that there is. The same key is the same room.
-  async create({ kind, name, members, key }) {
-    const frame = await this.request({ t: 'create', kind, name, members, key });
+  // create makes a conversation, or finds the one that there is. The same key is the same room. zone pins a room.
+  async create({ kind, name, members, key, zone }) {
+    const frame = await this.request({ t: 'create', kind, name, members, key, zone });
     return this.directory.take(frame).id;
   }
 

@@ -30,7 +30,7 @@ export class Conversation {
 
   // record is what the archive keeps: the conversation with its latest events. mark changes with it. Deleted texts are left out.
   record(most) {
-    const { id, kind, name, topic, people, count, role, blocked, last, log } = this;
+    const { id, kind, name, topic, zone, people, count, role, blocked, last, log } = this;
     const loaded = log.loaded && !log.ahead;
     const held = loaded ? log.events.slice(-most) : [];
     const deleted = new Set(held.filter((event) => event.kind === 'delete').map(({ ref }) => ref));
@@ -38,7 +38,7 @@ export class Conversation {
     const [read, cursor] = [Cursor.format(this.read), Cursor.format(log.cursor)];
     const unread = { ...this.counter.total, upto: Cursor.format(Cursor.max(this.head, log.cursor)) };
     return {
-      id, kind, name, topic, members: people, member_count: count, role, blocked, last, head: Cursor.format(this.head), read, unread,
+      id, kind, name, topic, zone, members: people, member_count: count, role, blocked, last, head: Cursor.format(this.head), read, unread,
       cursor, events, more: log.more || held.length < log.events.length, loaded,
       mark: [read, cursor, events.length, name, topic, count, role, people.length, last && `${idOf(last)} ${last.text?.length}`].join(' '),
     };
@@ -54,13 +54,14 @@ export class Conversation {
   }
 
   update(frame) {
-    const { kind, name, topic = '', members, member_count: count, head, last, role, blocked } = frame;
+    const { kind, name, topic = '', zone = '', members, member_count: count, head, last, role, blocked } = frame;
     this.counter.count(frame);
     this.blocked = Boolean(blocked); // this user has blocked the other one
     this.role = role; // this user's, in a room
     this.kind = kind;
     this.name = name;
     this.topic = topic;
+    this.zone = zone; // to which the room is pinned
     this.people = members ?? this.people;
     this.count = count;
     this.head = Cursor.parse(head); // the latest one from the server

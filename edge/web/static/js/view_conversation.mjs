@@ -32,7 +32,8 @@ export class ConversationView {
     this.about = h('span', {});
     this.where = h('span', { class: 'net' });
     this.topic = h('span', { class: 'topic', dir: 'auto' });
-    this.subtitle = h('p', { class: 'meta' }, this.about, this.topic, this.where);
+    this.zone = h('span', { class: 'zone', hidden: true });
+    this.subtitle = h('p', { class: 'meta' }, this.zone, this.about, this.topic, this.where);
     this.people = iconButton('people', 'Members', onMembers);
     this.mute = iconButton('bell', 'Mute', () => chooseLevel(client, this.conversation, this.mute), { class: 'mute' });
     this.find = iconButton('search', 'Search in this conversation', onSearch);
@@ -203,6 +204,8 @@ export class ConversationView {
     setText(this.about, c.direct ? [other && this.client.profiles.of(other.user).name && other.user, this.#status(other)].filter(Boolean).join(' · ') : cut || members);
     setText(this.topic, c.topic);
     this.topic.title = c.topic;
+    this.zone.hidden = !c.zone;
+    setText(this.zone, c.zone && `Stored in ${c.zone}`);
     setText(this.where, other && !this.client.signals.isUnreachable(other.user) ? other.home : '');
     this.people.hidden = !c.member;
     this.pins.hidden = !c.member || c.pins.length === 0;

@@ -105,6 +105,13 @@ export function field(label, hint, props = {}) {
   return { input, el: h('div', { class: 'field' }, h('label', { for: id }, label), input, h('p', { class: 'hint', id: `${id}-hint` }, hint)) };
 }
 
+// select is a field with a list of options, each [value, label].
+export function select(label, hint, options) {
+  const id = `field-${++fields}`;
+  const input = h('select', { id, 'aria-describedby': `${id}-hint` }, options.map(([value, text]) => h('option', { value }, text)));
+  return { input, el: h('div', { class: 'field' }, h('label', { for: id }, label), input, h('p', { class: 'hint', id: `${id}-hint` }, hint)) };
+}
+
 // twice runs f at the second click: the first asks for it, in what is seen and what is heard.
 export function twice(f) {
   return ({ currentTarget: button }) => {

@@ -37,7 +37,7 @@ export function forward(client, c, item) {
     const words = search.input.value.toLowerCase().split(/\s+/).filter(Boolean);
     const found = client.list().filter((to) => {
       const names = `${client.title(to)}\n${to.title(client.me)}`.toLowerCase();
-      return to.member && !to.blocked && words.every((word) => names.includes(word));
+      return to.member && !to.blocked && (!c.zone || to.zone === c.zone) && words.every((word) => names.includes(word));
     });
     for (const to of client.list()) if (!order.has(to.id)) order.set(to.id, order.size);
     found.sort((a, b) => order.get(a.id) - order.get(b.id));
@@ -45,6 +45,7 @@ export function forward(client, c, item) {
     setText(none, found.length === 0 ? 'No conversation has this name.' : found.length > MOST ? 'Search to see more conversations.' : '');
   };
   const box = dialog('Forward this message', h('p', { class: 'quoted', dir: 'auto' }, item.text || contentOf(item.event)),
+    c.zone && h('p', { class: 'hint' }, `This message can only be forwarded to rooms that are stored in ${c.zone}.`),
     item.files && h('p', { class: 'hint' }, 'Its files are not copied: they can disappear when the original is deleted.'), search.el, list, none, problem);
   update();
   client.directory.listAll().then(() => { if (box.isConnected) update(); });

@@ -4,7 +4,7 @@ import { avatar, h, setText } from './dom.mjs';
 import { hue } from './format.mjs';
 import { uuid } from './random.mjs';
 import { tooLong } from './view_composer.mjs';
-import { dialog, field, form, twice } from './view_dialog.mjs';
+import { dialog, field, form, select, twice } from './view_dialog.mjs';
 import { invitations } from './view_invitations.mjs';
 import { people } from './view_profile.mjs';
 
@@ -31,6 +31,9 @@ function entered({ input }, most) {
 export function newConversation(client, onOpen) {
   const whom = people(client, 'With whom?', 'Names, separated by commas. Only your own name creates notes to self.', { autofocus: true });
   const name = field('Name of the room', 'Leave it empty to talk with one person directly.', { dir: 'auto', autocapitalize: 'sentences' });
+  const zones = client.connection.welcome?.zones ?? [];
+  const residency = select('Data residency', 'Only people whose home region is in the zone can join. You can’t change this later.',
+    [['', 'No restriction'], ...zones.map((zone) => [zone, `Store only in ${zone}`])]);
   let key = '';
   // A repeat of the same words, after an answer was lost, makes no second room.
   const changed = () => { key = uuid(); };
@@ -38,11 +41,13 @@ export function newConversation(client, onOpen) {
   const box = dialog('New conversation', form('Start', async () => {
     const members = usersOf(whom.input.value);
     const room = entered(name, ROOM_NAME);
+    const zone = residency.input.value || undefined;
+    if (!room && zone) throw new Error('Give the room a name. Direct messages can’t be restricted to a zone.');
     if (!room && members.length !== 1) throw new Error(members.length === 0 ? 'Enter a user, or a name for the room.' : 'Give the room a name.');
-    const id = await client.create(room ? { kind: 'room', name: room, members, key } : { kind: 'dm', members });
+    const id = await client.create(room ? { kind: 'room', name: room, members, key, zone } : { kind: 'dm', members });
     box.close();
     onOpen(id);
-  }, whom.el, name.el));
+  }, whom.el, name.el, zones.length > 0 && residency.el));
   box.addEventListener('input', changed);
 }
 
@@ -128,7 +133,10 @@ export function members(client, c, { onLeft, onWrite }) {
   const name = field('Name of the room', '', { dir: 'auto', value: c.name, autocapitalize: 'sentences' });
   const topic = field('Topic', 'What the room is for. Everybody sees it beside the name.', { dir: 'auto', value: c.topic, autocapitalize: 'sentences' });
   const names = people(client, 'Add people', 'Names, separated by commas.', { required: true });
-  const box = dialog(c.direct ? 'In this conversation' : c.title(client.me), c.topic && h('p', { class: 'topic', dir: 'auto' }, c.topic), list, more, problem,
+  const box = dialog(c.direct ? 'In this conversation' : c.title(client.me), c.topic && h('p', { class: 'topic', dir: 'auto' }, c.topic),
+    c.zone && h('p', { class: 'hint' }, `Messages and files are stored only in the ${c.zone} zone. `,
+      'Only people whose home region is there can join, and push and email notifications don’t show previews.'),
+    list, more, problem,
     !c.direct && c.member && form('Add', async () => {
       await client.add(c.id, usersOf(names.input.value));
       names.input.value = '';
