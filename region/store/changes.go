@@ -42,7 +42,10 @@ type memberID struct {
 	user string
 }
 
-type conversationName struct{ kind, name string }
+type conversationName struct {
+	kind, name string
+	zone       *logpb.Zone // nil unless the room is pinned
+}
 
 func newChanges(region string) *changes {
 	return &changes{
@@ -92,7 +95,7 @@ func (c *changes) addEvent(ctx context.Context, shard region.Shard, e *event.Eve
 // members.
 func (c *changes) changeMembers(ctx context.Context, shard region.Shard, conv event.Conv, info *state.ConversationInfo, e *event.Event) error {
 	c.addReadMarks(conv, info.ReadMarks...)
-	c.convs[conv] = conversationName{kind: info.Kind, name: info.Name}
+	c.convs[conv] = conversationName{kind: info.Kind, name: info.Name, zone: info.Zone}
 	view, err := shard.Conversation(ctx, conv)
 	if err != nil {
 		return err
@@ -129,7 +132,7 @@ func (c *changes) changeRoom(ctx context.Context, shard region.Shard, e *event.E
 	if err != nil || view == nil {
 		return err
 	}
-	c.convs[e.Conv] = conversationName{kind: view.Kind, name: view.Name}
+	c.convs[e.Conv] = conversationName{kind: view.Kind, name: view.Name, zone: view.Zone}
 	for _, m := range e.Members {
 		own, err := shard.View(ctx, e.Conv, m.User)
 		if err != nil {
@@ -212,11 +215,12 @@ func (c *changes) queue(b *pgx.Batch, queries map[string]string) {
 	}
 	if len(c.convs) > 0 {
 		var ids []event.Conv
-		var kinds, names []string
+		var kinds, names, zones, zoneRegions []string
 		for id, name := range c.convs {
 			ids, kinds, names = append(ids, id), append(kinds, name.kind), append(names, withoutNUL(name.name))
+			zones, zoneRegions = append(zones, name.zone.GetName()), append(zoneRegions, strings.Join(name.zone.GetRegions(), ","))
 		}
-		b.Queue(queries["conversations"], c.region, ids, kinds, names)
+		b.Queue(queries["conversations"], c.region, ids, kinds, names, zones, zoneRegions)
 	}
 	if len(c.withAllMembers) > 0 {
 		b.Queue(queries["delete_members"], c.region, c.withAllMembers)

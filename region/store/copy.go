@@ -73,7 +73,7 @@ func (w *writer) copyConversation(ctx context.Context, c *changes, snapshot *log
 		c.dropReplica(conv)
 		return nil
 	}
-	c.convs[conv] = conversationName{kind: view.Kind, name: view.Name}
+	c.convs[conv] = conversationName{kind: view.Kind, name: view.Name, zone: view.Zone}
 	c.addReadMarks(conv, snapshot.GetReadMarks()...)
 	c.withOlderEvents = append(c.withOlderEvents, conv)
 	return c.addAllMembers(ctx, w.shard, conv)

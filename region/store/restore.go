@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -38,7 +39,11 @@ func (w *writer) restoreLog(ctx context.Context, version uint32) error {
 	events := 0
 	for after := (event.Conv{}); ; {
 		all, err := queryPage(ctx, w.s, "restore_conversations", func(row pgx.CollectableRow) (c storedConversation, err error) {
-			return c, row.Scan(&c.id, &c.kind, &c.name)
+			var zone, regions string
+			if err = row.Scan(&c.id, &c.kind, &c.name, &zone, &regions); zone != "" {
+				c.zone = &logpb.Zone{Name: zone, Regions: strings.Split(regions, ",")}
+			}
+			return c, err
 		}, after, restoreRows)
 		if err != nil {
 			return err
@@ -108,6 +113,7 @@ func (w *writer) restoreUsers(ctx context.Context) error {
 type storedConversation struct {
 	id         event.Conv
 	kind, name string
+	zone       *logpb.Zone // nil unless the room is pinned
 }
 
 // heads returns the cursors up to which the database has the events of conversations.
@@ -172,7 +178,7 @@ func (w *writer) restoreMembers(ctx context.Context, c storedConversation) error
 	}
 	slices.SortStableFunc(members, func(a, b event.Member) int { return rankHome(a) - rankHome(b) }) // the log creates a replica only if it has members whose home is here
 	for some := range slices.Chunk(members, restoreItems) {
-		snapshot := &logpb.ConversationSnapshot{Conv: c.id[:], Kind: c.kind, Name: c.name}
+		snapshot := &logpb.ConversationSnapshot{Conv: c.id[:], Kind: c.kind, Name: c.name, Zone: c.zone}
 		for _, m := range logpb.FromMembers(some) {
 			snapshot.Memberships = append(snapshot.Memberships, &logpb.Membership{Member: m})
 		}
@@ -206,7 +212,7 @@ func (w *writer) restoreMarks(ctx context.Context, c storedConversation, own *lo
 		}
 	}
 	for some := range slices.Chunk(marks, restoreItems) {
-		if err := w.appendToLog(ctx, &logpb.ReplicationItem{Snapshot: &logpb.ConversationSnapshot{Conv: c.id[:], Kind: c.kind, Name: c.name, ReadMarks: some}}); err != nil {
+		if err := w.appendToLog(ctx, &logpb.ReplicationItem{Snapshot: &logpb.ConversationSnapshot{Conv: c.id[:], Kind: c.kind, Name: c.name, Zone: c.zone, ReadMarks: some}}); err != nil {
 			return err
 		}
 	}
