@@ -58,6 +58,7 @@ func (r *reader) check(c *Config) {
 	r.checkExport(c.Export)
 	r.checkRecover(c.Recover)
 	r.checkFiles(c)
+	r.checkStorageZones(c)
 	r.checkNotifications(c.Notifications)
 	checkRange(r, "log.shards", c.Log.Shards, 1, 64)
 	checkRange(r, "store.unflushed_bytes", c.Store.UnflushedBytes, 1<<20, 1<<50)

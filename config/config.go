@@ -141,6 +141,8 @@ type Store struct {
 	URL string `yaml:"url"` // postgres://...; the password can also be in PGPASSWORD or in the file named by PGPASSFILE
 	// UnflushedBytes is the approximate limit for the rows of a shard that the database lacks. At the limit, the shard refuses messages.
 	UnflushedBytes int `yaml:"unflushed_bytes"`
+	// Zone is the zone or region in which the database stores this region's rows, with all their replicas.
+	Zone string `yaml:"zone"`
 }
 
 // Backup is the schedule of backups of the region's log. Without To there is none.
@@ -148,6 +150,7 @@ type Backup struct {
 	To    string        `yaml:"to"` // a folder, or s3://bucket/prefix
 	Every time.Duration `yaml:"every"`
 	Keep  time.Duration `yaml:"keep"` // how long a backup is kept; the latest one always is
+	Zone  string        `yaml:"zone"` // the zone or region in which To is
 	// Access to an S3-compatible store. Without CredentialsFile and IAMRole, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY are used.
 	Endpoint        string `yaml:"endpoint"`         // URL; "" for AWS
 	CredentialsFile string `yaml:"credentials_file"` // in the format of ~/.aws/credentials
@@ -174,6 +177,7 @@ type Files struct {
 	Types     []string `yaml:"types"`      // permitted media types, such as image/*; none permits all
 	CopyBytes int      `yaml:"copy_bytes"` // approximate size of the copies of other regions' files
 	CDNURL    string   `yaml:"cdn_url"`    // of a CDN in front of the region
+	Zone      string   `yaml:"zone"`       // the zone or region in which To is
 	// Access to an S3-compatible store, as in Backup.
 	Endpoint        string `yaml:"endpoint"`
 	CredentialsFile string `yaml:"credentials_file"`

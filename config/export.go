@@ -20,6 +20,7 @@ type ExportTarget struct {
 	SecretFile string `yaml:"secret_file"`
 	CAFile     string `yaml:"ca_file"`  // certificates that may sign the target's, instead of those of the system
 	Insecure   bool   `yaml:"insecure"` // allows a target on another machine without TLS
+	Zone       string `yaml:"zone"`     // the zone or region in which the target stores events
 }
 
 // checkExport checks the settings for export targets. It does not connect to them.

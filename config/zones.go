@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -14,6 +15,11 @@ func (c *Config) Zone(name string) (regions []string, whyNot error) {
 	regions = slices.Sorted(slices.Values(c.Zones[name]))
 	if !slices.Contains(regions, c.Region) {
 		return regions, fmt.Errorf("zones.%s does not list %s", name, c.Region)
+	}
+	for _, p := range c.Storage() {
+		if err := p.Check(&logpb.Zone{Name: name, Regions: regions}); err != nil {
+			return regions, err
+		}
 	}
 	return regions, nil
 }

@@ -91,6 +91,8 @@ func (s Shard) Answer(ctx context.Context, q *querypb.AskRequest) (a *querypb.As
 		}
 		found, err = s.Search(ctx, q)
 		a.Found = querypb.FromFound(found)
+	case *querypb.AskRequest_StoredZones:
+		a.Zones, err = s.StoredZones(ctx)
 	case *querypb.AskRequest_ExportPosition:
 		a.ExportPosition, err = s.ExportPosition(ctx, question.ExportPosition)
 	case *querypb.AskRequest_Link:

@@ -69,6 +69,7 @@ func (x *Exporter) Describe(to chan<- *prometheus.Desc) {
 	to <- lagRows
 	to <- lagSeconds
 	x.sent.Describe(to)
+	x.withheld.Describe(to)
 }
 
 // collectTimeout bounds the time for the backlogs of all shards.
@@ -88,4 +89,5 @@ func (x *Exporter) Collect(to chan<- prometheus.Metric) {
 		}
 	}
 	x.sent.Collect(to)
+	x.withheld.Collect(to)
 }

@@ -3,6 +3,7 @@ package export
 import (
 	"context"
 	"log/slog"
+	"reflect"
 	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -25,6 +26,7 @@ type Exporter struct {
 	region     *region.Region
 	leadership region.LeadershipFunc
 	sent       *prometheus.CounterVec // events, by target
+	withheld   *prometheus.CounterVec // likewise, of pinned rooms
 
 	mu      sync.Mutex
 	targets map[string]*followedTarget // by name
@@ -40,7 +42,10 @@ type followedTarget struct {
 
 // New returns an Exporter without targets.
 func New(cfg Config, r *region.Region, leadership region.LeadershipFunc) *Exporter {
-	return &Exporter{cfg: cfg, region: r, leadership: leadership, sent: newSentCounter(), targets: make(map[string]*followedTarget)}
+	return &Exporter{
+		cfg: cfg, region: r, leadership: leadership, sent: newSentCounter(), withheld: newWithheldCounter(),
+		targets: make(map[string]*followedTarget),
+	}
 }
 
 // SetTargets replaces the targets. Those that have not changed are not interrupted. A target that is new to the log gets
@@ -53,7 +58,7 @@ func (x *Exporter) SetTargets(targets []Target) {
 	x.mu.Unlock()
 	for _, t := range targets {
 		names = append(names, t.Name)
-		if old := before[t.Name]; old != nil && old.Target == t {
+		if old := before[t.Name]; old != nil && reflect.DeepEqual(old.Target, t) {
 			next[t.Name] = old
 		}
 	}
@@ -81,7 +86,7 @@ func (x *Exporter) follow(t Target) *followedTarget {
 	for i, shard := range x.region.Shards() {
 		r := &reader{
 			target: t, region: x.region, number: i, shard: shard, cfg: x.cfg, sent: x.sent.WithLabelValues(t.Name),
-			log: x.cfg.Logger.With("target", t.Name, "shard", i),
+			withheld: x.withheld.WithLabelValues(t.Name), log: x.cfg.Logger.With("target", t.Name, "shard", i),
 		}
 		f.readers = append(f.readers, r)
 		f.running.Go(func() { x.leadership.RunWhileLeader(ctx, i, r.run) })

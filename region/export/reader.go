@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -28,6 +29,8 @@ type reader struct {
 	cfg    Config
 	sent   prometheus.Counter // events
 	log    *slog.Logger
+
+	withheld prometheus.Counter // events of pinned rooms
 
 	isLeader        atomic.Bool           // this node reads the shard
 	isPositionKnown atomic.Bool           // sentUpTo is valid
@@ -218,13 +221,15 @@ func (r *reader) sendRows(ctx context.Context, rows []*state.Row) error {
 	return r.sendEvents(ctx, events)
 }
 
-// sendEvents sends those of events that this region has accepted.
+// sendEvents sends those of events that this region has accepted, and that the target may hold.
 func (r *reader) sendEvents(ctx context.Context, events []*event.Event) error {
+	events = slices.DeleteFunc(slices.Clone(events), func(e *event.Event) bool { return event.RegionOf(e.Origin) != r.region.Name() })
+	events, err := r.withoutPinned(ctx, events)
+	if err != nil {
+		return err
+	}
 	var messages []*message
 	for _, e := range events {
-		if event.RegionOf(e.Origin) != r.region.Name() {
-			continue
-		}
 		complete, err := r.region.WithContent(ctx, []*event.Event{e})
 		if err != nil {
 			return err

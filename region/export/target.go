@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/storage"
 	signed "github.com/parley-chat/parley/region/webhook"
 )
 
@@ -25,6 +26,8 @@ type Target struct {
 	Topic    string // of Kafka
 	Secret   string // the user's password, or the key that signs the requests of a webhook
 	CA       string // certificates in PEM that may sign the target's, or "" for those of the system
+	// Place says where the target is. It gets no events of pinned rooms that it may not hold.
+	Place storage.Place
 }
 
 // Check returns an error if the secret or the certificates cannot be used.

@@ -18,6 +18,7 @@
 //   - A region that has no message with a file asks the others before it serves its cached copy.
 //   - A file that was not sent is removed after a day, or when its user is erased.
 //   - An upload begins only if it fits its user's quota, with all uploads and files that the user and their bots have in the bucket.
+//   - The bucket takes no content while the region has pinned rooms that it may not hold.
 //   - Decoding an image takes bounded memory and time. One that needs more gets no preview.
 //
 // # Left to others

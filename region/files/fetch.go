@@ -34,7 +34,7 @@ func (f *Files) Open(ctx context.Context, id string) (event.File, Object, error)
 	if x.isDeleted() {
 		return event.File{}, nil, ErrNotFound
 	}
-	if !x.allows(f.cfg.Region) {
+	if !x.allows(f.cfg.Region) || f.isOutside(ctx) {
 		file, content, err := f.readRemote(ctx, f.sources(x), &filespb.ReadRequest{Id: id, MaxBytes: 1, IsUsed: x.isUsed()})
 		if err != nil {
 			return event.File{}, nil, err

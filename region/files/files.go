@@ -22,6 +22,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files/filespb"
 	"github.com/parley-chat/parley/region/share"
+	"github.com/parley-chat/parley/region/storage"
 )
 
 // Config configures the files of a node.
@@ -38,6 +39,8 @@ type Config struct {
 	CopyBytes int64
 	// Regions returns the names of the other regions, sorted; nil means that there are none.
 	Regions func() []string
+	// Place returns where the bucket is declared to be. Nil means in this region.
+	Place func() storage.Place
 	// Conn returns a connection to another region.
 	Conn func(region string) (grpc.ClientConnInterface, error)
 	// Now is the node's clock; nil means time.Now.
@@ -90,6 +93,9 @@ func New(server grpc.ServiceRegistrar, cfg Config) *Files {
 		prefetchQueue:   share.NewPool(maxPrefetches, maxUserPrefetches),
 		prefetching:     share.NewPool(maxPrefetching, 1),
 		detachedFetches: semaphore.NewWeighted(maxDetachedFetches),
+	}
+	if cfg.Place != nil {
+		f.cfg.Bucket = placedBucket{cfg.Bucket, f}
 	}
 	filespb.RegisterFilesServer(server, &service{files: f})
 	return f

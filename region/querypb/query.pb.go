@@ -65,6 +65,7 @@ type AskRequest struct {
 	//	*AskRequest_Messages
 	//	*AskRequest_Forwarded
 	//	*AskRequest_StorePosition
+	//	*AskRequest_StoredZones
 	Of            isAskRequest_Of `protobuf_oneof:"of"`
 	Member        string          `protobuf:"bytes,60,opt,name=member,proto3" json:"member,omitempty"` // the user on whose behalf a conversation, its members or a page are read: they must be a member
 	unknownFields protoimpl.UnknownFields
@@ -439,6 +440,15 @@ func (x *AskRequest) GetStorePosition() bool {
 	return false
 }
 
+func (x *AskRequest) GetStoredZones() bool {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_StoredZones); ok {
+			return x.StoredZones
+		}
+	}
+	return false
+}
+
 func (x *AskRequest) GetMember() string {
 	if x != nil {
 		return x.Member
@@ -594,6 +604,10 @@ type AskRequest_StorePosition struct {
 	StorePosition bool `protobuf:"varint,960,opt,name=store_position,json=storePosition,proto3,oneof"`
 }
 
+type AskRequest_StoredZones struct {
+	StoredZones bool `protobuf:"varint,1020,opt,name=stored_zones,json=storedZones,proto3,oneof"` // the zones of the pinned rooms
+}
+
 func (*AskRequest_LastRow) isAskRequest_Of() {}
 
 func (*AskRequest_Bootstrap) isAskRequest_Of() {}
@@ -665,6 +679,8 @@ func (*AskRequest_Messages) isAskRequest_Of() {}
 func (*AskRequest_Forwarded) isAskRequest_Of() {}
 
 func (*AskRequest_StorePosition) isAskRequest_Of() {}
+
+func (*AskRequest_StoredZones) isAskRequest_Of() {}
 
 // SearchQuery finds messages by their words. See commitlog.Search.
 type SearchQuery struct {
@@ -1722,6 +1738,7 @@ type AskReply struct {
 	Pins                 []*logpb.Pos                  `protobuf:"bytes,830,rep,name=pins,proto3" json:"pins,omitempty"`
 	StoredRow            uint64                        `protobuf:"varint,960,opt,name=stored_row,json=storedRow,proto3" json:"stored_row,omitempty"`
 	UnstoredSince        int64                         `protobuf:"varint,961,opt,name=unstored_since,json=unstoredSince,proto3" json:"unstored_since,omitempty"` // Unix milliseconds
+	Zones                []*logpb.Zone                 `protobuf:"bytes,1020,rep,name=zones,proto3" json:"zones,omitempty"`
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
@@ -2006,6 +2023,13 @@ func (x *AskReply) GetUnstoredSince() int64 {
 		return x.UnstoredSince
 	}
 	return 0
+}
+
+func (x *AskReply) GetZones() []*logpb.Zone {
+	if x != nil {
+		return x.Zones
+	}
+	return nil
 }
 
 // Found is as in package commitlog.
@@ -2568,7 +2592,7 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a!region/commitlog/logpb/zone.proto\"\xc2\x0e\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a!region/commitlog/logpb/zone.proto\"\xe8\x0e\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -2612,7 +2636,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x04pins\x18\xbe\x06 \x01(\fH\x00R\x04pins\x12=\n" +
 	"\bmessages\x18\xbf\x06 \x01(\v2\x1e.parley.query.v1.MessagesQueryH\x00R\bmessages\x12@\n" +
 	"\tforwarded\x18\xfa\x06 \x01(\v2\x1f.parley.query.v1.ForwardedQueryH\x00R\tforwarded\x12(\n" +
-	"\x0estore_position\x18\xc0\a \x01(\bH\x00R\rstorePosition\x12\x16\n" +
+	"\x0estore_position\x18\xc0\a \x01(\bH\x00R\rstorePosition\x12$\n" +
+	"\fstored_zones\x18\xfc\a \x01(\bH\x00R\vstoredZones\x12\x16\n" +
 	"\x06member\x18< \x01(\tR\x06memberB\x04\n" +
 	"\x02of\"\xb3\x01\n" +
 	"\vSearchQuery\x12\x12\n" +
@@ -2689,7 +2714,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\rthread_origin\x18\xfc\x02 \x01(\tR\fthreadOrigin\x12\x1e\n" +
 	"\n" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
-	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\xe2\f\n" +
+	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\x8e\r\n" +
 	"\bAskReply\x126\n" +
 	"\tfailovers\x18\x98\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x19\n" +
 	"\blast_row\x18\x01 \x01(\x04R\alastRow\x126\n" +
@@ -2732,7 +2757,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x04pins\x18\xbe\x06 \x03(\v2\x12.parley.log.v1.PosR\x04pins\x12\x1e\n" +
 	"\n" +
 	"stored_row\x18\xc0\a \x01(\x04R\tstoredRow\x12&\n" +
-	"\x0eunstored_since\x18\xc1\a \x01(\x03R\runstoredSince\"\x97\x02\n" +
+	"\x0eunstored_since\x18\xc1\a \x01(\x03R\runstoredSince\x12*\n" +
+	"\x05zones\x18\xfc\a \x03(\v2\x13.parley.log.v1.ZoneR\x05zones\"\x97\x02\n" +
 	"\x05Found\x129\n" +
 	"\bmessages\x18\x01 \x03(\v2\x1d.parley.query.v1.FoundMessageR\bmessages\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x18\n" +
@@ -2892,22 +2918,23 @@ var file_region_querypb_query_proto_depIdxs = []int32{
 	43, // 41: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
 	18, // 42: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
 	26, // 43: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
-	20, // 44: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
-	19, // 45: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
-	30, // 46: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
-	30, // 47: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
-	31, // 48: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
-	26, // 49: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
-	26, // 50: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
-	30, // 51: parley.query.v1.View.last:type_name -> parley.log.v1.Event
-	26, // 52: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
-	23, // 53: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	44, // 54: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
-	55, // [55:55] is the sub-list for method output_type
-	55, // [55:55] is the sub-list for method input_type
-	55, // [55:55] is the sub-list for extension type_name
-	55, // [55:55] is the sub-list for extension extendee
-	0,  // [0:55] is the sub-list for field type_name
+	44, // 44: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
+	20, // 45: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
+	19, // 46: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
+	30, // 47: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
+	30, // 48: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
+	31, // 49: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
+	26, // 50: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
+	26, // 51: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
+	30, // 52: parley.query.v1.View.last:type_name -> parley.log.v1.Event
+	26, // 53: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
+	23, // 54: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
+	44, // 55: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	56, // [56:56] is the sub-list for method output_type
+	56, // [56:56] is the sub-list for method input_type
+	56, // [56:56] is the sub-list for extension type_name
+	56, // [56:56] is the sub-list for extension extendee
+	0,  // [0:56] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }
@@ -2952,6 +2979,7 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_Messages)(nil),
 		(*AskRequest_Forwarded)(nil),
 		(*AskRequest_StorePosition)(nil),
+		(*AskRequest_StoredZones)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

@@ -10,6 +10,7 @@
 //     the records beside them, such as revocations and blocks. No secret of an invitation or a bot is in the database.
 //   - Sending a message does not wait for the database. While it is unavailable, the log keeps the rows that it lacks, up
 //     to Config.MaxBacklogBytes.
+//   - Nothing of a shard is written while it has pinned rooms that the database may not hold. Its rows wait in the same way.
 //
 // # Left to others
 //

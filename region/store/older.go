@@ -65,6 +65,9 @@ func (w *writer) copyOlderPage(ctx context.Context, conv event.Conv, done event.
 			return err
 		}
 	}
+	if err := w.checkPlace(ctx); err != nil {
+		return err
+	}
 	c := newChanges(w.s.cfg.Region)
 	for _, e := range page.Events {
 		done = done.With(e.Origin, e.Seq)

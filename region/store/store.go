@@ -16,6 +16,7 @@ import (
 	"github.com/sony/gobreaker/v2"
 
 	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/storage"
 )
 
 // Config configures a Store.
@@ -29,7 +30,10 @@ type Config struct {
 	// OnUnavailable is called when the database stops answering. The function that it returns is called when the
 	// database answers again. Neither may block. OnUnavailable may be nil.
 	OnUnavailable func() (restored func())
-	Logger        *slog.Logger
+	// Place returns where the database is declared to be. While a shard has pinned rooms that it may not hold, the shard is
+	// not written. Nil means that nothing is declared.
+	Place  func() storage.Place
+	Logger *slog.Logger
 }
 
 const (
@@ -68,6 +72,9 @@ func Open(cfg Config) (*Store, error) {
 	c, err := parse(cfg.URL)
 	if err != nil {
 		return nil, err
+	}
+	if cfg.Place == nil {
+		cfg.Place = func() storage.Place { return storage.Place{Kind: storage.Database, Setting: "store.zone"} }
 	}
 	s := &Store{cfg: cfg}
 	s.ctx, s.cancel = context.WithCancel(context.Background())

@@ -219,6 +219,9 @@ func (w *writer) write(ctx context.Context, b commitlog.Batch, at, next position
 // writeChanges writes changes and the position after them. The statement
 // olderStatement records the conversations whose older events are to be copied.
 func (w *writer) writeChanges(ctx context.Context, c *changes, at, next position, olderStatement string) error {
+	if err := w.checkPlace(ctx); err != nil {
+		return err
+	}
 	if err := w.applyInBatches(ctx, c, at); err != nil {
 		return err
 	}
@@ -234,6 +237,13 @@ func (w *writer) writeChanges(ctx context.Context, c *changes, at, next position
 		w.signalOlderEvents(c)
 	}
 	return err
+}
+
+// checkPlace returns an error if the shard has pinned rooms that the database may not hold. It is called between reading
+// the log and writing what was read. The rows then wait in the log, as for a database that is unavailable: skipping only
+// those of pinned rooms would lose their content when the log trims it.
+func (w *writer) checkPlace(ctx context.Context) error {
+	return w.shard.CheckStorage(ctx, w.s.cfg.Place())
 }
 
 // queuePosition adds the statement that moves the position. It changes no row if another node has moved the position.

@@ -35,6 +35,8 @@ const (
 
 	tableBot = 'B' // bot -> Bot
 
+	tableStoredZone = 'Z' // name and regions of a zone -> Zone: the zones of the pinned rooms
+
 	tableAccount   = 'C' // user -> Account: users who are or were deactivated
 	tableAdmission = 'E' // conversation, user, 0, stamp, origin, 0, seq -> nothing: the joins that rest on a user
 	tableLapse     = 'L' // conversation, user, 0, origin, 0, seq, stamp, origin -> Lapse
@@ -81,7 +83,8 @@ var _ = map[byte]struct{}{
 	tableAccount: {}, tableAdmission: {}, tableLapse: {}, tableTokenUse: {},
 	tableThread: {}, tableProfile: {}, tablePicture: {}, tableProfileWord: {}, tableInvitation: {},
 	tableBinding: {}, tableSubject: {},
-	tableFile: {}, tableRemovedFile: {}, tableDeletedFile: {},
+	tableStoredZone: {},
+	tableFile:       {}, tableRemovedFile: {}, tableDeletedFile: {},
 	tableNotifications: {}, tableNotice: {}, tableNoticeDue: {}, tableMailCount: {},
 }
 

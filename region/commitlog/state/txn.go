@@ -214,6 +214,9 @@ func (t *txn) commit(applied uint64) error {
 		if err := t.put(convKey(c.id), c.encode()); err != nil {
 			return err
 		}
+		if err := t.recordZone(c.zone); err != nil {
+			return err
+		}
 		c.dirty = false
 	}
 	t.s.meta.Applied = applied

@@ -1,0 +1,47 @@
+package files
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/storage"
+)
+
+// placedBucket is a Bucket that takes no content while the region has pinned rooms that the bucket may not hold. It refuses
+// all files then, because a file is uploaded before it is sent to a room. Stored files can still be read and removed.
+type placedBucket struct {
+	Bucket
+
+	files *Files
+}
+
+// Put implements Bucket.
+func (b placedBucket) Put(ctx context.Context, name string, content io.Reader, size int64) error {
+	if size != 0 {
+		if err := b.files.checkPlace(ctx); err != nil {
+			return err
+		}
+	}
+	return b.Bucket.Put(ctx, name, content, size)
+}
+
+// isOutside reports whether the bucket is known to take no content. The files of other regions are then streamed.
+func (f *Files) isOutside(ctx context.Context) bool {
+	return f.cfg.Place != nil && errors.As(f.checkPlace(ctx), new(*storage.OutsideError))
+}
+
+// checkPlace returns an error that wraps region.ErrUnavailable unless the bucket may hold all rooms of the region.
+func (f *Files) checkPlace(ctx context.Context) error {
+	r, err := f.startedRegion()
+	if err != nil {
+		return err
+	}
+	err = r.CheckStorage(ctx, f.cfg.Place())
+	if errors.As(err, new(*storage.OutsideError)) {
+		return fmt.Errorf("%w: %w", region.ErrUnavailable, err)
+	}
+	return err
+}
