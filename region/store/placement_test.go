@@ -1,0 +1,91 @@
+package store
+
+import (
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/store/storetest"
+)
+
+func TestCockroachDBMustKeepReplicasInsideAZone(t *testing.T) {
+	t.Parallel()
+	const (
+		escapes = "CockroachDB may store replicas of the rows of zone eu (eu-central, eu-north, eu-west) in us-east. "
+		enable  = "SET enable_super_regions = on; "
+		add     = `ALTER DATABASE "parley" ADD SUPER REGION "eu" VALUES "eu-central", "eu-west";`
+	)
+	for name, c := range map[string]struct {
+		placement
+		want string
+	}{
+		"the default placement":          {want: escapes + "Have an administrator run: " + enable + add},
+		"a matching super region":        {placement: placement{superRegions: map[string][]string{"europe": {"eu-central", "eu-west"}}}},
+		"a super region for each region": {placement: placement{superRegions: map[string][]string{"a": {"eu-central"}, "b": {"eu-west"}}}},
+		"a restricted placement":         {placement: placement{isRestricted: true}},
+		"a super region that lacks a region": {
+			placement{superRegions: map[string][]string{"eu": {"eu-west"}}},
+			escapes + "Have an administrator run: " + enable + `ALTER DATABASE "parley" DROP SUPER REGION "eu"; ` + add,
+		},
+		"a larger super region": {
+			placement{superRegions: map[string][]string{"atlantic": {"eu-central", "eu-west", "us-east"}}},
+			escapes + "Have an administrator run: " + enable + `ALTER DATABASE "parley" DROP SUPER REGION "atlantic"; ` + add,
+		},
+		"too few regions to survive one": {
+			placement{survivesRegion: true},
+			escapes + "With SURVIVE REGION FAILURE a super region needs 3 regions. Add regions to the zone, or have an administrator run: " +
+				`ALTER DATABASE "parley" SURVIVE ZONE FAILURE; ` + enable + add,
+		},
+	} {
+		c.database, c.regions = "parley", []string{"eu-central", "eu-west", "us-east"}
+		got := c.replicaWarnings([]Zone{{"eu", []string{"eu-central", "eu-north", "eu-west"}}, {"asia", []string{"ap-south"}}})
+		if c.want == "" {
+			require.Empty(t, got, name)
+		} else {
+			require.Equal(t, []string{c.want}, got, name)
+		}
+	}
+}
+
+// A room that only the database has comes back with its zone, and the database's placement is checked against that zone.
+func TestDatabaseKeepsTheZoneOfARoom(t *testing.T) { storetest.Each(t, testZoneIsKept) }
+
+func testZoneIsKept(t *testing.T, url string) {
+	migrate(t, url)
+	eu := newTestRegion(t, "eu-west", url)
+	eu.cfg.Place = func() storage.Place { return storage.Place{Regions: []string{"eu-west"}} }
+	backup := filepath.Join(t.TempDir(), "backup")
+	eu.save(backup)
+	st := eu.open()
+	room, zone := event.PinnedRoom("ann", "", "eu"), &logpb.Zone{Name: "eu", Regions: []string{"eu-central", "eu-west"}}
+	eu.do(room, &logpb.Command{CreatePinnedRoom: &logpb.ConversationChange{
+		Conv: room[:], By: "ann", Kind: event.ConvRoom, Name: "payroll", Zone: zone, Members: []*logpb.Member{{User: "ann", Home: "eu-west"}},
+	}})
+	id := eu.say(room, "ann", "salaries")
+	eu.do(room, &logpb.Command{ReadMark: &logpb.ReadMark{Conv: room[:], User: "ann", Upto: []*logpb.Pos{{Origin: id.Origin, Seq: id.Seq}}}})
+	eu.written(st)
+	require.NoError(t, st.Close())
+	want := eu.eventTexts(room)
+
+	eu.restore(backup)
+	st = eu.open()
+	defer func() { require.NoError(t, st.Close()) }()
+	require.EventuallyWithT(t, func(c *assert.CollectT) {
+		zones, err := eu.StoredZones(t.Context())
+		require.NoError(c, err)
+		require.Len(c, zones, 1)
+		require.Equal(c, zone.GetRegions(), zones[0].GetRegions())
+	}, time.Minute, 10*time.Millisecond)
+	eu.written(st)
+	require.Equal(t, want, eu.eventTexts(room))
+
+	warnings, err := CheckPlacement(t.Context(), url, []Zone{{"us", []string{"us-east"}}})
+	require.NoError(t, err)
+	require.Contains(t, warnings[len(warnings)-1], "zone eu (eu-central, eu-west)")
+}
