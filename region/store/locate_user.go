@@ -10,7 +10,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// UserData describes a user's data in one region's partition.
+// UserData describes the data of a user, or of a room, in one region's partition.
 type UserData struct {
 	Region        string `json:"region"`
 	Events        int64  `json:"events"`        // written by the user
@@ -21,9 +21,19 @@ type UserData struct {
 }
 
 // LocateUser returns a user's data in the partitions of all regions, without regions that have none.
-func (s *Store) LocateUser(ctx context.Context, user string) (all []UserData, err error) {
+func (s *Store) LocateUser(ctx context.Context, user string) ([]UserData, error) {
+	return s.locate(ctx, "locate_user", "latest", user)
+}
+
+// LocateRoom is LocateUser for the events of a conversation.
+func (s *Store) LocateRoom(ctx context.Context, conv event.Conv) ([]UserData, error) {
+	return s.locate(ctx, "locate_room", "latest_in_room", conv)
+}
+
+// locate runs the statement counts for a user or a conversation. The statement latest finds its latest event in a region.
+func (s *Store) locate(ctx context.Context, counts, latest string, subject any) (all []UserData, err error) {
 	err = s.query(ctx, func(ctx context.Context, queries map[string]string) error {
-		rows, err := s.pool.Query(ctx, queries["locate_user"], user)
+		rows, err := s.pool.Query(ctx, queries[counts], subject)
 		if err != nil {
 			return err
 		}
@@ -34,7 +44,7 @@ func (s *Store) LocateUser(ctx context.Context, user string) (all []UserData, er
 			return err
 		}
 		for i := range all {
-			if all[i].Replicas, err = s.replicas(ctx, queries["latest"], all[i].Region, user); err != nil {
+			if all[i].Replicas, err = s.replicas(ctx, queries[latest], all[i].Region, subject); err != nil {
 				return err
 			}
 		}
@@ -43,14 +53,14 @@ func (s *Store) LocateUser(ctx context.Context, user string) (all []UserData, er
 	return all, err
 }
 
-// replicas returns the localities of the CockroachDB nodes that hold a user's latest event in a region.
-func (s *Store) replicas(ctx context.Context, latest, region, user string) (at []string, err error) {
+// replicas returns the localities of the CockroachDB nodes that hold the latest event of a subject in a region.
+func (s *Store) replicas(ctx context.Context, latest, region string, subject any) (at []string, err error) {
 	var (
 		conv   event.Conv
 		ts, n  int64
 		origin string
 	)
-	err = s.pool.QueryRow(ctx, latest, region, user).Scan(&conv, &ts, &n, &origin)
+	err = s.pool.QueryRow(ctx, latest, region, subject).Scan(&conv, &ts, &n, &origin)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil
 	}

@@ -1,0 +1,209 @@
+package inventory
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/semaphore"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/parley-chat/parley/cluster/inventory/inventorypb"
+	"github.com/parley-chat/parley/cluster/report"
+	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/files"
+	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/store"
+)
+
+const (
+	// requestTimeout bounds each of the two requests to a region.
+	requestTimeout = 20 * time.Second
+	// maxRequests is how many requests a node works on at a time. Others wait.
+	maxRequests = 2
+)
+
+// OtherRegions connects to the other regions.
+type OtherRegions interface {
+	Regions() []string
+	Conn(region string) (grpc.ClientConnInterface, error)
+}
+
+// Sources are the parts of a node that an Inventory reads.
+type Sources struct {
+	Region   *region.Region
+	Others   OtherRegions
+	Database *store.Store // nil without one
+	Files    *files.Files // nil without file storage
+	// Status returns the region's nodes.
+	Status func(context.Context) report.Region
+	// Storage returns the places beside the log.
+	Storage func() []storage.Place
+	// Zones returns the zones that contain this region.
+	Zones func() []string
+}
+
+// Inventory answers for this region, and collects the answers of the others.
+type Inventory struct {
+	inventorypb.UnimplementedInventoryServer
+
+	sources  atomic.Pointer[Sources] // nil before SetSources
+	requests *semaphore.Weighted
+}
+
+// Register adds an Inventory to a node's server.
+func Register(s grpc.ServiceRegistrar) *Inventory {
+	x := &Inventory{requests: semaphore.NewWeighted(maxRequests)}
+	inventorypb.RegisterInventoryServer(s, x)
+	return x
+}
+
+// SetSources must be called before Collect. Until then, the node answers that it is starting.
+func (x *Inventory) SetSources(s Sources) { x.sources.Store(&s) }
+
+// Subject is a user or a room.
+type Subject struct {
+	User string
+	Room event.Conv
+}
+
+// Result lists the places that hold data of a subject.
+type Result struct {
+	Zone           string    `json:"zone,omitempty"`            // to which the room is pinned
+	AllowedRegions []string  `json:"allowed_regions,omitempty"` // of a pinned room
+	Places         []Place   `json:"places"`
+	Problems       []Problem `json:"problems,omitempty"` // why places may be missing
+}
+
+// Place holds data of a subject.
+type Place struct {
+	Region   string `json:"region"`   // the region that writes to it
+	Kind     string `json:"kind"`     // log, search index, or a storage.Kind
+	Location string `json:"location"` // nodes, an address, or the name of an export target
+	// Zones are the zones of the region for a log or an index, and otherwise the declared zone or region.
+	Zones []string `json:"zones,omitempty"`
+	Holds string   `json:"holds"` // describes the data
+}
+
+// Problem is the reason why the places of a region may be incomplete.
+type Problem struct {
+	Region string `json:"region"`
+	Why    string `json:"why"`
+}
+
+// Collect asks all regions. It first finds the subject's messages, and then their files: a region can have a copy of a file
+// without having the message.
+func (x *Inventory) Collect(ctx context.Context, subject Subject) Result {
+	s := x.sources.Load()
+	q := &inventorypb.FindRequest{User: subject.User}
+	if subject.User == "" {
+		q.Conv = subject.Room[:]
+	}
+	result := Result{Places: []Place{}}
+	answered, ids := x.ask(ctx, &result, append(s.Others.Regions(), s.Region.Name()),
+		func(ctx context.Context) (*inventorypb.Found, error) { return x.Find(ctx, q) },
+		func(ctx context.Context, c inventorypb.InventoryClient) (*inventorypb.Found, error) {
+			return c.Find(ctx, q)
+		})
+	slices.Sort(ids)
+	if ids = slices.Compact(ids); len(ids) > maxFiles {
+		ids = ids[:maxFiles]
+		why := fmt.Sprintf("only %d of the files were looked for", maxFiles)
+		result.Problems = append(result.Problems, Problem{s.Region.Name(), why})
+	}
+	if q := (&inventorypb.FindFilesRequest{Ids: ids}); len(ids) > 0 {
+		x.ask(ctx, &result, answered,
+			func(ctx context.Context) (*inventorypb.Found, error) { return x.FindFiles(ctx, q) },
+			func(ctx context.Context, c inventorypb.InventoryClient) (*inventorypb.Found, error) {
+				return c.FindFiles(ctx, q)
+			})
+	}
+	slices.SortFunc(result.Places, func(a, b Place) int {
+		return cmp.Or(cmp.Compare(a.Region, b.Region), slices.Index(kinds, a.Kind)-slices.Index(kinds, b.Kind),
+			cmp.Compare(a.Location, b.Location), cmp.Compare(a.Holds, b.Holds))
+	})
+	slices.SortStableFunc(result.Problems, func(a, b Problem) int { return cmp.Compare(a.Region, b.Region) })
+	return result
+}
+
+// ask sends a request to regions in parallel, and adds their answers to result. It returns the regions that have answered,
+// and the files that they have named.
+func (x *Inventory) ask(
+	ctx context.Context, result *Result, regions []string,
+	local func(context.Context) (*inventorypb.Found, error),
+	remote func(context.Context, inventorypb.InventoryClient) (*inventorypb.Found, error),
+) (answered, files []string) {
+	s := x.sources.Load()
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	answers, errs := make([]*inventorypb.Found, len(regions)), make([]error, len(regions))
+	var asking sync.WaitGroup
+	for i, name := range regions {
+		asking.Go(func() {
+			if name == s.Region.Name() {
+				answers[i], errs[i] = local(ctx)
+				return
+			}
+			var conn grpc.ClientConnInterface
+			if conn, errs[i] = s.Others.Conn(name); errs[i] == nil {
+				answers[i], errs[i] = remote(ctx, inventorypb.NewInventoryClient(conn))
+			}
+		})
+	}
+	asking.Wait()
+	for i, name := range regions {
+		if errs[i] != nil {
+			result.Problems = append(result.Problems, Problem{name, noAnswerReason(errs[i])})
+		} else {
+			answered, files = append(answered, name), append(files, answers[i].GetFiles()...)
+		}
+	}
+	for i, name := range regions {
+		result.add(name, answers[i], answered)
+	}
+	return answered, files
+}
+
+// add adds the answer of a region. A region also sees the partitions of others in its database. These count only if their
+// own region has not answered, for example because it was removed.
+func (r *Result) add(name string, found *inventorypb.Found, answered []string) {
+	if found.GetZone() != "" {
+		r.Zone, r.AllowedRegions = found.GetZone(), found.GetAllowedRegions()
+	}
+	for _, why := range found.GetProblems() {
+		r.Problems = append(r.Problems, Problem{name, why})
+	}
+	for _, p := range found.GetPlaces() {
+		isListed := func(other Place) bool { return other.Region == p.GetRegion() && other.Location == p.GetLocation() }
+		if p.GetRegion() != name && (slices.Contains(answered, p.GetRegion()) || slices.ContainsFunc(r.Places, isListed)) {
+			continue
+		}
+		r.Places = append(r.Places, Place{p.GetRegion(), p.GetKind(), p.GetLocation(), p.GetZones(), p.GetHolds()})
+	}
+}
+
+func noAnswerReason(err error) string {
+	if status.Code(err) == codes.Unimplemented || errors.Is(err, region.ErrUnsupported) {
+		return "it runs an earlier version, which cannot be asked"
+	}
+	return "no answer: " + status.Convert(err).Message()
+}
+
+// begin waits for the turn of a request. Unless it fails, end must be called.
+func (x *Inventory) begin(ctx context.Context) (s *Sources, end func(), err error) {
+	if s = x.sources.Load(); s == nil {
+		return nil, nil, status.Error(codes.Unavailable, "starting")
+	}
+	if err := x.requests.Acquire(ctx, 1); err != nil {
+		return nil, nil, status.FromContextError(err).Err()
+	}
+	return s, func() { x.requests.Release(1) }, nil
+}

@@ -1,0 +1,2 @@
+// Package inventorypb defines the requests by which parley admin where asks other regions what they store.
+package inventorypb

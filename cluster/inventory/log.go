@@ -1,0 +1,162 @@
+package inventory
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+)
+
+const (
+	// maxEvents is how many events a region reads for one request, the newest of each conversation first.
+	maxEvents = 1_000_000
+	// pageSize and pageBytes bound one read of the log.
+	pageSize, pageBytes = 1000, 4 << 20
+)
+
+// holdings is what a region's log has of a subject.
+type holdings struct {
+	role          string // why the region has it, such as "home" or "standby for eu-west"; "" if it has nothing
+	conversations int    // of a user
+	events        int
+	ownEvents     int // those that this region has accepted, and exports
+	files         map[string]struct{}
+	view          *state.View // of a room
+
+	read        int // events of any author
+	isTruncated bool
+}
+
+// holdingsOf reads what the log has of a subject.
+func holdingsOf(ctx context.Context, r *region.Region, subject Subject) (*holdings, error) {
+	h := &holdings{files: make(map[string]struct{})}
+	if subject.User != "" {
+		return h, h.addUser(ctx, r, subject.User)
+	}
+	return h, h.addRoom(ctx, r, subject.Room)
+}
+
+func (h *holdings) addRoom(ctx context.Context, r *region.Region, conv event.Conv) (err error) {
+	shard := r.ShardOf(conv)
+	if h.view, err = shard.Conversation(ctx, conv); err != nil || h.view == nil {
+		return err
+	}
+	snapshot, err := shard.ConversationSnapshot(ctx, conv)
+	if err != nil {
+		return err
+	}
+	var guestsFrom []string // the homes of members for whom this region has a replica too
+	h.role = "former replica"
+	for _, m := range snapshot.GetMemberships() {
+		switch home := m.GetMember().GetHome(); {
+		case m.GetLeft():
+		case home == r.Name():
+			h.role = "replica"
+		case m.GetNextHome() == r.Name() && !slices.Contains(guestsFrom, home):
+			guestsFrom = append(guestsFrom, home)
+		}
+	}
+	if h.role != "replica" && len(guestsFrom) > 0 {
+		h.role = guestRole(r, guestsFrom)
+	}
+	return h.addEvents(ctx, r, conv, "")
+}
+
+func (h *holdings) addUser(ctx context.Context, r *region.Region, user string) error {
+	for _, shard := range r.Shards() {
+		for after, more := (event.Conv{}), true; more; {
+			convs, err := shard.JoinedConversations(ctx, user, after, pageSize)
+			if err != nil {
+				return err
+			}
+			for _, conv := range convs {
+				if err := h.addEvents(ctx, r, conv, user); err != nil {
+					return err
+				}
+				after = conv
+			}
+			h.conversations, more = h.conversations+len(convs), len(convs) == pageSize
+		}
+	}
+	u, err := r.UserShard(user).UserHome(ctx, user)
+	if err != nil {
+		return err
+	}
+	profiles, err := r.Profiles(ctx, []string{user})
+	switch {
+	case u.GetHome() == r.Name():
+		h.role = "home"
+	case u.GetNextHome() == r.Name():
+		h.role = guestRole(r, []string{u.GetHome()})
+	case h.conversations > 0:
+		h.role = "replicas"
+	case len(profiles) > 0:
+		h.role = "profile"
+	case u.GetHome() != "":
+		h.role = "name and home region"
+	}
+	return err
+}
+
+// guestRole says why a region has data of users whose homes are other regions.
+func guestRole(r *region.Region, homes []string) string {
+	var standbyFor []string
+	for _, f := range r.Failovers() {
+		if slices.Contains(homes, f.GetRegion()) {
+			standbyFor = append(standbyFor, f.GetRegion())
+		}
+	}
+	if len(standbyFor) > 0 {
+		return "standby for " + strings.Join(standbyFor, ", ")
+	}
+	return "moving from " + strings.Join(homes, ", ")
+}
+
+// addEvents adds the events of a conversation that the log has: those of an author, or all if author is "".
+func (h *holdings) addEvents(ctx context.Context, r *region.Region, conv event.Conv, author string) error {
+	for q := (state.Query{Limit: pageSize, Bytes: pageBytes}); ; {
+		if h.read >= maxEvents {
+			h.isTruncated = true
+			return nil
+		}
+		page, err := r.ShardOf(conv).Page(ctx, conv, q)
+		if err != nil {
+			return err
+		}
+		h.read += len(page.Events)
+		for _, e := range page.Events {
+			if author != "" && e.From != author {
+				continue
+			}
+			h.events++
+			if event.RegionOf(e.Origin) == r.Name() {
+				h.ownEvents++
+			}
+			for i := range e.Files {
+				if len(h.files) <= maxFiles { // one more, so that Collect notices the limit
+					h.files[e.Files[i].ID] = struct{}{}
+				}
+			}
+		}
+		if !page.More || len(page.Events) == 0 {
+			return nil
+		}
+		q.Before = page.Events[0].Place()
+	}
+}
+
+// String describes the holdings.
+func (h *holdings) String() string {
+	switch {
+	case h.conversations > 0:
+		return h.role + ": " + count(h.events, "event") + " in " + count(h.conversations, "conversation")
+	case h.events > 0:
+		return h.role + ": " + count(h.events, "event")
+	case h.view != nil:
+		return h.role + ": name and members"
+	}
+	return h.role
+}

@@ -1,0 +1,217 @@
+package inventory
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/parley-chat/parley/cluster/inventory/inventorypb"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/store"
+)
+
+const (
+	// maxFiles is how many files one request looks for, and maxLookups how many at a time.
+	maxFiles, maxLookups = 5000, 32
+	// statusTimeout is how long a node waits for the other nodes of its region.
+	statusTimeout = 2 * time.Second
+	// databaseTimeout is how long it waits for the database, so that it can still report the other places.
+	databaseTimeout = 10 * time.Second
+
+	kindLog, kindSearch = "log", "search index"
+)
+
+// kinds are the kinds of places, in the order of a result.
+var kinds = []string{kindLog, kindSearch, string(storage.Database), string(storage.Files), string(storage.Backup), string(storage.Export)}
+
+// Find implements the gRPC service.
+func (x *Inventory) Find(ctx context.Context, q *inventorypb.FindRequest) (*inventorypb.Found, error) {
+	subject, err := subjectOf(q)
+	if err != nil {
+		return nil, status.Error(codes.InvalidArgument, err.Error())
+	}
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	s, end, err := x.begin(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer end()
+	h, err := holdingsOf(ctx, s.Region, subject)
+	if err != nil {
+		return nil, status.Errorf(codes.Unavailable, "read the log: %v", err)
+	}
+	found := &inventorypb.Found{Files: slices.Collect(maps.Keys(h.files))}
+	var zone *logpb.Zone
+	if h.view != nil {
+		zone = h.view.Zone
+		found.Zone, found.AllowedRegions = zone.GetName(), zone.GetRegions()
+	}
+	if h.isTruncated {
+		found.Problems = append(found.Problems, fmt.Sprintf("only %d events were read", maxEvents))
+	}
+	if h.role != "" {
+		s.addNodes(ctx, found, h)
+	}
+	for _, p := range s.Storage() {
+		switch {
+		case p.Kind == storage.Database:
+			s.addPartitions(ctx, found, p, subject)
+		case p.Kind == storage.Backup && h.role != "" && p.MayHold(zone):
+			s.addPlace(found, p, "copies of the log")
+		case p.Kind == storage.Backup && h.role != "":
+			s.addPlace(found, p, "paused: only backups from before it was declared outside")
+		case p.Kind == storage.Export && h.ownEvents > 0 && p.MayHold(zone):
+			s.addPlace(found, p, "up to "+count(h.ownEvents, "event"))
+		case p.Kind == storage.Export && h.ownEvents > 0:
+			s.addPlace(found, p, "withheld: only events from before it was declared outside")
+		}
+	}
+	return found, nil
+}
+
+func subjectOf(q *inventorypb.FindRequest) (Subject, error) {
+	if len(q.GetConv()) == 0 {
+		return Subject{User: q.GetUser()}, event.CheckUser(q.GetUser())
+	}
+	conv, err := event.ConvFromBytes(q.GetConv())
+	return Subject{Room: conv}, err
+}
+
+// addPlace adds a place beside the log.
+func (s *Sources) addPlace(found *inventorypb.Found, p storage.Place, holds string) *inventorypb.Place {
+	place := &inventorypb.Place{Region: s.Region.Name(), Kind: string(p.Kind), Location: p.Location, Holds: holds}
+	if p.Zone != "" {
+		place.Zones = []string{p.Zone}
+	}
+	found.Places = append(found.Places, place)
+	return place
+}
+
+// addNodes adds the log and the search indexes of the voters. A voter that is down still has both on its disk.
+func (s *Sources) addNodes(ctx context.Context, found *inventorypb.Found, h *holdings) {
+	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	defer cancel()
+	var voters, indexers, silent []string
+	for _, n := range s.Status(ctx).Nodes {
+		switch {
+		case n.Role != "voter" && !n.NoVote:
+			continue
+		case n.Search != nil:
+			indexers = append(indexers, n.Name)
+		case n.Disk == nil:
+			silent = append(silent, n.Name)
+		}
+		voters = append(voters, n.Name)
+	}
+	if len(indexers) > 0 {
+		indexers = append(indexers, silent...)
+	}
+	add := func(kind string, nodes []string, holds string) {
+		found.Places = append(found.Places, &inventorypb.Place{
+			Region: s.Region.Name(), Kind: kind, Location: strings.Join(nodes, ", "), Zones: s.Zones(), Holds: holds,
+		})
+	}
+	add(kindLog, voters, h.String())
+	if h.events > 0 && len(indexers) > 0 {
+		add(kindSearch, indexers, "the words of the messages")
+	}
+}
+
+// addPartitions adds the partitions of the database that have data of a subject.
+func (s *Sources) addPartitions(ctx context.Context, found *inventorypb.Found, p storage.Place, subject Subject) {
+	ctx, cancel := context.WithTimeout(ctx, databaseTimeout)
+	defer cancel()
+	var (
+		all []store.UserData
+		err error
+	)
+	if subject.User != "" {
+		all, err = s.Database.LocateUser(ctx, subject.User)
+	} else {
+		all, err = s.Database.LocateRoom(ctx, subject.Room)
+	}
+	if err != nil {
+		found.Problems = append(found.Problems, fmt.Sprintf("its database %s was not searched: %v", p.Location, err))
+		return
+	}
+	for _, data := range all {
+		holds := "partition " + data.Region + ": " + count(int(data.Events), "event")
+		if len(data.Replicas) > 0 {
+			holds += ", with replicas at " + strings.Join(data.Replicas, " ")
+		}
+		if place := s.addPlace(found, p, holds); data.Region != s.Region.Name() {
+			place.Region, place.Zones = data.Region, nil // the declaration is only about this region's partition
+		}
+	}
+}
+
+// FindFiles implements the gRPC service.
+func (x *Inventory) FindFiles(ctx context.Context, q *inventorypb.FindFilesRequest) (*inventorypb.Found, error) {
+	if len(q.GetIds()) > maxFiles {
+		return nil, status.Errorf(codes.InvalidArgument, "ids: %d of them: want up to %d", len(q.GetIds()), maxFiles)
+	}
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	s, end, err := x.begin(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer end()
+	found, places := &inventorypb.Found{}, s.Storage()
+	i := slices.IndexFunc(places, func(p storage.Place) bool { return p.Kind == storage.Files })
+	if i < 0 {
+		return found, nil
+	}
+	if holds, err := s.countFiles(ctx, q.GetIds()); err != nil {
+		found.Problems = append(found.Problems, fmt.Sprintf("its file storage %s was not searched: %v", places[i].Location, err))
+	} else if holds != "" {
+		s.addPlace(found, places[i], holds)
+	}
+	return found, nil
+}
+
+// countFiles describes which of some files the region's file storage has. It returns "" for none.
+func (s *Sources) countFiles(ctx context.Context, ids []string) (string, error) {
+	var kept, copies atomic.Int64
+	lookups, ctx := errgroup.WithContext(ctx)
+	lookups.SetLimit(maxLookups)
+	for _, id := range ids {
+		lookups.Go(func() error {
+			isKept, isCached, err := s.Files.Has(ctx, id)
+			if isKept {
+				kept.Add(1)
+			} else if isCached {
+				copies.Add(1)
+			}
+			return err
+		})
+	}
+	err := lookups.Wait()
+	var parts []string
+	if n := int(kept.Load()); n > 0 {
+		parts = append(parts, count(n, "file"))
+	}
+	if n := int(copies.Load()); n > 0 {
+		parts = append(parts, count(n, "cached file"))
+	}
+	return strings.Join(parts, ", "), err
+}
+
+// count returns a number with a noun.
+func count(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}
