@@ -172,6 +172,7 @@ func fromLoopback(r *http.Request) bool {
 var readsOnly = map[string]func(question []byte) bool{
 	"/status": alwaysReadsOnly, "/locate": alwaysReadsOnly, "/where": alwaysReadsOnly, "/slo": alwaysReadsOnly, "/shards": alwaysReadsOnly, "/leaving": alwaysReadsOnly,
 	"/bots":   alwaysReadsOnly,
+	"/places": alwaysReadsOnly,
 	"/voters": readsOnlyIf(func(q votersChange) bool { return q == votersChange{} }),
 	"/erase":  readsOnlyIf(func(q eraseRequest) bool { return q.OnlyCount }),
 }

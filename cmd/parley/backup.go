@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -14,6 +15,7 @@ import (
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/region/backup"
 	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/storage"
 )
 
 // shardsResult is the answer with the number of shards to back up.
@@ -28,7 +30,8 @@ func (n *node) shards(context.Context, struct{}) (shardsResult, error) {
 
 // copyRequest is the request for a copy of a shard.
 type copyRequest struct {
-	Shard int `json:"shard"`
+	Shard int    `json:"shard"`
+	Zone  string `json:"zone,omitempty"` // the zone or region in which the copy will be stored
 }
 
 // copy sends a copy of a shard. If it is interrupted, it is shorter than its Content-Length.
@@ -38,7 +41,16 @@ func (n *node) copy(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, fmt.Sprintf("shard: want 0 to %d", len(n.region.Shards())-1), http.StatusBadRequest)
 		return
 	}
-	shardCopy, size, err := n.cluster.Copy(r.Context(), q.Shard)
+	place, err := n.storage.Load().oneOffBackup(q.Zone)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	shardCopy, size, err := n.copyFor(r.Context(), q.Shard, place)
+	if errors.As(err, new(*storage.OutsideError)) {
+		http.Error(w, err.Error(), http.StatusUnprocessableEntity)
+		return
+	}
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return
@@ -76,12 +88,13 @@ func checkBackupFolder(f *configFiles) error {
 }
 
 func newBackup(admin *string) *cobra.Command {
-	dir := ""
+	dir, zone := "", ""
 	c := &cobra.Command{
 		Use:   "backup --out DIR",
 		Short: "Back up the region's log while the region serves clients",
 		Long: `Copy the region's log, with all conversations that it stores, while the region serves clients. Any node of the region can be asked. DIR is
-created on this machine when the copy is complete.
+created on this machine when the copy is complete. A region with pinned rooms refuses the backup unless --zone says that DIR is inside
+their zone.
 
 "parley serve --recover --backup DIR" starts a region from it.`,
 		Example: `  parley admin backup --out /backups/us-east-$(date +%F)`,
@@ -93,7 +106,7 @@ created on this machine when the copy is complete.
 				return err
 			}
 			b, err := commitlog.WriteBackup(dir, all.Region, all.Shards, func(shard int) (io.ReadCloser, int64, error) {
-				body, err := postAdmin(ctx, *admin, "/copy", copyRequest{shard})
+				body, err := postAdmin(ctx, *admin, "/copy", copyRequest{Shard: shard, Zone: zone})
 				return body, -1, err
 			})
 			if err != nil {
@@ -108,6 +121,7 @@ created on this machine when the copy is complete.
 		},
 	}
 	c.Flags().StringVar(&dir, "out", "", "`DIR` to create for the backup")
+	c.Flags().StringVar(&zone, "zone", "", "`ZONE` or region in which DIR is stored")
 	requireFlags(c, "out")
 	return c
 }

@@ -156,7 +156,7 @@ func openFiles(c *config.Config, network transport.Network, logger *slog.Logger)
 	}
 	f.files, err = filesBucket(c)
 	addError("files", err)
-	if f.exports, err = exportTargets(c.Export); err != nil {
+	if f.exports, err = exportTargets(c); err != nil {
 		errs = append(errs, err)
 	}
 	if f.notify, err = notifications(c.Notifications); err != nil {

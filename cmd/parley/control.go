@@ -37,6 +37,7 @@ func (n *node) adminHandler(m metrics, addRoutes func(*http.ServeMux)) http.Hand
 	route(mux, "POST /reactivate", n.reactivate)
 	route(mux, "POST /bots", n.bots)
 	route(mux, "POST /where", n.locateData)
+	route(mux, "POST /places", n.places)
 	mux.HandleFunc("POST /slo", requireJSON(n.record))
 	route(mux, "POST /leaving", n.moveCandidates)
 	route(mux, "POST /erase", n.erase)

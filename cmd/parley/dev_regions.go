@@ -77,8 +77,8 @@ func startDevRegions(ctx context.Context, o devOptions, dir string, secret []byt
 			logger := logger.With("node", n.name)
 			starting.Go(func() error {
 				running, err := startNode(ctx, nodeConfig{
-					files:  files.Config{Bucket: files.NewOwnFolder(filepath.Join(dir, r.name, "files"), 0), MaxBytes: 100 << 20, CopyBytes: 1 << 30},
-					name:   n.name,
+					files: files.Config{Bucket: files.NewOwnFolder(filepath.Join(dir, r.name, "files"), 0), MaxBytes: 100 << 20, CopyBytes: 1 << 30},
+					name:  n.name, storage: devStorage(r.name, filepath.Join(dir, r.name, "files"), o.store),
 					log:    commitlog.Config{Region: r.name, Dir: folder, Shards: o.shards, SegmentBytes: 4 << 20, Now: o.clock(r.name), Logger: logger},
 					voters: voters, members: n.members, client: n.client, peer: n.peer, admin: n.admin, control: control,
 					notifies: true, // there is no way to notify users, but the log stores their settings for the web client

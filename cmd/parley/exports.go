@@ -12,11 +12,13 @@ import (
 
 // exportTargets reads the secrets and certificates of the export targets. The error has a line for each file that cannot
 // be used.
-func exportTargets(all []config.ExportTarget) ([]export.Target, error) {
+func exportTargets(cfg *config.Config) ([]export.Target, error) {
+	all := cfg.Export
 	targets := make([]export.Target, len(all))
 	var wrong []error
 	for i, c := range all {
 		t := export.Target{Name: c.Name, URL: c.URL, Queue: c.Queue, Batch: c.Batch, Exchange: c.Exchange, Topic: c.Topic}
+		t.Place = cfg.ExportPlace(i)
 		var err error
 		for _, file := range []struct {
 			key, name string

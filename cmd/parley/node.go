@@ -20,6 +20,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster"
 	"github.com/parley-chat/parley/cluster/gossip"
+	"github.com/parley-chat/parley/cluster/inventory"
 	"github.com/parley-chat/parley/cluster/latency"
 	"github.com/parley-chat/parley/cluster/presence"
 	"github.com/parley-chat/parley/cluster/report"
@@ -38,6 +39,7 @@ import (
 	"github.com/parley-chat/parley/region/notify"
 	"github.com/parley-chat/parley/region/purge"
 	"github.com/parley-chat/parley/region/search"
+	"github.com/parley-chat/parley/region/storage"
 	"github.com/parley-chat/parley/region/store"
 	"github.com/parley-chat/parley/region/transport"
 	"github.com/parley-chat/parley/region/transport/rpc"
@@ -60,6 +62,7 @@ type nodeConfig struct {
 	links           map[string][]string  // the other regions' peer addresses
 	detours         link.Detours         // which regions may carry the traffic between two others
 	zones           map[string][]string  // those whose rooms the region may hold, with their regions
+	storage         *declaredStorage     // where the database, files, backups and export targets are
 	standby         string               // the region that serves this one's users while it is lost, or ""
 	standbyAfter    time.Duration        // after how long without an answer a region counts as lost
 	network         transport.Network
@@ -93,7 +96,9 @@ type node struct {
 	url              string
 	configuredVoters int // the number of voters in log.voters
 	members          *gossip.Members
+	storage          atomic.Pointer[declaredStorage] // the present value of nodeConfig.storage
 	report           *report.Reporter
+	inventory        *inventory.Inventory
 	cluster          *cluster.Cluster
 	disk             diskSpeed
 	links            *link.Links
@@ -131,6 +136,7 @@ func startNode(ctx context.Context, cfg nodeConfig) (_ *node, err error) {
 			err = errors.Join(fmt.Errorf("node %s: %w", cfg.name, err), n.close())
 		}
 	}()
+	n.storage.Store(cfg.storage)
 	n.listen()
 	if cfg.prepare != nil {
 		if err := cfg.prepare(ctx); err != nil {
@@ -181,6 +187,7 @@ func (n *nodeStart) startCluster(ctx context.Context) (err error) {
 	server := rpc.NewServer(access.Check)
 	n.linkService = link.Register(server)
 	n.report = report.Register(server, cfg.name, cfg.members)
+	n.inventory = inventory.Register(server)
 	n.streams = api.Register(server, func(node string) (grpc.ClientConnInterface, error) { return n.cluster.Conn(node) })
 	n.linkService.Node, n.linkService.URL = cfg.name, cfg.url
 	observeWrite := n.registry.writeObserver()
@@ -191,6 +198,7 @@ func (n *nodeStart) startCluster(ctx context.Context) (err error) {
 	if cfg.store != "" {
 		if n.store, err = store.Open(store.Config{
 			URL: cfg.store, Region: cfg.log.Region, KeepContent: cfg.keepContent, MaxBacklogBytes: uint64(cfg.maxBacklogBytes), OnUnavailable: n.beginDatabaseOutage, Logger: cfg.logger, //nolint:gosec // not negative
+			Place: n.placeOf(storage.Database),
 		}); err != nil {
 			return errors.Join(err, cfg.peer.Close())
 		}
@@ -198,7 +206,7 @@ func (n *nodeStart) startCluster(ctx context.Context) (err error) {
 	}
 	n.presence = presence.New(server, presence.Config{Region: cfg.log.Region, Node: cfg.name, Members: cfg.members, Logger: cfg.logger})
 	if f := cfg.files; f.Bucket != nil {
-		f.Region, f.Now, f.Logger = cfg.log.Region, cfg.log.Now, cfg.logger
+		f.Region, f.Now, f.Place, f.Logger = cfg.log.Region, cfg.log.Now, n.placeOf(storage.Files), cfg.logger
 		f.Conn = func(region string) (grpc.ClientConnInterface, error) { return n.links.Conn(region) }
 		f.Regions = func() []string { return n.links.Names() }
 		n.files = files.New(server, f)
@@ -246,7 +254,7 @@ func (n *nodeStart) startRegion(ctx context.Context) (err error) {
 		n.registry.own.MustRegister(n.store)
 	}
 	if b := cfg.backup; b.Target != nil {
-		b.Region, b.Shards, b.Copy, b.Leads, b.Now, b.Logger = cfg.log.Region, len(n.region.Shards()), n.cluster.Copy, n.cluster.WaitLeadership, n.cluster.Time, cfg.logger
+		b.Region, b.Shards, b.Copy, b.Leads, b.Now, b.Logger = cfg.log.Region, len(n.region.Shards()), n.copyForSchedule, n.cluster.WaitLeadership, n.cluster.Time, cfg.logger
 		n.backups = backup.New(b)
 		n.registry.own.MustRegister(n.backups)
 	}
@@ -288,6 +296,7 @@ func (n *nodeStart) startEdge() {
 	}
 	n.presence.Start(n.cluster.Conn, n.links.Conn, n.edge)
 	n.report.SetSources(n.reportSources(*cfg))
+	n.inventory.SetSources(n.inventorySources())
 	n.linkService.Open(n.region, n.edge)
 	n.linkService.CarryDetours(n.links)
 	n.links.Follow(n.region, n.cluster.WaitLeadership)

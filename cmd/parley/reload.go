@@ -109,10 +109,11 @@ func (r *reloader) useRules(next *config.Config, files *configFiles) []string {
 	r.node.authorizer.rules.Store(adminRulesOf(r.config, files, r.log.Logger)) // r.config has the address of the open listener
 	r.config.Links, r.config.Auth, r.config.Limits, r.config.Edge.Origins, r.config.Export = next.Links, next.Auth, next.Limits, next.Edge.Origins, next.Export
 	r.config.Users, r.config.Zones = next.Users, next.Zones
+	storageZones := r.useStorageZones(next)
 	r.node.region.SetZones(r.config.HeldZones()) // r.config has the storage in use
 	r.node.links.SetDetours(detoursOf(next))
 	r.config.Detours = next.Detours
-	return []string{"links", "detours.", "zones", "export", "auth.", "limits.", "users.", "edge.origins", "admin.credentials_file", "admin.read_credentials_file", "admin.hosts"}
+	return append(storageZones, "links", "detours.", "zones", "export", "auth.", "limits.", "users.", "edge.origins", "admin.credentials_file", "admin.read_credentials_file", "admin.hosts")
 }
 
 // useConnections applies the log level, certificates, and the addresses and keys of gossip. It returns the names of the settings, or prefixes of them.

@@ -136,6 +136,7 @@ func serve(ctx context.Context, c *config.Config, load func() (*config.Config, e
 		standby:    c.Standby, standbyAfter: c.StandbyAfter, zones: c.HeldZones(), detours: detoursOf(c),
 		links: c.Links, network: f.peers, url: url, rules: rulesOf(c, f), compression: c.Edge.Compression,
 		store: c.Store.URL, maxBacklogBytes: c.Store.UnflushedBytes, keepContent: c.Log.Keep, purgeWithin: c.Log.PurgeWithin, finalizeAfter: c.Log.FinalizeAfter, signIn: signInPage(c.Auth), logger: logger,
+		storage:    storageOf(c),
 		exports:    f.exports,
 		notifies:   c.Notifications.Enabled(),
 		notify:     f.notify,

@@ -26,6 +26,8 @@ type regionStatus struct {
 	// NewUsersHome is the home region of new users if it is another one, because of parley admin rehome --from.
 	NewUsersHome string           `json:"new_users_home,omitempty"`
 	Failovers    []failoverStatus `json:"failovers,omitempty"` // the regions whose standby this one is
+	// Residency has the storage of the node that was asked which is not declared to be inside a zone that needs it.
+	Residency []storageProblem `json:"residency,omitempty"`
 }
 
 // failoverStatus is the state of a region whose standby this region is.
@@ -88,7 +90,10 @@ func (n *node) status(ctx context.Context, _ struct{}) (regionStatus, error) {
 		}
 		newUsersHome <- home
 	}()
+	residency := make(chan []storageProblem, 1)
+	go func() { residency <- n.storageProblems(ctx) }()
 	s := regionStatus{Name: n.region.Name(), Asked: n.name, Region: n.report.Region(ctx), ConfiguredVoters: n.configuredVoters, Links: <-links, Standby: <-standby, NewUsersHome: <-newUsersHome, ServedBy: n.region.Lost()[n.region.Name()]}
+	s.Residency = <-residency
 	for _, f := range n.region.Failovers() {
 		s.Failovers = append(s.Failovers, failoverStatus{Region: f.GetRegion(), Active: f.GetActive(), Held: f.GetHeld(), Since: time.UnixMilli(f.GetSince()).UTC()})
 	}

@@ -52,6 +52,9 @@ func (s *regionStatus) problems() []problem {
 	}
 	all = append(all, s.voterProblems()...)
 	all = append(all, s.storeProblems()...)
+	for _, p := range s.Residency {
+		all = append(all, problem{"zone " + p.Zone, p.Why + ". " + p.Effect})
+	}
 	if b := s.Backup; b != nil && b.Why != "" {
 		all = append(all, problem{"backup", "the latest backup failed and will be tried again: " + b.Why})
 	}

@@ -16,6 +16,7 @@ replicas: 3                # all nodes. Those that are not voters only serve cli
 links: {}
 
 # More settings of parley.yaml, such as { limits: { send_burst: 400 } }. They are merged with those of the chart; a list replaces its list.
+# Zones for pinned rooms go here too: { zones: { eu: [eu-west, eu-central] }, store: { url: "postgres://...", zone: eu } }.
 config: {}
 env: []                    # variables, such as PGPASSWORD from a secret
 

@@ -29,7 +29,14 @@ spec:
         - name: migrate
           image: "{{ .Values.image.repository }}:{{ .Values.image.tag }}"
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          args: [store, migrate, --store, {{ .Values.config.store.url | quote }}]
+          args:
+            - store
+            - migrate
+            - --store
+            - {{ .Values.config.store.url | quote }}
+            {{- range $name, $regions := .Values.config.zones }}
+            - {{ printf "--zone=%s=%s" $name (join "," $regions) | quote }}
+            {{- end }}
           {{- with .Values.env }}
           env: {{- toYaml . | nindent 12 }}
           {{- end }}
