@@ -233,6 +233,10 @@ check-notifications: ## digests to a real mail server (mailpit), and pushes alth
 	go test -race -count=1 -run 'RealMailServer' -v ./region/notify -mailpit "$$(command -v $(MAILPIT))"
 	go test -count=1 -timeout 10m -run TestPushArrivesOnce -v ./cmd/parley -notifications
 
+.PHONY: check-residency
+check-residency: ## cuts, a failover and moves leave nothing of a pinned room in any storage outside its zone (a minute)
+	go test -count=1 -timeout 10m -run TestPinnedRoomStaysInItsZone -v ./cmd/parley -residency
+
 .PHONY: check-backup
 check-backup: $(VERSITY) ## back up to a real S3-compatible server, and restore from it
 	go test -race -count=1 -v ./region/backup -versitygw $(VERSITY)
