@@ -72,17 +72,22 @@ func (r *Region) backfillConversation(ctx context.Context, shard Shard, conv eve
 		if err != nil || c == nil || !c.NeedsBackfill {
 			return err
 		}
-		if r.others == nil {
-			return ErrUnavailable
-		}
-		page, err := r.pageBeforeStart(ctx, c)
-		if err != nil {
-			return err
-		}
-		if err := writeBackfill(ctx, shard, c, page); err != nil {
+		if err := r.backfillPage(ctx, shard, c); err != nil {
 			return err
 		}
 	}
+}
+
+// backfillPage copies the latest events below a conversation's history start.
+func (r *Region) backfillPage(ctx context.Context, shard Shard, c *state.View) error {
+	if r.others == nil {
+		return ErrUnavailable
+	}
+	page, err := r.pageBeforeStart(ctx, c)
+	if err != nil {
+		return err
+	}
+	return writeBackfill(ctx, shard, c, page)
 }
 
 // writeBackfill writes a page of the events below a conversation's history start, the newest first, in several entries.
@@ -128,6 +133,9 @@ func startOfNewest(events []*event.Event) int {
 // before it returns an incomplete page.
 func (r *Region) pageBeforeStart(ctx context.Context, c *state.View) (Page, error) {
 	q := Query{Upto: c.HistoryStart, Limit: maxBackfillEvents, Bytes: maxBackfillBytes, AskedRegions: []string{r.name}}
+	if r.IsRemoved(c.HistoryRegion) {
+		return r.pageFromAllRegions(ctx, c.ID, q)
+	}
 	fullest, err := r.others.Page(ctx, c.HistoryRegion, c.ID, q)
 	if err != nil || reachesUpto(fullest, c.HistoryStart) {
 		return fullest, err

@@ -173,14 +173,18 @@ func (r *Region) pageBelowHistoryStart(ctx context.Context, c *state.View, q Que
 	} else {
 		q.Upto = c.HistoryStart.Min(q.Upto)
 	}
+	if r.IsRemoved(c.HistoryRegion) {
+		return r.pageFromAllRegions(ctx, c.ID, q)
+	}
 	return r.others.Page(ctx, c.HistoryRegion, c.ID, q)
 }
 
-// mergePages merges two pages with different events. The events after the end of an incomplete page are unknown, so
-// the result ends there at the latest.
+// mergePages merges two pages. An event that both have must be the same pointer. The events after the end of an
+// incomplete page are unknown, so the result ends there at the latest.
 func mergePages(a, b Page, q Query) Page {
 	events := slices.Concat(a.Events, b.Events)
 	slices.SortFunc(events, event.Order)
+	events = slices.Compact(events)
 	if !q.Forward {
 		slices.Reverse(events)
 	}

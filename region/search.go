@@ -98,14 +98,20 @@ const earlierTimeout = 3 * time.Second
 // result is incomplete.
 func (r *Region) searchEarlier(ctx context.Context, q commitlog.Search, found []commitlog.Found) []commitlog.Found {
 	byRegion := make(map[string][]event.Conv)
+	var removed []string
 	for _, f := range found {
-		for name, convs := range f.Earlier {
-			byRegion[name] = append(byRegion[name], convs...)
+		for history, convs := range f.Earlier {
+			for _, name := range r.HistorySources(history, q.AskedRegions) {
+				byRegion[name] = append(byRegion[name], convs...)
+			}
+			if r.IsRemoved(history) { // so that the others do not look for it in turn
+				removed = append(removed, history)
+			}
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, earlierTimeout)
 	defer cancel()
-	q.AskedRegions = append(slices.Clip(q.AskedRegions), r.name)
+	q.AskedRegions = slices.Concat(q.AskedRegions, removed, []string{r.name})
 	var mu sync.Mutex
 	var answers []commitlog.Found // guarded by mu
 	var asking sync.WaitGroup
