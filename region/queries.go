@@ -65,6 +65,7 @@ func (s Shard) Bootstrap(ctx context.Context) (*logpb.Bootstrap, error) {
 		b := meta.GetBootstrap()
 		if b != nil {
 			b.InUse, b.NewUsersHome = l.Version(), meta.GetNewUsersHome()
+			b.RemovedRegions = meta.GetRemovedRegions()
 		}
 		return b, err
 	}, field((*querypb.AskReply).GetBootstrap))

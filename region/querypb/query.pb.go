@@ -24,6 +24,110 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+type InventoryQuery_Part int32
+
+const (
+	InventoryQuery_CONVERSATIONS InventoryQuery_Part = 0
+	InventoryQuery_INVITATIONS   InventoryQuery_Part = 1
+	InventoryQuery_USERS         InventoryQuery_Part = 2
+)
+
+// Enum value maps for InventoryQuery_Part.
+var (
+	InventoryQuery_Part_name = map[int32]string{
+		0: "CONVERSATIONS",
+		1: "INVITATIONS",
+		2: "USERS",
+	}
+	InventoryQuery_Part_value = map[string]int32{
+		"CONVERSATIONS": 0,
+		"INVITATIONS":   1,
+		"USERS":         2,
+	}
+)
+
+func (x InventoryQuery_Part) Enum() *InventoryQuery_Part {
+	p := new(InventoryQuery_Part)
+	*p = x
+	return p
+}
+
+func (x InventoryQuery_Part) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (InventoryQuery_Part) Descriptor() protoreflect.EnumDescriptor {
+	return file_region_querypb_query_proto_enumTypes[0].Descriptor()
+}
+
+func (InventoryQuery_Part) Type() protoreflect.EnumType {
+	return &file_region_querypb_query_proto_enumTypes[0]
+}
+
+func (x InventoryQuery_Part) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use InventoryQuery_Part.Descriptor instead.
+func (InventoryQuery_Part) EnumDescriptor() ([]byte, []int) {
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{2, 0}
+}
+
+type RemovalRequest_Step int32
+
+const (
+	RemovalRequest_STATUS    RemovalRequest_Step = 0 // changes nothing
+	RemovalRequest_INVENTORY RemovalRequest_Step = 1 // changes nothing
+	RemovalRequest_UNLINK    RemovalRequest_Step = 2 // stop waiting for the region, which is lost, and reconcile with the others
+	RemovalRequest_READ      RemovalRequest_Step = 3 // wait until the present rows of all other regions are replicated
+	RemovalRequest_HISTORY   RemovalRequest_Step = 4 // copy the history that depends on the region
+)
+
+// Enum value maps for RemovalRequest_Step.
+var (
+	RemovalRequest_Step_name = map[int32]string{
+		0: "STATUS",
+		1: "INVENTORY",
+		2: "UNLINK",
+		3: "READ",
+		4: "HISTORY",
+	}
+	RemovalRequest_Step_value = map[string]int32{
+		"STATUS":    0,
+		"INVENTORY": 1,
+		"UNLINK":    2,
+		"READ":      3,
+		"HISTORY":   4,
+	}
+)
+
+func (x RemovalRequest_Step) Enum() *RemovalRequest_Step {
+	p := new(RemovalRequest_Step)
+	*p = x
+	return p
+}
+
+func (x RemovalRequest_Step) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (RemovalRequest_Step) Descriptor() protoreflect.EnumDescriptor {
+	return file_region_querypb_query_proto_enumTypes[1].Descriptor()
+}
+
+func (RemovalRequest_Step) Type() protoreflect.EnumType {
+	return &file_region_querypb_query_proto_enumTypes[1]
+}
+
+func (x RemovalRequest_Step) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use RemovalRequest_Step.Descriptor instead.
+func (RemovalRequest_Step) EnumDescriptor() ([]byte, []int) {
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{6, 0}
+}
+
 type AskRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Shard uint32                 `protobuf:"varint,1,opt,name=shard,proto3" json:"shard,omitempty"`
@@ -46,6 +150,7 @@ type AskRequest struct {
 	//	*AskRequest_PendingBackfills
 	//	*AskRequest_JoinedConversations
 	//	*AskRequest_BytesAfter
+	//	*AskRequest_Inventory
 	//	*AskRequest_UnfinishedMoves
 	//	*AskRequest_IsMoving
 	//	*AskRequest_Revocation
@@ -267,6 +372,15 @@ func (x *AskRequest) GetBytesAfter() uint64 {
 		}
 	}
 	return 0
+}
+
+func (x *AskRequest) GetInventory() *InventoryQuery {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_Inventory); ok {
+			return x.Inventory
+		}
+	}
+	return nil
 }
 
 func (x *AskRequest) GetUnfinishedMoves() *UnfinishedMovesQuery {
@@ -528,6 +642,10 @@ type AskRequest_BytesAfter struct {
 	BytesAfter uint64 `protobuf:"varint,18,opt,name=bytes_after,json=bytesAfter,proto3,oneof"` // a row
 }
 
+type AskRequest_Inventory struct {
+	Inventory *InventoryQuery `protobuf:"bytes,950,opt,name=inventory,proto3,oneof"`
+}
+
 type AskRequest_UnfinishedMoves struct {
 	UnfinishedMoves *UnfinishedMovesQuery `protobuf:"bytes,210,opt,name=unfinished_moves,json=unfinishedMoves,proto3,oneof"`
 }
@@ -641,6 +759,8 @@ func (*AskRequest_PendingBackfills) isAskRequest_Of() {}
 func (*AskRequest_JoinedConversations) isAskRequest_Of() {}
 
 func (*AskRequest_BytesAfter) isAskRequest_Of() {}
+
+func (*AskRequest_Inventory) isAskRequest_Of() {}
 
 func (*AskRequest_UnfinishedMoves) isAskRequest_Of() {}
 
@@ -775,6 +895,451 @@ func (x *SearchQuery) GetAskedRegions() []string {
 	return nil
 }
 
+// InventoryQuery reads a page of what a shard has, for the removal of a region.
+type InventoryQuery struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Part          InventoryQuery_Part    `protobuf:"varint,1,opt,name=part,proto3,enum=parley.query.v1.InventoryQuery_Part" json:"part,omitempty"`
+	Remaining     []string               `protobuf:"bytes,2,rep,name=remaining,proto3" json:"remaining,omitempty"` // with USERS: leave out those whose home is one of these regions
+	To            string                 `protobuf:"bytes,3,opt,name=to,proto3" json:"to,omitempty"`               // with USERS: the region to which they are to move
+	Start         []byte                 `protobuf:"bytes,4,opt,name=start,proto3" json:"start,omitempty"`         // as in Inventory.next; empty for the first page
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *InventoryQuery) Reset() {
+	*x = InventoryQuery{}
+	mi := &file_region_querypb_query_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *InventoryQuery) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*InventoryQuery) ProtoMessage() {}
+
+func (x *InventoryQuery) ProtoReflect() protoreflect.Message {
+	mi := &file_region_querypb_query_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use InventoryQuery.ProtoReflect.Descriptor instead.
+func (*InventoryQuery) Descriptor() ([]byte, []int) {
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *InventoryQuery) GetPart() InventoryQuery_Part {
+	if x != nil {
+		return x.Part
+	}
+	return InventoryQuery_CONVERSATIONS
+}
+
+func (x *InventoryQuery) GetRemaining() []string {
+	if x != nil {
+		return x.Remaining
+	}
+	return nil
+}
+
+func (x *InventoryQuery) GetTo() string {
+	if x != nil {
+		return x.To
+	}
+	return ""
+}
+
+func (x *InventoryQuery) GetStart() []byte {
+	if x != nil {
+		return x.Start
+	}
+	return nil
+}
+
+// Inventory is the answer to an InventoryQuery.
+type Inventory struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Conversations []*View                `protobuf:"bytes,1,rep,name=conversations,proto3" json:"conversations,omitempty"` // the replicas with a history start: only id and history_region
+	Lost          []*LostCount           `protobuf:"bytes,2,rep,name=lost,proto3" json:"lost,omitempty"`
+	Invitations   []*logpb.Invitation    `protobuf:"bytes,3,rep,name=invitations,proto3" json:"invitations,omitempty"`
+	Users         []*logpb.UserHome      `protobuf:"bytes,4,rep,name=users,proto3" json:"users,omitempty"`
+	Pinned        []*PinnedMember        `protobuf:"bytes,5,rep,name=pinned,proto3" json:"pinned,omitempty"`
+	Next          []byte                 `protobuf:"bytes,6,opt,name=next,proto3" json:"next,omitempty"` // the start of the next page; empty at the end
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Inventory) Reset() {
+	*x = Inventory{}
+	mi := &file_region_querypb_query_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Inventory) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Inventory) ProtoMessage() {}
+
+func (x *Inventory) ProtoReflect() protoreflect.Message {
+	mi := &file_region_querypb_query_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Inventory.ProtoReflect.Descriptor instead.
+func (*Inventory) Descriptor() ([]byte, []int) {
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Inventory) GetConversations() []*View {
+	if x != nil {
+		return x.Conversations
+	}
+	return nil
+}
+
+func (x *Inventory) GetLost() []*LostCount {
+	if x != nil {
+		return x.Lost
+	}
+	return nil
+}
+
+func (x *Inventory) GetInvitations() []*logpb.Invitation {
+	if x != nil {
+		return x.Invitations
+	}
+	return nil
+}
+
+func (x *Inventory) GetUsers() []*logpb.UserHome {
+	if x != nil {
+		return x.Users
+	}
+	return nil
+}
+
+func (x *Inventory) GetPinned() []*PinnedMember {
+	if x != nil {
+		return x.Pinned
+	}
+	return nil
+}
+
+func (x *Inventory) GetNext() []byte {
+	if x != nil {
+		return x.Next
+	}
+	return nil
+}
+
+// LostCount is the number of events in the gaps of a conversation.
+type LostCount struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Conv          []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
+	Events        uint64                 `protobuf:"varint,2,opt,name=events,proto3" json:"events,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LostCount) Reset() {
+	*x = LostCount{}
+	mi := &file_region_querypb_query_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LostCount) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LostCount) ProtoMessage() {}
+
+func (x *LostCount) ProtoReflect() protoreflect.Message {
+	mi := &file_region_querypb_query_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LostCount.ProtoReflect.Descriptor instead.
+func (*LostCount) Descriptor() ([]byte, []int) {
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *LostCount) GetConv() []byte {
+	if x != nil {
+		return x.Conv
+	}
+	return nil
+}
+
+func (x *LostCount) GetEvents() uint64 {
+	if x != nil {
+		return x.Events
+	}
+	return 0
+}
+
+// PinnedMember is a member of a room that the region InventoryQuery.to may not store.
+type PinnedMember struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Zone          *logpb.Zone            `protobuf:"bytes,2,opt,name=zone,proto3" json:"zone,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PinnedMember) Reset() {
+	*x = PinnedMember{}
+	mi := &file_region_querypb_query_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PinnedMember) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PinnedMember) ProtoMessage() {}
+
+func (x *PinnedMember) ProtoReflect() protoreflect.Message {
+	mi := &file_region_querypb_query_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PinnedMember.ProtoReflect.Descriptor instead.
+func (*PinnedMember) Descriptor() ([]byte, []int) {
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *PinnedMember) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *PinnedMember) GetZone() *logpb.Zone {
+	if x != nil {
+		return x.Zone
+	}
+	return nil
+}
+
+// RemovalRequest asks a region for its part in a step of the removal of a region. Each can be repeated.
+type RemovalRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Step          RemovalRequest_Step    `protobuf:"varint,1,opt,name=step,proto3,enum=parley.query.v1.RemovalRequest_Step" json:"step,omitempty"`
+	Region        string                 `protobuf:"bytes,2,opt,name=region,proto3" json:"region,omitempty"` // that is removed
+	Shard         uint32                 `protobuf:"varint,3,opt,name=shard,proto3" json:"shard,omitempty"`  // with INVENTORY and HISTORY
+	Page          *InventoryQuery        `protobuf:"bytes,4,opt,name=page,proto3" json:"page,omitempty"`     // likewise
+	Lost          bool                   `protobuf:"varint,5,opt,name=lost,proto3" json:"lost,omitempty"`    // the region is lost
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RemovalRequest) Reset() {
+	*x = RemovalRequest{}
+	mi := &file_region_querypb_query_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RemovalRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RemovalRequest) ProtoMessage() {}
+
+func (x *RemovalRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_region_querypb_query_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RemovalRequest.ProtoReflect.Descriptor instead.
+func (*RemovalRequest) Descriptor() ([]byte, []int) {
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *RemovalRequest) GetStep() RemovalRequest_Step {
+	if x != nil {
+		return x.Step
+	}
+	return RemovalRequest_STATUS
+}
+
+func (x *RemovalRequest) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+func (x *RemovalRequest) GetShard() uint32 {
+	if x != nil {
+		return x.Shard
+	}
+	return 0
+}
+
+func (x *RemovalRequest) GetPage() *InventoryQuery {
+	if x != nil {
+		return x.Page
+	}
+	return nil
+}
+
+func (x *RemovalRequest) GetLost() bool {
+	if x != nil {
+		return x.Lost
+	}
+	return false
+}
+
+type RemovalReply struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Standby       string                 `protobuf:"bytes,1,opt,name=standby,proto3" json:"standby,omitempty"`
+	NewUsersHome  string                 `protobuf:"bytes,2,opt,name=new_users_home,json=newUsersHome,proto3" json:"new_users_home,omitempty"`
+	Version       uint32                 `protobuf:"varint,3,opt,name=version,proto3" json:"version,omitempty"` // the lowest version of entries that its shards write
+	Links         []string               `protobuf:"bytes,4,rep,name=links,proto3" json:"links,omitempty"`
+	Answers       bool                   `protobuf:"varint,5,opt,name=answers,proto3" json:"answers,omitempty"`         // the log of the lost region answers
+	Reconciling   bool                   `protobuf:"varint,6,opt,name=reconciling,proto3" json:"reconciling,omitempty"` // after UNLINK
+	Inventory     *Inventory             `protobuf:"bytes,7,opt,name=inventory,proto3" json:"inventory,omitempty"`      // with HISTORY only next
+	Again         bool                   `protobuf:"varint,8,opt,name=again,proto3" json:"again,omitempty"`             // with HISTORY: the page is not complete yet
+	Copied        uint64                 `protobuf:"varint,9,opt,name=copied,proto3" json:"copied,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RemovalReply) Reset() {
+	*x = RemovalReply{}
+	mi := &file_region_querypb_query_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RemovalReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RemovalReply) ProtoMessage() {}
+
+func (x *RemovalReply) ProtoReflect() protoreflect.Message {
+	mi := &file_region_querypb_query_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RemovalReply.ProtoReflect.Descriptor instead.
+func (*RemovalReply) Descriptor() ([]byte, []int) {
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *RemovalReply) GetStandby() string {
+	if x != nil {
+		return x.Standby
+	}
+	return ""
+}
+
+func (x *RemovalReply) GetNewUsersHome() string {
+	if x != nil {
+		return x.NewUsersHome
+	}
+	return ""
+}
+
+func (x *RemovalReply) GetVersion() uint32 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *RemovalReply) GetLinks() []string {
+	if x != nil {
+		return x.Links
+	}
+	return nil
+}
+
+func (x *RemovalReply) GetAnswers() bool {
+	if x != nil {
+		return x.Answers
+	}
+	return false
+}
+
+func (x *RemovalReply) GetReconciling() bool {
+	if x != nil {
+		return x.Reconciling
+	}
+	return false
+}
+
+func (x *RemovalReply) GetInventory() *Inventory {
+	if x != nil {
+		return x.Inventory
+	}
+	return nil
+}
+
+func (x *RemovalReply) GetAgain() bool {
+	if x != nil {
+		return x.Again
+	}
+	return false
+}
+
+func (x *RemovalReply) GetCopied() uint64 {
+	if x != nil {
+		return x.Copied
+	}
+	return 0
+}
+
 // ForwardedQuery reads the messages that are forwarded from an author.
 type ForwardedQuery struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -786,7 +1351,7 @@ type ForwardedQuery struct {
 
 func (x *ForwardedQuery) Reset() {
 	*x = ForwardedQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[2]
+	mi := &file_region_querypb_query_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -798,7 +1363,7 @@ func (x *ForwardedQuery) String() string {
 func (*ForwardedQuery) ProtoMessage() {}
 
 func (x *ForwardedQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[2]
+	mi := &file_region_querypb_query_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -811,7 +1376,7 @@ func (x *ForwardedQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForwardedQuery.ProtoReflect.Descriptor instead.
 func (*ForwardedQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{2}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *ForwardedQuery) GetAuthor() string {
@@ -841,7 +1406,7 @@ type FilesQuery struct {
 
 func (x *FilesQuery) Reset() {
 	*x = FilesQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[3]
+	mi := &file_region_querypb_query_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -853,7 +1418,7 @@ func (x *FilesQuery) String() string {
 func (*FilesQuery) ProtoMessage() {}
 
 func (x *FilesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[3]
+	mi := &file_region_querypb_query_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -866,7 +1431,7 @@ func (x *FilesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesQuery.ProtoReflect.Descriptor instead.
 func (*FilesQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{3}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *FilesQuery) GetIds() []string {
@@ -901,7 +1466,7 @@ type NotificationsQuery struct {
 
 func (x *NotificationsQuery) Reset() {
 	*x = NotificationsQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[4]
+	mi := &file_region_querypb_query_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -913,7 +1478,7 @@ func (x *NotificationsQuery) String() string {
 func (*NotificationsQuery) ProtoMessage() {}
 
 func (x *NotificationsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[4]
+	mi := &file_region_querypb_query_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -926,7 +1491,7 @@ func (x *NotificationsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationsQuery.ProtoReflect.Descriptor instead.
 func (*NotificationsQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{4}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *NotificationsQuery) GetUsers() []string {
@@ -956,7 +1521,7 @@ type ProfilesQuery struct {
 
 func (x *ProfilesQuery) Reset() {
 	*x = ProfilesQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[5]
+	mi := &file_region_querypb_query_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -968,7 +1533,7 @@ func (x *ProfilesQuery) String() string {
 func (*ProfilesQuery) ProtoMessage() {}
 
 func (x *ProfilesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[5]
+	mi := &file_region_querypb_query_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -981,7 +1546,7 @@ func (x *ProfilesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfilesQuery.ProtoReflect.Descriptor instead.
 func (*ProfilesQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{5}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ProfilesQuery) GetUsers() []string {
@@ -1023,7 +1588,7 @@ type ContactsQuery struct {
 
 func (x *ContactsQuery) Reset() {
 	*x = ContactsQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[6]
+	mi := &file_region_querypb_query_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1035,7 +1600,7 @@ func (x *ContactsQuery) String() string {
 func (*ContactsQuery) ProtoMessage() {}
 
 func (x *ContactsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[6]
+	mi := &file_region_querypb_query_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1048,7 +1613,7 @@ func (x *ContactsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsQuery.ProtoReflect.Descriptor instead.
 func (*ContactsQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{6}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *ContactsQuery) GetUser() string {
@@ -1077,7 +1642,7 @@ type JoinedConversationsQuery struct {
 
 func (x *JoinedConversationsQuery) Reset() {
 	*x = JoinedConversationsQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[7]
+	mi := &file_region_querypb_query_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1089,7 +1654,7 @@ func (x *JoinedConversationsQuery) String() string {
 func (*JoinedConversationsQuery) ProtoMessage() {}
 
 func (x *JoinedConversationsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[7]
+	mi := &file_region_querypb_query_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1102,7 +1667,7 @@ func (x *JoinedConversationsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinedConversationsQuery.ProtoReflect.Descriptor instead.
 func (*JoinedConversationsQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{7}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *JoinedConversationsQuery) GetUser() string {
@@ -1137,7 +1702,7 @@ type UnfinishedMovesQuery struct {
 
 func (x *UnfinishedMovesQuery) Reset() {
 	*x = UnfinishedMovesQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[8]
+	mi := &file_region_querypb_query_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1149,7 +1714,7 @@ func (x *UnfinishedMovesQuery) String() string {
 func (*UnfinishedMovesQuery) ProtoMessage() {}
 
 func (x *UnfinishedMovesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[8]
+	mi := &file_region_querypb_query_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1162,7 +1727,7 @@ func (x *UnfinishedMovesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnfinishedMovesQuery.ProtoReflect.Descriptor instead.
 func (*UnfinishedMovesQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{8}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *UnfinishedMovesQuery) GetBefore() int64 {
@@ -1189,7 +1754,7 @@ type UserHomesQuery struct {
 
 func (x *UserHomesQuery) Reset() {
 	*x = UserHomesQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[9]
+	mi := &file_region_querypb_query_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1201,7 +1766,7 @@ func (x *UserHomesQuery) String() string {
 func (*UserHomesQuery) ProtoMessage() {}
 
 func (x *UserHomesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[9]
+	mi := &file_region_querypb_query_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1214,7 +1779,7 @@ func (x *UserHomesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserHomesQuery.ProtoReflect.Descriptor instead.
 func (*UserHomesQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{9}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *UserHomesQuery) GetAfter() string {
@@ -1241,7 +1806,7 @@ type ReadMarkQuery struct {
 
 func (x *ReadMarkQuery) Reset() {
 	*x = ReadMarkQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[10]
+	mi := &file_region_querypb_query_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1253,7 +1818,7 @@ func (x *ReadMarkQuery) String() string {
 func (*ReadMarkQuery) ProtoMessage() {}
 
 func (x *ReadMarkQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[10]
+	mi := &file_region_querypb_query_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1266,7 +1831,7 @@ func (x *ReadMarkQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadMarkQuery.ProtoReflect.Descriptor instead.
 func (*ReadMarkQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{10}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *ReadMarkQuery) GetConv() []byte {
@@ -1293,7 +1858,7 @@ type ReconcileQuery struct {
 
 func (x *ReconcileQuery) Reset() {
 	*x = ReconcileQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[11]
+	mi := &file_region_querypb_query_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1305,7 +1870,7 @@ func (x *ReconcileQuery) String() string {
 func (*ReconcileQuery) ProtoMessage() {}
 
 func (x *ReconcileQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[11]
+	mi := &file_region_querypb_query_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1318,7 +1883,7 @@ func (x *ReconcileQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconcileQuery.ProtoReflect.Descriptor instead.
 func (*ReconcileQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{11}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ReconcileQuery) GetRegion() string {
@@ -1346,7 +1911,7 @@ type MessagesQuery struct {
 
 func (x *MessagesQuery) Reset() {
 	*x = MessagesQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[12]
+	mi := &file_region_querypb_query_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1358,7 +1923,7 @@ func (x *MessagesQuery) String() string {
 func (*MessagesQuery) ProtoMessage() {}
 
 func (x *MessagesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[12]
+	mi := &file_region_querypb_query_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1371,7 +1936,7 @@ func (x *MessagesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessagesQuery.ProtoReflect.Descriptor instead.
 func (*MessagesQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{12}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *MessagesQuery) GetConv() []byte {
@@ -1399,7 +1964,7 @@ type EventQuery struct {
 
 func (x *EventQuery) Reset() {
 	*x = EventQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[13]
+	mi := &file_region_querypb_query_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1411,7 +1976,7 @@ func (x *EventQuery) String() string {
 func (*EventQuery) ProtoMessage() {}
 
 func (x *EventQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[13]
+	mi := &file_region_querypb_query_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1424,7 +1989,7 @@ func (x *EventQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventQuery.ProtoReflect.Descriptor instead.
 func (*EventQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{13}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *EventQuery) GetConv() []byte {
@@ -1458,7 +2023,7 @@ type ConversationsQuery struct {
 
 func (x *ConversationsQuery) Reset() {
 	*x = ConversationsQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[14]
+	mi := &file_region_querypb_query_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1470,7 +2035,7 @@ func (x *ConversationsQuery) String() string {
 func (*ConversationsQuery) ProtoMessage() {}
 
 func (x *ConversationsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[14]
+	mi := &file_region_querypb_query_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1483,7 +2048,7 @@ func (x *ConversationsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsQuery.ProtoReflect.Descriptor instead.
 func (*ConversationsQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{14}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ConversationsQuery) GetUser() string {
@@ -1511,7 +2076,7 @@ type MembersQuery struct {
 
 func (x *MembersQuery) Reset() {
 	*x = MembersQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[15]
+	mi := &file_region_querypb_query_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1523,7 +2088,7 @@ func (x *MembersQuery) String() string {
 func (*MembersQuery) ProtoMessage() {}
 
 func (x *MembersQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[15]
+	mi := &file_region_querypb_query_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1536,7 +2101,7 @@ func (x *MembersQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersQuery.ProtoReflect.Descriptor instead.
 func (*MembersQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{15}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *MembersQuery) GetConv() []byte {
@@ -1581,7 +2146,7 @@ type PageQuery struct {
 
 func (x *PageQuery) Reset() {
 	*x = PageQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[16]
+	mi := &file_region_querypb_query_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1593,7 +2158,7 @@ func (x *PageQuery) String() string {
 func (*PageQuery) ProtoMessage() {}
 
 func (x *PageQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[16]
+	mi := &file_region_querypb_query_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1606,7 +2171,7 @@ func (x *PageQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PageQuery.ProtoReflect.Descriptor instead.
 func (*PageQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{16}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *PageQuery) GetConv() []byte {
@@ -1722,6 +2287,7 @@ type AskReply struct {
 	MembershipChecked    bool                          `protobuf:"varint,60,opt,name=membership_checked,json=membershipChecked,proto3" json:"membership_checked,omitempty"` // member was checked; earlier versions do not
 	NotMember            bool                          `protobuf:"varint,61,opt,name=not_member,json=notMember,proto3" json:"not_member,omitempty"`                         // the answer is empty for this reason
 	IsMoving             bool                          `protobuf:"varint,211,opt,name=is_moving,json=isMoving,proto3" json:"is_moving,omitempty"`
+	Inventory            *Inventory                    `protobuf:"bytes,950,opt,name=inventory,proto3" json:"inventory,omitempty"`
 	Contacts             []*Contact                    `protobuf:"bytes,270,rep,name=contacts,proto3" json:"contacts,omitempty"`
 	Bots                 []*logpb.Bot                  `protobuf:"bytes,330,rep,name=bots,proto3" json:"bots,omitempty"`
 	Account              *logpb.Account                `protobuf:"bytes,820,opt,name=account,proto3" json:"account,omitempty"`
@@ -1745,7 +2311,7 @@ type AskReply struct {
 
 func (x *AskReply) Reset() {
 	*x = AskReply{}
-	mi := &file_region_querypb_query_proto_msgTypes[17]
+	mi := &file_region_querypb_query_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1757,7 +2323,7 @@ func (x *AskReply) String() string {
 func (*AskReply) ProtoMessage() {}
 
 func (x *AskReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[17]
+	mi := &file_region_querypb_query_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1770,7 +2336,7 @@ func (x *AskReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskReply.ProtoReflect.Descriptor instead.
 func (*AskReply) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{17}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *AskReply) GetFailovers() []*logpb.Failover {
@@ -1913,6 +2479,13 @@ func (x *AskReply) GetIsMoving() bool {
 	return false
 }
 
+func (x *AskReply) GetInventory() *Inventory {
+	if x != nil {
+		return x.Inventory
+	}
+	return nil
+}
+
 func (x *AskReply) GetContacts() []*Contact {
 	if x != nil {
 		return x.Contacts
@@ -2048,7 +2621,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_region_querypb_query_proto_msgTypes[18]
+	mi := &file_region_querypb_query_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2060,7 +2633,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[18]
+	mi := &file_region_querypb_query_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2073,7 +2646,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{18}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Found) GetMessages() []*FoundMessage {
@@ -2136,7 +2709,7 @@ type EarlierMessages struct {
 
 func (x *EarlierMessages) Reset() {
 	*x = EarlierMessages{}
-	mi := &file_region_querypb_query_proto_msgTypes[19]
+	mi := &file_region_querypb_query_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2148,7 +2721,7 @@ func (x *EarlierMessages) String() string {
 func (*EarlierMessages) ProtoMessage() {}
 
 func (x *EarlierMessages) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[19]
+	mi := &file_region_querypb_query_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2161,7 +2734,7 @@ func (x *EarlierMessages) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EarlierMessages.ProtoReflect.Descriptor instead.
 func (*EarlierMessages) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{19}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *EarlierMessages) GetRegion() string {
@@ -2189,7 +2762,7 @@ type FoundMessage struct {
 
 func (x *FoundMessage) Reset() {
 	*x = FoundMessage{}
-	mi := &file_region_querypb_query_proto_msgTypes[20]
+	mi := &file_region_querypb_query_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2201,7 +2774,7 @@ func (x *FoundMessage) String() string {
 func (*FoundMessage) ProtoMessage() {}
 
 func (x *FoundMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[20]
+	mi := &file_region_querypb_query_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2214,7 +2787,7 @@ func (x *FoundMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundMessage.ProtoReflect.Descriptor instead.
 func (*FoundMessage) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{20}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *FoundMessage) GetMessage() *logpb.Event {
@@ -2251,7 +2824,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_region_querypb_query_proto_msgTypes[21]
+	mi := &file_region_querypb_query_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2263,7 +2836,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[21]
+	mi := &file_region_querypb_query_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2276,7 +2849,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{21}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Contact) GetUser() string {
@@ -2338,7 +2911,7 @@ type View struct {
 
 func (x *View) Reset() {
 	*x = View{}
-	mi := &file_region_querypb_query_proto_msgTypes[22]
+	mi := &file_region_querypb_query_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2350,7 +2923,7 @@ func (x *View) String() string {
 func (*View) ProtoMessage() {}
 
 func (x *View) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[22]
+	mi := &file_region_querypb_query_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2363,7 +2936,7 @@ func (x *View) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use View.ProtoReflect.Descriptor instead.
 func (*View) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{22}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *View) GetId() []byte {
@@ -2539,7 +3112,7 @@ type Unread struct {
 
 func (x *Unread) Reset() {
 	*x = Unread{}
-	mi := &file_region_querypb_query_proto_msgTypes[23]
+	mi := &file_region_querypb_query_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2551,7 +3124,7 @@ func (x *Unread) String() string {
 func (*Unread) ProtoMessage() {}
 
 func (x *Unread) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[23]
+	mi := &file_region_querypb_query_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2564,7 +3137,7 @@ func (x *Unread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unread.ProtoReflect.Descriptor instead.
 func (*Unread) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{23}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Unread) GetMessages() uint32 {
@@ -2592,7 +3165,7 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a!region/commitlog/logpb/zone.proto\"\xe8\x0e\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a!region/commitlog/logpb/zone.proto\"\xaa\x0f\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -2615,7 +3188,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x11pending_backfills\x18\x10 \x01(\rH\x00R\x10pendingBackfills\x12^\n" +
 	"\x14joined_conversations\x18\x11 \x01(\v2).parley.query.v1.JoinedConversationsQueryH\x00R\x13joinedConversations\x12!\n" +
 	"\vbytes_after\x18\x12 \x01(\x04H\x00R\n" +
-	"bytesAfter\x12S\n" +
+	"bytesAfter\x12@\n" +
+	"\tinventory\x18\xb6\a \x01(\v2\x1f.parley.query.v1.InventoryQueryH\x00R\tinventory\x12S\n" +
 	"\x10unfinished_moves\x18\xd2\x01 \x01(\v2%.parley.query.v1.UnfinishedMovesQueryH\x00R\x0funfinishedMoves\x12\x1e\n" +
 	"\tis_moving\x18\xd3\x01 \x01(\tH\x00R\bisMoving\x12;\n" +
 	"\n" +
@@ -2647,7 +3221,53 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x04best\x18\x04 \x01(\bR\x04best\x12\x14\n" +
 	"\x05after\x18\x05 \x01(\fR\x05after\x12\x14\n" +
 	"\x05limit\x18\x06 \x01(\rR\x05limit\x12$\n" +
-	"\rasked_regions\x18\x9e\x05 \x03(\tR\faskedRegions\">\n" +
+	"\rasked_regions\x18\x9e\x05 \x03(\tR\faskedRegions\"\xc5\x01\n" +
+	"\x0eInventoryQuery\x128\n" +
+	"\x04part\x18\x01 \x01(\x0e2$.parley.query.v1.InventoryQuery.PartR\x04part\x12\x1c\n" +
+	"\tremaining\x18\x02 \x03(\tR\tremaining\x12\x0e\n" +
+	"\x02to\x18\x03 \x01(\tR\x02to\x12\x14\n" +
+	"\x05start\x18\x04 \x01(\fR\x05start\"5\n" +
+	"\x04Part\x12\x11\n" +
+	"\rCONVERSATIONS\x10\x00\x12\x0f\n" +
+	"\vINVITATIONS\x10\x01\x12\t\n" +
+	"\x05USERS\x10\x02\"\xaf\x02\n" +
+	"\tInventory\x12;\n" +
+	"\rconversations\x18\x01 \x03(\v2\x15.parley.query.v1.ViewR\rconversations\x12.\n" +
+	"\x04lost\x18\x02 \x03(\v2\x1a.parley.query.v1.LostCountR\x04lost\x12;\n" +
+	"\vinvitations\x18\x03 \x03(\v2\x19.parley.log.v1.InvitationR\vinvitations\x12-\n" +
+	"\x05users\x18\x04 \x03(\v2\x17.parley.log.v1.UserHomeR\x05users\x125\n" +
+	"\x06pinned\x18\x05 \x03(\v2\x1d.parley.query.v1.PinnedMemberR\x06pinned\x12\x12\n" +
+	"\x04next\x18\x06 \x01(\fR\x04next\"7\n" +
+	"\tLostCount\x12\x12\n" +
+	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
+	"\x06events\x18\x02 \x01(\x04R\x06events\"K\n" +
+	"\fPinnedMember\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12'\n" +
+	"\x04zone\x18\x02 \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\x87\x02\n" +
+	"\x0eRemovalRequest\x128\n" +
+	"\x04step\x18\x01 \x01(\x0e2$.parley.query.v1.RemovalRequest.StepR\x04step\x12\x16\n" +
+	"\x06region\x18\x02 \x01(\tR\x06region\x12\x14\n" +
+	"\x05shard\x18\x03 \x01(\rR\x05shard\x123\n" +
+	"\x04page\x18\x04 \x01(\v2\x1f.parley.query.v1.InventoryQueryR\x04page\x12\x12\n" +
+	"\x04lost\x18\x05 \x01(\bR\x04lost\"D\n" +
+	"\x04Step\x12\n" +
+	"\n" +
+	"\x06STATUS\x10\x00\x12\r\n" +
+	"\tINVENTORY\x10\x01\x12\n" +
+	"\n" +
+	"\x06UNLINK\x10\x02\x12\b\n" +
+	"\x04READ\x10\x03\x12\v\n" +
+	"\aHISTORY\x10\x04\"\xa2\x02\n" +
+	"\fRemovalReply\x12\x18\n" +
+	"\astandby\x18\x01 \x01(\tR\astandby\x12$\n" +
+	"\x0enew_users_home\x18\x02 \x01(\tR\fnewUsersHome\x12\x18\n" +
+	"\aversion\x18\x03 \x01(\rR\aversion\x12\x14\n" +
+	"\x05links\x18\x04 \x03(\tR\x05links\x12\x18\n" +
+	"\aanswers\x18\x05 \x01(\bR\aanswers\x12 \n" +
+	"\vreconciling\x18\x06 \x01(\bR\vreconciling\x128\n" +
+	"\tinventory\x18\a \x01(\v2\x1a.parley.query.v1.InventoryR\tinventory\x12\x14\n" +
+	"\x05again\x18\b \x01(\bR\x05again\x12\x16\n" +
+	"\x06copied\x18\t \x01(\x04R\x06copied\">\n" +
 	"\x0eForwardedQuery\x12\x16\n" +
 	"\x06author\x18\x01 \x01(\tR\x06author\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\fR\x05after\"L\n" +
@@ -2714,7 +3334,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\rthread_origin\x18\xfc\x02 \x01(\tR\fthreadOrigin\x12\x1e\n" +
 	"\n" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
-	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\x8e\r\n" +
+	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\xc9\r\n" +
 	"\bAskReply\x126\n" +
 	"\tfailovers\x18\x98\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x19\n" +
 	"\blast_row\x18\x01 \x01(\x04R\alastRow\x126\n" +
@@ -2740,7 +3360,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x12membership_checked\x18< \x01(\bR\x11membershipChecked\x12\x1d\n" +
 	"\n" +
 	"not_member\x18= \x01(\bR\tnotMember\x12\x1c\n" +
-	"\tis_moving\x18\xd3\x01 \x01(\bR\bisMoving\x125\n" +
+	"\tis_moving\x18\xd3\x01 \x01(\bR\bisMoving\x129\n" +
+	"\tinventory\x18\xb6\a \x01(\v2\x1a.parley.query.v1.InventoryR\tinventory\x125\n" +
 	"\bcontacts\x18\x8e\x02 \x03(\v2\x18.parley.query.v1.ContactR\bcontacts\x12'\n" +
 	"\x04bots\x18\xca\x02 \x03(\v2\x12.parley.log.v1.BotR\x04bots\x121\n" +
 	"\aaccount\x18\xb4\x06 \x01(\v2\x16.parley.log.v1.AccountR\aaccount\x124\n" +
@@ -2825,116 +3446,137 @@ func file_region_querypb_query_proto_rawDescGZIP() []byte {
 	return file_region_querypb_query_proto_rawDescData
 }
 
-var file_region_querypb_query_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
+var file_region_querypb_query_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
+var file_region_querypb_query_proto_msgTypes = make([]protoimpl.MessageInfo, 30)
 var file_region_querypb_query_proto_goTypes = []any{
-	(*AskRequest)(nil),                 // 0: parley.query.v1.AskRequest
-	(*SearchQuery)(nil),                // 1: parley.query.v1.SearchQuery
-	(*ForwardedQuery)(nil),             // 2: parley.query.v1.ForwardedQuery
-	(*FilesQuery)(nil),                 // 3: parley.query.v1.FilesQuery
-	(*NotificationsQuery)(nil),         // 4: parley.query.v1.NotificationsQuery
-	(*ProfilesQuery)(nil),              // 5: parley.query.v1.ProfilesQuery
-	(*ContactsQuery)(nil),              // 6: parley.query.v1.ContactsQuery
-	(*JoinedConversationsQuery)(nil),   // 7: parley.query.v1.JoinedConversationsQuery
-	(*UnfinishedMovesQuery)(nil),       // 8: parley.query.v1.UnfinishedMovesQuery
-	(*UserHomesQuery)(nil),             // 9: parley.query.v1.UserHomesQuery
-	(*ReadMarkQuery)(nil),              // 10: parley.query.v1.ReadMarkQuery
-	(*ReconcileQuery)(nil),             // 11: parley.query.v1.ReconcileQuery
-	(*MessagesQuery)(nil),              // 12: parley.query.v1.MessagesQuery
-	(*EventQuery)(nil),                 // 13: parley.query.v1.EventQuery
-	(*ConversationsQuery)(nil),         // 14: parley.query.v1.ConversationsQuery
-	(*MembersQuery)(nil),               // 15: parley.query.v1.MembersQuery
-	(*PageQuery)(nil),                  // 16: parley.query.v1.PageQuery
-	(*AskReply)(nil),                   // 17: parley.query.v1.AskReply
-	(*Found)(nil),                      // 18: parley.query.v1.Found
-	(*EarlierMessages)(nil),            // 19: parley.query.v1.EarlierMessages
-	(*FoundMessage)(nil),               // 20: parley.query.v1.FoundMessage
-	(*Contact)(nil),                    // 21: parley.query.v1.Contact
-	(*View)(nil),                       // 22: parley.query.v1.View
-	(*Unread)(nil),                     // 23: parley.query.v1.Unread
-	(*logpb.Revocation)(nil),           // 24: parley.log.v1.Revocation
-	(*logpb.BindingsQuery)(nil),        // 25: parley.log.v1.BindingsQuery
-	(*logpb.Pos)(nil),                  // 26: parley.log.v1.Pos
-	(*logpb.Failover)(nil),             // 27: parley.log.v1.Failover
-	(*logpb.Bootstrap)(nil),            // 28: parley.log.v1.Bootstrap
-	(*logpb.LinkPosition)(nil),         // 29: parley.log.v1.LinkPosition
-	(*logpb.Event)(nil),                // 30: parley.log.v1.Event
-	(*logpb.Member)(nil),               // 31: parley.log.v1.Member
-	(*logpb.ConversationSnapshot)(nil), // 32: parley.log.v1.ConversationSnapshot
-	(*logpb.ReplicationItem)(nil),      // 33: parley.log.v1.ReplicationItem
-	(*logpb.UserHome)(nil),             // 34: parley.log.v1.UserHome
-	(*logpb.Bot)(nil),                  // 35: parley.log.v1.Bot
-	(*logpb.Account)(nil),              // 36: parley.log.v1.Account
-	(*logpb.FileUse)(nil),              // 37: parley.log.v1.FileUse
-	(*logpb.Profile)(nil),              // 38: parley.log.v1.Profile
-	(*logpb.Binding)(nil),              // 39: parley.log.v1.Binding
-	(*logpb.Invitation)(nil),           // 40: parley.log.v1.Invitation
-	(*logpb.ExportPosition)(nil),       // 41: parley.log.v1.ExportPosition
-	(*logpb.NotificationSettings)(nil), // 42: parley.log.v1.NotificationSettings
-	(*logpb.Notice)(nil),               // 43: parley.log.v1.Notice
-	(*logpb.Zone)(nil),                 // 44: parley.log.v1.Zone
+	(InventoryQuery_Part)(0),           // 0: parley.query.v1.InventoryQuery.Part
+	(RemovalRequest_Step)(0),           // 1: parley.query.v1.RemovalRequest.Step
+	(*AskRequest)(nil),                 // 2: parley.query.v1.AskRequest
+	(*SearchQuery)(nil),                // 3: parley.query.v1.SearchQuery
+	(*InventoryQuery)(nil),             // 4: parley.query.v1.InventoryQuery
+	(*Inventory)(nil),                  // 5: parley.query.v1.Inventory
+	(*LostCount)(nil),                  // 6: parley.query.v1.LostCount
+	(*PinnedMember)(nil),               // 7: parley.query.v1.PinnedMember
+	(*RemovalRequest)(nil),             // 8: parley.query.v1.RemovalRequest
+	(*RemovalReply)(nil),               // 9: parley.query.v1.RemovalReply
+	(*ForwardedQuery)(nil),             // 10: parley.query.v1.ForwardedQuery
+	(*FilesQuery)(nil),                 // 11: parley.query.v1.FilesQuery
+	(*NotificationsQuery)(nil),         // 12: parley.query.v1.NotificationsQuery
+	(*ProfilesQuery)(nil),              // 13: parley.query.v1.ProfilesQuery
+	(*ContactsQuery)(nil),              // 14: parley.query.v1.ContactsQuery
+	(*JoinedConversationsQuery)(nil),   // 15: parley.query.v1.JoinedConversationsQuery
+	(*UnfinishedMovesQuery)(nil),       // 16: parley.query.v1.UnfinishedMovesQuery
+	(*UserHomesQuery)(nil),             // 17: parley.query.v1.UserHomesQuery
+	(*ReadMarkQuery)(nil),              // 18: parley.query.v1.ReadMarkQuery
+	(*ReconcileQuery)(nil),             // 19: parley.query.v1.ReconcileQuery
+	(*MessagesQuery)(nil),              // 20: parley.query.v1.MessagesQuery
+	(*EventQuery)(nil),                 // 21: parley.query.v1.EventQuery
+	(*ConversationsQuery)(nil),         // 22: parley.query.v1.ConversationsQuery
+	(*MembersQuery)(nil),               // 23: parley.query.v1.MembersQuery
+	(*PageQuery)(nil),                  // 24: parley.query.v1.PageQuery
+	(*AskReply)(nil),                   // 25: parley.query.v1.AskReply
+	(*Found)(nil),                      // 26: parley.query.v1.Found
+	(*EarlierMessages)(nil),            // 27: parley.query.v1.EarlierMessages
+	(*FoundMessage)(nil),               // 28: parley.query.v1.FoundMessage
+	(*Contact)(nil),                    // 29: parley.query.v1.Contact
+	(*View)(nil),                       // 30: parley.query.v1.View
+	(*Unread)(nil),                     // 31: parley.query.v1.Unread
+	(*logpb.Revocation)(nil),           // 32: parley.log.v1.Revocation
+	(*logpb.BindingsQuery)(nil),        // 33: parley.log.v1.BindingsQuery
+	(*logpb.Invitation)(nil),           // 34: parley.log.v1.Invitation
+	(*logpb.UserHome)(nil),             // 35: parley.log.v1.UserHome
+	(*logpb.Zone)(nil),                 // 36: parley.log.v1.Zone
+	(*logpb.Pos)(nil),                  // 37: parley.log.v1.Pos
+	(*logpb.Failover)(nil),             // 38: parley.log.v1.Failover
+	(*logpb.Bootstrap)(nil),            // 39: parley.log.v1.Bootstrap
+	(*logpb.LinkPosition)(nil),         // 40: parley.log.v1.LinkPosition
+	(*logpb.Event)(nil),                // 41: parley.log.v1.Event
+	(*logpb.Member)(nil),               // 42: parley.log.v1.Member
+	(*logpb.ConversationSnapshot)(nil), // 43: parley.log.v1.ConversationSnapshot
+	(*logpb.ReplicationItem)(nil),      // 44: parley.log.v1.ReplicationItem
+	(*logpb.Bot)(nil),                  // 45: parley.log.v1.Bot
+	(*logpb.Account)(nil),              // 46: parley.log.v1.Account
+	(*logpb.FileUse)(nil),              // 47: parley.log.v1.FileUse
+	(*logpb.Profile)(nil),              // 48: parley.log.v1.Profile
+	(*logpb.Binding)(nil),              // 49: parley.log.v1.Binding
+	(*logpb.ExportPosition)(nil),       // 50: parley.log.v1.ExportPosition
+	(*logpb.NotificationSettings)(nil), // 51: parley.log.v1.NotificationSettings
+	(*logpb.Notice)(nil),               // 52: parley.log.v1.Notice
 }
 var file_region_querypb_query_proto_depIdxs = []int32{
-	13, // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
-	14, // 1: parley.query.v1.AskRequest.conversations:type_name -> parley.query.v1.ConversationsQuery
-	15, // 2: parley.query.v1.AskRequest.members:type_name -> parley.query.v1.MembersQuery
-	16, // 3: parley.query.v1.AskRequest.page:type_name -> parley.query.v1.PageQuery
-	11, // 4: parley.query.v1.AskRequest.reconcile:type_name -> parley.query.v1.ReconcileQuery
-	10, // 5: parley.query.v1.AskRequest.read_mark:type_name -> parley.query.v1.ReadMarkQuery
-	9,  // 6: parley.query.v1.AskRequest.user_homes:type_name -> parley.query.v1.UserHomesQuery
-	7,  // 7: parley.query.v1.AskRequest.joined_conversations:type_name -> parley.query.v1.JoinedConversationsQuery
-	8,  // 8: parley.query.v1.AskRequest.unfinished_moves:type_name -> parley.query.v1.UnfinishedMovesQuery
-	24, // 9: parley.query.v1.AskRequest.revocation:type_name -> parley.log.v1.Revocation
-	6,  // 10: parley.query.v1.AskRequest.contacts:type_name -> parley.query.v1.ContactsQuery
-	3,  // 11: parley.query.v1.AskRequest.files:type_name -> parley.query.v1.FilesQuery
-	5,  // 12: parley.query.v1.AskRequest.profiles:type_name -> parley.query.v1.ProfilesQuery
-	25, // 13: parley.query.v1.AskRequest.bindings:type_name -> parley.log.v1.BindingsQuery
-	4,  // 14: parley.query.v1.AskRequest.notifications:type_name -> parley.query.v1.NotificationsQuery
-	1,  // 15: parley.query.v1.AskRequest.search:type_name -> parley.query.v1.SearchQuery
-	12, // 16: parley.query.v1.AskRequest.messages:type_name -> parley.query.v1.MessagesQuery
-	2,  // 17: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
-	26, // 18: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
-	26, // 19: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
-	26, // 20: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
-	27, // 21: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
-	28, // 22: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
-	29, // 23: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
-	30, // 24: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
-	22, // 25: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
-	31, // 26: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
-	32, // 27: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	33, // 28: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
-	26, // 29: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
-	34, // 30: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
-	24, // 31: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
-	21, // 32: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
-	35, // 33: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
-	36, // 34: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
-	37, // 35: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
-	38, // 36: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
-	39, // 37: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
-	40, // 38: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
-	41, // 39: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
-	42, // 40: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
-	43, // 41: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
-	18, // 42: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
-	26, // 43: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
-	44, // 44: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
-	20, // 45: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
-	19, // 46: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
-	30, // 47: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
-	30, // 48: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
-	31, // 49: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
-	26, // 50: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
-	26, // 51: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
-	30, // 52: parley.query.v1.View.last:type_name -> parley.log.v1.Event
-	26, // 53: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
-	23, // 54: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	44, // 55: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
-	56, // [56:56] is the sub-list for method output_type
-	56, // [56:56] is the sub-list for method input_type
-	56, // [56:56] is the sub-list for extension type_name
-	56, // [56:56] is the sub-list for extension extendee
-	0,  // [0:56] is the sub-list for field type_name
+	21, // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
+	22, // 1: parley.query.v1.AskRequest.conversations:type_name -> parley.query.v1.ConversationsQuery
+	23, // 2: parley.query.v1.AskRequest.members:type_name -> parley.query.v1.MembersQuery
+	24, // 3: parley.query.v1.AskRequest.page:type_name -> parley.query.v1.PageQuery
+	19, // 4: parley.query.v1.AskRequest.reconcile:type_name -> parley.query.v1.ReconcileQuery
+	18, // 5: parley.query.v1.AskRequest.read_mark:type_name -> parley.query.v1.ReadMarkQuery
+	17, // 6: parley.query.v1.AskRequest.user_homes:type_name -> parley.query.v1.UserHomesQuery
+	15, // 7: parley.query.v1.AskRequest.joined_conversations:type_name -> parley.query.v1.JoinedConversationsQuery
+	4,  // 8: parley.query.v1.AskRequest.inventory:type_name -> parley.query.v1.InventoryQuery
+	16, // 9: parley.query.v1.AskRequest.unfinished_moves:type_name -> parley.query.v1.UnfinishedMovesQuery
+	32, // 10: parley.query.v1.AskRequest.revocation:type_name -> parley.log.v1.Revocation
+	14, // 11: parley.query.v1.AskRequest.contacts:type_name -> parley.query.v1.ContactsQuery
+	11, // 12: parley.query.v1.AskRequest.files:type_name -> parley.query.v1.FilesQuery
+	13, // 13: parley.query.v1.AskRequest.profiles:type_name -> parley.query.v1.ProfilesQuery
+	33, // 14: parley.query.v1.AskRequest.bindings:type_name -> parley.log.v1.BindingsQuery
+	12, // 15: parley.query.v1.AskRequest.notifications:type_name -> parley.query.v1.NotificationsQuery
+	3,  // 16: parley.query.v1.AskRequest.search:type_name -> parley.query.v1.SearchQuery
+	20, // 17: parley.query.v1.AskRequest.messages:type_name -> parley.query.v1.MessagesQuery
+	10, // 18: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
+	0,  // 19: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
+	30, // 20: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
+	6,  // 21: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
+	34, // 22: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
+	35, // 23: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
+	7,  // 24: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
+	36, // 25: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
+	1,  // 26: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
+	4,  // 27: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
+	5,  // 28: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
+	37, // 29: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
+	37, // 30: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
+	37, // 31: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
+	38, // 32: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
+	39, // 33: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
+	40, // 34: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
+	41, // 35: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
+	30, // 36: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
+	42, // 37: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
+	43, // 38: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	44, // 39: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
+	37, // 40: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
+	35, // 41: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
+	32, // 42: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
+	5,  // 43: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
+	29, // 44: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
+	45, // 45: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
+	46, // 46: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
+	47, // 47: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
+	48, // 48: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
+	49, // 49: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
+	34, // 50: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
+	50, // 51: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
+	51, // 52: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
+	52, // 53: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
+	26, // 54: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
+	37, // 55: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
+	36, // 56: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
+	28, // 57: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
+	27, // 58: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
+	41, // 59: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
+	41, // 60: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
+	42, // 61: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
+	37, // 62: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
+	37, // 63: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
+	41, // 64: parley.query.v1.View.last:type_name -> parley.log.v1.Event
+	37, // 65: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
+	31, // 66: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
+	36, // 67: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	68, // [68:68] is the sub-list for method output_type
+	68, // [68:68] is the sub-list for method input_type
+	68, // [68:68] is the sub-list for extension type_name
+	68, // [68:68] is the sub-list for extension extendee
+	0,  // [0:68] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }
@@ -2960,6 +3602,7 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_PendingBackfills)(nil),
 		(*AskRequest_JoinedConversations)(nil),
 		(*AskRequest_BytesAfter)(nil),
+		(*AskRequest_Inventory)(nil),
 		(*AskRequest_UnfinishedMoves)(nil),
 		(*AskRequest_IsMoving)(nil),
 		(*AskRequest_Revocation)(nil),
@@ -2986,13 +3629,14 @@ func file_region_querypb_query_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_querypb_query_proto_rawDesc), len(file_region_querypb_query_proto_rawDesc)),
-			NumEnums:      0,
-			NumMessages:   24,
+			NumEnums:      2,
+			NumMessages:   30,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
 		GoTypes:           file_region_querypb_query_proto_goTypes,
 		DependencyIndexes: file_region_querypb_query_proto_depIdxs,
+		EnumInfos:         file_region_querypb_query_proto_enumTypes,
 		MessageInfos:      file_region_querypb_query_proto_msgTypes,
 	}.Build()
 	File_region_querypb_query_proto = out.File

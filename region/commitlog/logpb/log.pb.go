@@ -1365,16 +1365,17 @@ func (x *Entry) GetReceivedAt() int64 {
 
 // Bootstrap is the first entry of a log. A later one with another origin starts a new log from the state of the former.
 type Bootstrap struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Origin        string                 `protobuf:"bytes,1,opt,name=origin,proto3" json:"origin,omitempty"`
-	Shard         uint32                 `protobuf:"varint,2,opt,name=shard,proto3" json:"shard,omitempty"`
-	Shards        uint32                 `protobuf:"varint,3,opt,name=shards,proto3" json:"shards,omitempty"`
-	FirstOrigin   string                 `protobuf:"bytes,4,opt,name=first_origin,json=firstOrigin,proto3" json:"first_origin,omitempty"`        // origin of the first bootstrap, in later ones
-	Version       uint32                 `protobuf:"varint,5,opt,name=version,proto3" json:"version,omitempty"`                                  // the highest version of entries that may be written without an upgrade; 0 means 2
-	InUse         uint32                 `protobuf:"varint,90,opt,name=in_use,json=inUse,proto3" json:"in_use,omitempty"`                        // the version of entries that the shard writes; only in answers to a query
-	NewUsersHome  string                 `protobuf:"bytes,720,opt,name=new_users_home,json=newUsersHome,proto3" json:"new_users_home,omitempty"` // as in Meta; only in answers to a query
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Origin         string                 `protobuf:"bytes,1,opt,name=origin,proto3" json:"origin,omitempty"`
+	Shard          uint32                 `protobuf:"varint,2,opt,name=shard,proto3" json:"shard,omitempty"`
+	Shards         uint32                 `protobuf:"varint,3,opt,name=shards,proto3" json:"shards,omitempty"`
+	FirstOrigin    string                 `protobuf:"bytes,4,opt,name=first_origin,json=firstOrigin,proto3" json:"first_origin,omitempty"`            // origin of the first bootstrap, in later ones
+	Version        uint32                 `protobuf:"varint,5,opt,name=version,proto3" json:"version,omitempty"`                                      // the highest version of entries that may be written without an upgrade; 0 means 2
+	InUse          uint32                 `protobuf:"varint,90,opt,name=in_use,json=inUse,proto3" json:"in_use,omitempty"`                            // the version of entries that the shard writes; only in answers to a query
+	NewUsersHome   string                 `protobuf:"bytes,720,opt,name=new_users_home,json=newUsersHome,proto3" json:"new_users_home,omitempty"`     // as in Meta; only in answers to a query
+	RemovedRegions []*RemovedRegion       `protobuf:"bytes,950,rep,name=removed_regions,json=removedRegions,proto3" json:"removed_regions,omitempty"` // likewise
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Bootstrap) Reset() {
@@ -1456,6 +1457,13 @@ func (x *Bootstrap) GetNewUsersHome() string {
 	return ""
 }
 
+func (x *Bootstrap) GetRemovedRegions() []*RemovedRegion {
+	if x != nil {
+		return x.RemovedRegions
+	}
+	return nil
+}
+
 // Command is a request to change the state. Exactly one field is set, besides request_id.
 type Command struct {
 	state               protoimpl.MessageState `protogen:"open.v1"`
@@ -1495,6 +1503,8 @@ type Command struct {
 	Notices             *Notices               `protobuf:"bytes,521,opt,name=notices,proto3" json:"notices,omitempty"`                                                    // from version 3 on
 	NewUsersHome        string                 `protobuf:"bytes,720,opt,name=new_users_home,json=newUsersHome,proto3" json:"new_users_home,omitempty"`                    // from version 3 on: as in Meta; this region itself ends that
 	TakeOverUser        *UserHome              `protobuf:"bytes,721,opt,name=take_over_user,json=takeOverUser,proto3" json:"take_over_user,omitempty"`                    // from version 3 on: a user whose home region was removed gets this one
+	RemoveRegion        *RemovedRegion         `protobuf:"bytes,950,opt,name=remove_region,json=removeRegion,proto3" json:"remove_region,omitempty"`                      // from version 4 on
+	MoveInvitation      *InvitationMove        `protobuf:"bytes,951,opt,name=move_invitation,json=moveInvitation,proto3" json:"move_invitation,omitempty"`                // from version 4 on
 	MailQuota           *MailQuota             `protobuf:"bytes,650,opt,name=mail_quota,json=mailQuota,proto3" json:"mail_quota,omitempty"`                               // from version 3 on
 	Joins               *Joins                 `protobuf:"bytes,800,opt,name=joins,proto3" json:"joins,omitempty"`                                                        // from version 4 on
 	RequestId           []byte                 `protobuf:"bytes,60,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`                                // the same for each attempt of a request, at most 16 bytes
@@ -1780,6 +1790,20 @@ func (x *Command) GetNewUsersHome() string {
 func (x *Command) GetTakeOverUser() *UserHome {
 	if x != nil {
 		return x.TakeOverUser
+	}
+	return nil
+}
+
+func (x *Command) GetRemoveRegion() *RemovedRegion {
+	if x != nil {
+		return x.RemoveRegion
+	}
+	return nil
+}
+
+func (x *Command) GetMoveInvitation() *InvitationMove {
+	if x != nil {
+		return x.MoveInvitation
 	}
 	return nil
 }
@@ -2431,6 +2455,67 @@ func (x *Failover) GetRemoved() bool {
 	return false
 }
 
+// RemovedRegion is a lost region that an operator has removed. The configuration may still link it.
+type RemovedRegion struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Region        string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"`
+	Reconciled    bool                   `protobuf:"varint,2,opt,name=reconciled,proto3" json:"reconciled,omitempty"` // the shard has fetched what the remaining regions had read from it
+	Forget        bool                   `protobuf:"varint,3,opt,name=forget,proto3" json:"forget,omitempty"`         // in a command: remove the record if it is reconciled
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RemovedRegion) Reset() {
+	*x = RemovedRegion{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[24]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RemovedRegion) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RemovedRegion) ProtoMessage() {}
+
+func (x *RemovedRegion) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[24]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RemovedRegion.ProtoReflect.Descriptor instead.
+func (*RemovedRegion) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{24}
+}
+
+func (x *RemovedRegion) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+func (x *RemovedRegion) GetReconciled() bool {
+	if x != nil {
+		return x.Reconciled
+	}
+	return false
+}
+
+func (x *RemovedRegion) GetForget() bool {
+	if x != nil {
+		return x.Forget
+	}
+	return false
+}
+
 // ReaderPosition is the last row of this log that another region has written to its own.
 type ReaderPosition struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -2444,7 +2529,7 @@ type ReaderPosition struct {
 
 func (x *ReaderPosition) Reset() {
 	*x = ReaderPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[24]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2456,7 +2541,7 @@ func (x *ReaderPosition) String() string {
 func (*ReaderPosition) ProtoMessage() {}
 
 func (x *ReaderPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[24]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2469,7 +2554,7 @@ func (x *ReaderPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReaderPosition.ProtoReflect.Descriptor instead.
 func (*ReaderPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{24}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ReaderPosition) GetRegion() string {
@@ -2512,7 +2597,7 @@ type ExportPosition struct {
 
 func (x *ExportPosition) Reset() {
 	*x = ExportPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[25]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2524,7 +2609,7 @@ func (x *ExportPosition) String() string {
 func (*ExportPosition) ProtoMessage() {}
 
 func (x *ExportPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[25]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2537,7 +2622,7 @@ func (x *ExportPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportPosition.ProtoReflect.Descriptor instead.
 func (*ExportPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{25}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ExportPosition) GetTarget() string {
@@ -2574,7 +2659,7 @@ type EraseEvents struct {
 
 func (x *EraseEvents) Reset() {
 	*x = EraseEvents{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[26]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2586,7 +2671,7 @@ func (x *EraseEvents) String() string {
 func (*EraseEvents) ProtoMessage() {}
 
 func (x *EraseEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[26]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2599,7 +2684,7 @@ func (x *EraseEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseEvents.ProtoReflect.Descriptor instead.
 func (*EraseEvents) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{26}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *EraseEvents) GetConv() []byte {
@@ -2643,7 +2728,7 @@ type Backfill struct {
 
 func (x *Backfill) Reset() {
 	*x = Backfill{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[27]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2655,7 +2740,7 @@ func (x *Backfill) String() string {
 func (*Backfill) ProtoMessage() {}
 
 func (x *Backfill) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[27]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2668,7 +2753,7 @@ func (x *Backfill) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backfill.ProtoReflect.Descriptor instead.
 func (*Backfill) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{27}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Backfill) GetConv() []byte {
@@ -2711,7 +2796,7 @@ type DropReplica struct {
 
 func (x *DropReplica) Reset() {
 	*x = DropReplica{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[28]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2723,7 +2808,7 @@ func (x *DropReplica) String() string {
 func (*DropReplica) ProtoMessage() {}
 
 func (x *DropReplica) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[28]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2736,7 +2821,7 @@ func (x *DropReplica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DropReplica.ProtoReflect.Descriptor instead.
 func (*DropReplica) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{28}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *DropReplica) GetConv() []byte {
@@ -2771,7 +2856,7 @@ type TrimContent struct {
 
 func (x *TrimContent) Reset() {
 	*x = TrimContent{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[29]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2783,7 +2868,7 @@ func (x *TrimContent) String() string {
 func (*TrimContent) ProtoMessage() {}
 
 func (x *TrimContent) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[29]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2796,7 +2881,7 @@ func (x *TrimContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimContent.ProtoReflect.Descriptor instead.
 func (*TrimContent) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{29}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *TrimContent) GetUpto() uint64 {
@@ -2829,7 +2914,7 @@ type ConversationChange struct {
 
 func (x *ConversationChange) Reset() {
 	*x = ConversationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[30]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2841,7 +2926,7 @@ func (x *ConversationChange) String() string {
 func (*ConversationChange) ProtoMessage() {}
 
 func (x *ConversationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[30]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2854,7 +2939,7 @@ func (x *ConversationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationChange.ProtoReflect.Descriptor instead.
 func (*ConversationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{30}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *ConversationChange) GetConv() []byte {
@@ -2935,7 +3020,7 @@ type UserHome struct {
 
 func (x *UserHome) Reset() {
 	*x = UserHome{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2947,7 +3032,7 @@ func (x *UserHome) String() string {
 func (*UserHome) ProtoMessage() {}
 
 func (x *UserHome) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2960,7 +3045,7 @@ func (x *UserHome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserHome.ProtoReflect.Descriptor instead.
 func (*UserHome) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{31}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *UserHome) GetUser() string {
@@ -3059,7 +3144,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3071,7 +3156,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3084,7 +3169,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{32}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Profile) GetUser() string {
@@ -3181,7 +3266,7 @@ type NotificationSettings struct {
 
 func (x *NotificationSettings) Reset() {
 	*x = NotificationSettings{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3193,7 +3278,7 @@ func (x *NotificationSettings) String() string {
 func (*NotificationSettings) ProtoMessage() {}
 
 func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3206,7 +3291,7 @@ func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationSettings.ProtoReflect.Descriptor instead.
 func (*NotificationSettings) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{33}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *NotificationSettings) GetUser() string {
@@ -3319,7 +3404,7 @@ type EmailCode struct {
 
 func (x *EmailCode) Reset() {
 	*x = EmailCode{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3331,7 +3416,7 @@ func (x *EmailCode) String() string {
 func (*EmailCode) ProtoMessage() {}
 
 func (x *EmailCode) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3344,7 +3429,7 @@ func (x *EmailCode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EmailCode.ProtoReflect.Descriptor instead.
 func (*EmailCode) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{34}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *EmailCode) GetCode() string {
@@ -3380,7 +3465,7 @@ type MailQuota struct {
 
 func (x *MailQuota) Reset() {
 	*x = MailQuota{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3392,7 +3477,7 @@ func (x *MailQuota) String() string {
 func (*MailQuota) ProtoMessage() {}
 
 func (x *MailQuota) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3405,7 +3490,7 @@ func (x *MailQuota) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailQuota.ProtoReflect.Descriptor instead.
 func (*MailQuota) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{35}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *MailQuota) GetSubject() []byte {
@@ -3443,7 +3528,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3455,7 +3540,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3468,7 +3553,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{36}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -3518,7 +3603,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3530,7 +3615,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3543,7 +3628,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{37}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *QuietHours) GetFrom() uint32 {
@@ -3589,7 +3674,7 @@ type NotificationChange struct {
 
 func (x *NotificationChange) Reset() {
 	*x = NotificationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3601,7 +3686,7 @@ func (x *NotificationChange) String() string {
 func (*NotificationChange) ProtoMessage() {}
 
 func (x *NotificationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3614,7 +3699,7 @@ func (x *NotificationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationChange.ProtoReflect.Descriptor instead.
 func (*NotificationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{38}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *NotificationChange) GetUser() string {
@@ -3732,7 +3817,7 @@ type Notice struct {
 
 func (x *Notice) Reset() {
 	*x = Notice{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3744,7 +3829,7 @@ func (x *Notice) String() string {
 func (*Notice) ProtoMessage() {}
 
 func (x *Notice) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3757,7 +3842,7 @@ func (x *Notice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notice.ProtoReflect.Descriptor instead.
 func (*Notice) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{39}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Notice) GetUser() string {
@@ -3864,7 +3949,7 @@ type Notices struct {
 
 func (x *Notices) Reset() {
 	*x = Notices{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3876,7 +3961,7 @@ func (x *Notices) String() string {
 func (*Notices) ProtoMessage() {}
 
 func (x *Notices) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3889,7 +3974,7 @@ func (x *Notices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notices.ProtoReflect.Descriptor instead.
 func (*Notices) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{40}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Notices) GetPut() []*Notice {
@@ -3928,14 +4013,18 @@ type Invitation struct {
 	By            string                 `protobuf:"bytes,3,opt,name=by,proto3" json:"by,omitempty"`
 	Uses          uint32                 `protobuf:"varint,4,opt,name=uses,proto3" json:"uses,omitempty"` // how many users may join by it
 	Used          uint32                 `protobuf:"varint,5,opt,name=used,proto3" json:"used,omitempty"`
-	Expires       int64                  `protobuf:"varint,6,opt,name=expires,proto3" json:"expires,omitempty"` // Unix milliseconds
+	Expires       int64                  `protobuf:"varint,6,opt,name=expires,proto3" json:"expires,omitempty"`                 // Unix milliseconds
+	MovedTo       string                 `protobuf:"bytes,950,opt,name=moved_to,json=movedTo,proto3" json:"moved_to,omitempty"` // the region that takes it over; it has ended here once that region has it. From version 4 on
+	Moves         uint32                 `protobuf:"varint,951,opt,name=moves,proto3" json:"moves,omitempty"`                   // rises with each move: the latest counts
+	MadeIn        string                 `protobuf:"bytes,952,opt,name=made_in,json=madeIn,proto3" json:"made_in,omitempty"`    // after a move: the region that its token names
+	Joined        int64                  `protobuf:"varint,953,opt,name=joined,proto3" json:"joined,omitempty"`                 // during a move: the stamp of the membership on which it rests
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3947,7 +4036,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3960,7 +4049,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{41}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Invitation) GetConv() []byte {
@@ -4005,6 +4094,103 @@ func (x *Invitation) GetExpires() int64 {
 	return 0
 }
 
+func (x *Invitation) GetMovedTo() string {
+	if x != nil {
+		return x.MovedTo
+	}
+	return ""
+}
+
+func (x *Invitation) GetMoves() uint32 {
+	if x != nil {
+		return x.Moves
+	}
+	return 0
+}
+
+func (x *Invitation) GetMadeIn() string {
+	if x != nil {
+		return x.MadeIn
+	}
+	return ""
+}
+
+func (x *Invitation) GetJoined() int64 {
+	if x != nil {
+		return x.Joined
+	}
+	return 0
+}
+
+// InvitationMove is a step of the move of an invitation to another region. Exactly one of to, adopt and done is set.
+type InvitationMove struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Invitation    *Invitation            `protobuf:"bytes,1,opt,name=invitation,proto3" json:"invitation,omitempty"` // only conv and secret, except with adopt
+	To            string                 `protobuf:"bytes,2,opt,name=to,proto3" json:"to,omitempty"`                 // this region stops counting its uses
+	Adopt         bool                   `protobuf:"varint,3,opt,name=adopt,proto3" json:"adopt,omitempty"`          // this region counts them from now on
+	Done          bool                   `protobuf:"varint,4,opt,name=done,proto3" json:"done,omitempty"`            // the other region has adopted it
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *InvitationMove) Reset() {
+	*x = InvitationMove{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *InvitationMove) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*InvitationMove) ProtoMessage() {}
+
+func (x *InvitationMove) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use InvitationMove.ProtoReflect.Descriptor instead.
+func (*InvitationMove) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
+}
+
+func (x *InvitationMove) GetInvitation() *Invitation {
+	if x != nil {
+		return x.Invitation
+	}
+	return nil
+}
+
+func (x *InvitationMove) GetTo() string {
+	if x != nil {
+		return x.To
+	}
+	return ""
+}
+
+func (x *InvitationMove) GetAdopt() bool {
+	if x != nil {
+		return x.Adopt
+	}
+	return false
+}
+
+func (x *InvitationMove) GetDone() bool {
+	if x != nil {
+		return x.Done
+	}
+	return false
+}
+
 // Joins are users who join a room by one invitation, in one event.
 type Joins struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -4017,7 +4203,7 @@ type Joins struct {
 
 func (x *Joins) Reset() {
 	*x = Joins{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4029,7 +4215,7 @@ func (x *Joins) String() string {
 func (*Joins) ProtoMessage() {}
 
 func (x *Joins) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4042,7 +4228,7 @@ func (x *Joins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Joins.ProtoReflect.Descriptor instead.
 func (*Joins) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Joins) GetConv() []byte {
@@ -4078,7 +4264,7 @@ type InvitationChange struct {
 
 func (x *InvitationChange) Reset() {
 	*x = InvitationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4090,7 +4276,7 @@ func (x *InvitationChange) String() string {
 func (*InvitationChange) ProtoMessage() {}
 
 func (x *InvitationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4103,7 +4289,7 @@ func (x *InvitationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationChange.ProtoReflect.Descriptor instead.
 func (*InvitationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *InvitationChange) GetInvitation() *Invitation {
@@ -4143,7 +4329,7 @@ type ReplicationBatch struct {
 
 func (x *ReplicationBatch) Reset() {
 	*x = ReplicationBatch{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4155,7 +4341,7 @@ func (x *ReplicationBatch) String() string {
 func (*ReplicationBatch) ProtoMessage() {}
 
 func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4168,7 +4354,7 @@ func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationBatch.ProtoReflect.Descriptor instead.
 func (*ReplicationBatch) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *ReplicationBatch) GetOrigin() string {
@@ -4223,15 +4409,16 @@ func (x *ReplicationBatch) GetDatabase() bool {
 // Reconciliation marks the batches by which a region without a usable position in another log finds the events that it lacks.
 type Reconciliation struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Done          bool                   `protobuf:"varint,1,opt,name=done,proto3" json:"done,omitempty"`     // the last batch: read the log from upto on
-	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"` // with done: the zones whose rooms were requested; from version 4 on
+	Done          bool                   `protobuf:"varint,1,opt,name=done,proto3" json:"done,omitempty"`                                          // the last batch: read the log from upto on
+	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`                                      // with done: the zones whose rooms were requested; from version 4 on
+	KeepsPosition bool                   `protobuf:"varint,950,opt,name=keeps_position,json=keepsPosition,proto3" json:"keeps_position,omitempty"` // from version 4 on: the link reads on meanwhile, and the items are those of a lost region
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Reconciliation) Reset() {
 	*x = Reconciliation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4243,7 +4430,7 @@ func (x *Reconciliation) String() string {
 func (*Reconciliation) ProtoMessage() {}
 
 func (x *Reconciliation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4256,7 +4443,7 @@ func (x *Reconciliation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reconciliation.ProtoReflect.Descriptor instead.
 func (*Reconciliation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Reconciliation) GetDone() bool {
@@ -4271,6 +4458,13 @@ func (x *Reconciliation) GetZones() []string {
 		return x.Zones
 	}
 	return nil
+}
+
+func (x *Reconciliation) GetKeepsPosition() bool {
+	if x != nil {
+		return x.KeepsPosition
+	}
+	return false
 }
 
 type ReplicationItem struct {
@@ -4289,7 +4483,7 @@ type ReplicationItem struct {
 
 func (x *ReplicationItem) Reset() {
 	*x = ReplicationItem{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4301,7 +4495,7 @@ func (x *ReplicationItem) String() string {
 func (*ReplicationItem) ProtoMessage() {}
 
 func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4314,7 +4508,7 @@ func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationItem.ProtoReflect.Descriptor instead.
 func (*ReplicationItem) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *ReplicationItem) GetEvent() *Event {
@@ -4384,7 +4578,7 @@ type LostEvents struct {
 
 func (x *LostEvents) Reset() {
 	*x = LostEvents{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4396,7 +4590,7 @@ func (x *LostEvents) String() string {
 func (*LostEvents) ProtoMessage() {}
 
 func (x *LostEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4409,7 +4603,7 @@ func (x *LostEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostEvents.ProtoReflect.Descriptor instead.
 func (*LostEvents) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *LostEvents) GetConv() []byte {
@@ -4456,7 +4650,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4468,7 +4662,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4481,7 +4675,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Conversation) GetKind() string {
@@ -4648,7 +4842,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4660,7 +4854,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4673,7 +4867,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Thread) GetReplies() uint32 {
@@ -4696,7 +4890,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4708,7 +4902,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4721,7 +4915,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *EventRef) GetOrigin() string {
@@ -4765,7 +4959,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4777,7 +4971,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4790,7 +4984,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Replica) GetRegion() string {
@@ -4837,7 +5031,7 @@ type IdempotencyKey struct {
 
 func (x *IdempotencyKey) Reset() {
 	*x = IdempotencyKey{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4849,7 +5043,7 @@ func (x *IdempotencyKey) String() string {
 func (*IdempotencyKey) ProtoMessage() {}
 
 func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4862,7 +5056,7 @@ func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdempotencyKey.ProtoReflect.Descriptor instead.
 func (*IdempotencyKey) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *IdempotencyKey) GetOrigin() string {
@@ -4929,6 +5123,7 @@ type Meta struct {
 	Outcomes           *Outcomes              `protobuf:"bytes,60,opt,name=outcomes,proto3" json:"outcomes,omitempty"`
 	Unindexed          []byte                 `protobuf:"bytes,380,opt,name=unindexed,proto3" json:"unindexed,omitempty"`                                                  // where the index of threads continues; empty if it is complete
 	NewUsersHome       string                 `protobuf:"bytes,720,opt,name=new_users_home,json=newUsersHome,proto3" json:"new_users_home,omitempty"`                      // the home of users who would be registered with this region; empty means this region
+	RemovedRegions     []*RemovedRegion       `protobuf:"bytes,950,rep,name=removed_regions,json=removedRegions,proto3" json:"removed_regions,omitempty"`                  // from version 4 on
 	LastDeletion       uint64                 `protobuf:"varint,850,opt,name=last_deletion,json=lastDeletion,proto3" json:"last_deletion,omitempty"`                       // index of the last entry that deleted content, or carried deleted content; from version 4 on
 	LastRowWithContent uint64                 `protobuf:"varint,851,opt,name=last_row_with_content,json=lastRowWithContent,proto3" json:"last_row_with_content,omitempty"` // number of the last row from before version 4: see Row.lacks_content
 	unknownFields      protoimpl.UnknownFields
@@ -4937,7 +5132,7 @@ type Meta struct {
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4949,7 +5144,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4962,7 +5157,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Meta) GetApplied() uint64 {
@@ -5056,6 +5251,13 @@ func (x *Meta) GetNewUsersHome() string {
 	return ""
 }
 
+func (x *Meta) GetRemovedRegions() []*RemovedRegion {
+	if x != nil {
+		return x.RemovedRegions
+	}
+	return nil
+}
+
 func (x *Meta) GetLastDeletion() uint64 {
 	if x != nil {
 		return x.LastDeletion
@@ -5083,7 +5285,7 @@ type LinkPosition struct {
 
 func (x *LinkPosition) Reset() {
 	*x = LinkPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5095,7 +5297,7 @@ func (x *LinkPosition) String() string {
 func (*LinkPosition) ProtoMessage() {}
 
 func (x *LinkPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5108,7 +5310,7 @@ func (x *LinkPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPosition.ProtoReflect.Descriptor instead.
 func (*LinkPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *LinkPosition) GetOrigin() string {
@@ -5164,7 +5366,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5176,7 +5378,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5189,7 +5391,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Row) GetConv() []byte {
@@ -5324,7 +5526,7 @@ type ConversationInfo struct {
 
 func (x *ConversationInfo) Reset() {
 	*x = ConversationInfo{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5336,7 +5538,7 @@ func (x *ConversationInfo) String() string {
 func (*ConversationInfo) ProtoMessage() {}
 
 func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5349,7 +5551,7 @@ func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationInfo.ProtoReflect.Descriptor instead.
 func (*ConversationInfo) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ConversationInfo) GetKind() string {
@@ -5563,7 +5765,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"replicated\x18\x05 \x01(\v2\x1f.parley.log.v1.ReplicationBatchR\n" +
 	"replicated\x12\x1f\n" +
 	"\vreceived_at\x18\x1e \x01(\x03R\n" +
-	"receivedAt\"\xcc\x01\n" +
+	"receivedAt\"\x94\x02\n" +
 	"\tBootstrap\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
@@ -5571,7 +5773,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\ffirst_origin\x18\x04 \x01(\tR\vfirstOrigin\x12\x18\n" +
 	"\aversion\x18\x05 \x01(\rR\aversion\x12\x15\n" +
 	"\x06in_use\x18Z \x01(\rR\x05inUse\x12%\n" +
-	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\"\xcf\x11\n" +
+	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12F\n" +
+	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\xdc\x12\n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
@@ -5618,7 +5821,9 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x14change_notifications\x18\x88\x04 \x01(\v2!.parley.log.v1.NotificationChangeR\x13changeNotifications\x121\n" +
 	"\anotices\x18\x89\x04 \x01(\v2\x16.parley.log.v1.NoticesR\anotices\x12%\n" +
 	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12>\n" +
-	"\x0etake_over_user\x18\xd1\x05 \x01(\v2\x17.parley.log.v1.UserHomeR\ftakeOverUser\x128\n" +
+	"\x0etake_over_user\x18\xd1\x05 \x01(\v2\x17.parley.log.v1.UserHomeR\ftakeOverUser\x12B\n" +
+	"\rremove_region\x18\xb6\a \x01(\v2\x1c.parley.log.v1.RemovedRegionR\fremoveRegion\x12G\n" +
+	"\x0fmove_invitation\x18\xb7\a \x01(\v2\x1d.parley.log.v1.InvitationMoveR\x0emoveInvitation\x128\n" +
 	"\n" +
 	"mail_quota\x18\x8a\x05 \x01(\v2\x18.parley.log.v1.MailQuotaR\tmailQuota\x12+\n" +
 	"\x05joins\x18\xa0\x06 \x01(\v2\x14.parley.log.v1.JoinsR\x05joins\x12\x1d\n" +
@@ -5677,7 +5882,13 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x06active\x18\x02 \x01(\bR\x06active\x12\x12\n" +
 	"\x04held\x18\x03 \x01(\bR\x04held\x12\x14\n" +
 	"\x05since\x18\x04 \x01(\x03R\x05since\x12\x18\n" +
-	"\aremoved\x18\x05 \x01(\bR\aremoved\"\x81\x01\n" +
+	"\aremoved\x18\x05 \x01(\bR\aremoved\"_\n" +
+	"\rRemovedRegion\x12\x16\n" +
+	"\x06region\x18\x01 \x01(\tR\x06region\x12\x1e\n" +
+	"\n" +
+	"reconciled\x18\x02 \x01(\bR\n" +
+	"reconciled\x12\x16\n" +
+	"\x06forget\x18\x03 \x01(\bR\x06forget\"\x81\x01\n" +
 	"\x0eReaderPosition\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x10\n" +
 	"\x03row\x18\x02 \x01(\x04R\x03row\x12\x1f\n" +
@@ -5815,7 +6026,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x03put\x18\x01 \x03(\v2\x15.parley.log.v1.NoticeR\x03put\x12-\n" +
 	"\x06remove\x18\x02 \x03(\v2\x15.parley.log.v1.NoticeR\x06remove\x12'\n" +
 	"\x03add\x18\x03 \x03(\v2\x15.parley.log.v1.NoticeR\x03add\x12-\n" +
-	"\x06mailed\x18\x04 \x03(\v2\x15.parley.log.v1.NoticeR\x06mailed\"\x8a\x01\n" +
+	"\x06mailed\x18\x04 \x03(\v2\x15.parley.log.v1.NoticeR\x06mailed\"\xf0\x01\n" +
 	"\n" +
 	"Invitation\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
@@ -5823,7 +6034,18 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x02by\x18\x03 \x01(\tR\x02by\x12\x12\n" +
 	"\x04uses\x18\x04 \x01(\rR\x04uses\x12\x12\n" +
 	"\x04used\x18\x05 \x01(\rR\x04used\x12\x18\n" +
-	"\aexpires\x18\x06 \x01(\x03R\aexpires\"d\n" +
+	"\aexpires\x18\x06 \x01(\x03R\aexpires\x12\x1a\n" +
+	"\bmoved_to\x18\xb6\a \x01(\tR\amovedTo\x12\x15\n" +
+	"\x05moves\x18\xb7\a \x01(\rR\x05moves\x12\x18\n" +
+	"\amade_in\x18\xb8\a \x01(\tR\x06madeIn\x12\x17\n" +
+	"\x06joined\x18\xb9\a \x01(\x03R\x06joined\"\x85\x01\n" +
+	"\x0eInvitationMove\x129\n" +
+	"\n" +
+	"invitation\x18\x01 \x01(\v2\x19.parley.log.v1.InvitationR\n" +
+	"invitation\x12\x0e\n" +
+	"\x02to\x18\x02 \x01(\tR\x02to\x12\x14\n" +
+	"\x05adopt\x18\x03 \x01(\bR\x05adopt\x12\x12\n" +
+	"\x04done\x18\x04 \x01(\bR\x04done\"d\n" +
 	"\x05Joins\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06secret\x18\x02 \x01(\tR\x06secret\x12/\n" +
@@ -5841,10 +6063,11 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x04upto\x18\x04 \x01(\x04R\x04upto\x124\n" +
 	"\x05items\x18\x05 \x03(\v2\x1e.parley.log.v1.ReplicationItemR\x05items\x12E\n" +
 	"\x0ereconciliation\x18\x06 \x01(\v2\x1d.parley.log.v1.ReconciliationR\x0ereconciliation\x12\x1b\n" +
-	"\bdatabase\x18\xe1\x01 \x01(\bR\bdatabase\";\n" +
+	"\bdatabase\x18\xe1\x01 \x01(\bR\bdatabase\"c\n" +
 	"\x0eReconciliation\x12\x12\n" +
 	"\x04done\x18\x01 \x01(\bR\x04done\x12\x15\n" +
-	"\x05zones\x18\xe8\a \x03(\tR\x05zones\"\x8f\x03\n" +
+	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12&\n" +
+	"\x0ekeeps_position\x18\xb6\a \x01(\bR\rkeepsPosition\"\x8f\x03\n" +
 	"\x0fReplicationItem\x12*\n" +
 	"\x05event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\x05event\x12?\n" +
 	"\bsnapshot\x18\x02 \x01(\v2#.parley.log.v1.ConversationSnapshotR\bsnapshot\x12\"\n" +
@@ -5905,7 +6128,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"duplicates\x18\x06 \x03(\v2\x12.parley.log.v1.PosR\n" +
 	"duplicates\x12\x18\n" +
-	"\adeleted\x18\a \x01(\bR\adeleted\"\x86\x04\n" +
+	"\adeleted\x18\a \x01(\bR\adeleted\"\xce\x04\n" +
 	"\x04Meta\x12\x18\n" +
 	"\aapplied\x18\x01 \x01(\x04R\aapplied\x12\x12\n" +
 	"\x04rows\x18\x02 \x01(\x04R\x04rows\x126\n" +
@@ -5919,7 +6142,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x0fcompacted_bytes\x183 \x01(\x04R\x0ecompactedBytes\x123\n" +
 	"\boutcomes\x18< \x01(\v2\x17.parley.log.v1.OutcomesR\boutcomes\x12\x1d\n" +
 	"\tunindexed\x18\xfc\x02 \x01(\fR\tunindexed\x12%\n" +
-	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12$\n" +
+	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12F\n" +
+	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\x12$\n" +
 	"\rlast_deletion\x18\xd2\x06 \x01(\x04R\flastDeletion\x122\n" +
 	"\x15last_row_with_content\x18\xd3\x06 \x01(\x04R\x12lastRowWithContent\"m\n" +
 	"\fLinkPosition\x12\x16\n" +
@@ -5973,7 +6197,7 @@ func file_region_commitlog_logpb_log_proto_rawDescGZIP() []byte {
 	return file_region_commitlog_logpb_log_proto_rawDescData
 }
 
-var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 57)
+var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 59)
 var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*Event)(nil),                // 0: parley.log.v1.Event
 	(*File)(nil),                 // 1: parley.log.v1.File
@@ -5999,45 +6223,47 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*PrepareMove)(nil),          // 21: parley.log.v1.PrepareMove
 	(*Moving)(nil),               // 22: parley.log.v1.Moving
 	(*Failover)(nil),             // 23: parley.log.v1.Failover
-	(*ReaderPosition)(nil),       // 24: parley.log.v1.ReaderPosition
-	(*ExportPosition)(nil),       // 25: parley.log.v1.ExportPosition
-	(*EraseEvents)(nil),          // 26: parley.log.v1.EraseEvents
-	(*Backfill)(nil),             // 27: parley.log.v1.Backfill
-	(*DropReplica)(nil),          // 28: parley.log.v1.DropReplica
-	(*TrimContent)(nil),          // 29: parley.log.v1.TrimContent
-	(*ConversationChange)(nil),   // 30: parley.log.v1.ConversationChange
-	(*UserHome)(nil),             // 31: parley.log.v1.UserHome
-	(*Profile)(nil),              // 32: parley.log.v1.Profile
-	(*NotificationSettings)(nil), // 33: parley.log.v1.NotificationSettings
-	(*EmailCode)(nil),            // 34: parley.log.v1.EmailCode
-	(*MailQuota)(nil),            // 35: parley.log.v1.MailQuota
-	(*PushSubscription)(nil),     // 36: parley.log.v1.PushSubscription
-	(*QuietHours)(nil),           // 37: parley.log.v1.QuietHours
-	(*NotificationChange)(nil),   // 38: parley.log.v1.NotificationChange
-	(*Notice)(nil),               // 39: parley.log.v1.Notice
-	(*Notices)(nil),              // 40: parley.log.v1.Notices
-	(*Invitation)(nil),           // 41: parley.log.v1.Invitation
-	(*Joins)(nil),                // 42: parley.log.v1.Joins
-	(*InvitationChange)(nil),     // 43: parley.log.v1.InvitationChange
-	(*ReplicationBatch)(nil),     // 44: parley.log.v1.ReplicationBatch
-	(*Reconciliation)(nil),       // 45: parley.log.v1.Reconciliation
-	(*ReplicationItem)(nil),      // 46: parley.log.v1.ReplicationItem
-	(*LostEvents)(nil),           // 47: parley.log.v1.LostEvents
-	(*Conversation)(nil),         // 48: parley.log.v1.Conversation
-	(*Thread)(nil),               // 49: parley.log.v1.Thread
-	(*EventRef)(nil),             // 50: parley.log.v1.EventRef
-	(*Replica)(nil),              // 51: parley.log.v1.Replica
-	(*IdempotencyKey)(nil),       // 52: parley.log.v1.IdempotencyKey
-	(*Meta)(nil),                 // 53: parley.log.v1.Meta
-	(*LinkPosition)(nil),         // 54: parley.log.v1.LinkPosition
-	(*Row)(nil),                  // 55: parley.log.v1.Row
-	(*ConversationInfo)(nil),     // 56: parley.log.v1.ConversationInfo
-	(*Zone)(nil),                 // 57: parley.log.v1.Zone
-	(*FieldStamps)(nil),          // 58: parley.log.v1.FieldStamps
-	(*Measurements)(nil),         // 59: parley.log.v1.Measurements
-	(*Binding)(nil),              // 60: parley.log.v1.Binding
-	(*Account)(nil),              // 61: parley.log.v1.Account
-	(*DeliveryTrace)(nil),        // 62: parley.log.v1.DeliveryTrace
+	(*RemovedRegion)(nil),        // 24: parley.log.v1.RemovedRegion
+	(*ReaderPosition)(nil),       // 25: parley.log.v1.ReaderPosition
+	(*ExportPosition)(nil),       // 26: parley.log.v1.ExportPosition
+	(*EraseEvents)(nil),          // 27: parley.log.v1.EraseEvents
+	(*Backfill)(nil),             // 28: parley.log.v1.Backfill
+	(*DropReplica)(nil),          // 29: parley.log.v1.DropReplica
+	(*TrimContent)(nil),          // 30: parley.log.v1.TrimContent
+	(*ConversationChange)(nil),   // 31: parley.log.v1.ConversationChange
+	(*UserHome)(nil),             // 32: parley.log.v1.UserHome
+	(*Profile)(nil),              // 33: parley.log.v1.Profile
+	(*NotificationSettings)(nil), // 34: parley.log.v1.NotificationSettings
+	(*EmailCode)(nil),            // 35: parley.log.v1.EmailCode
+	(*MailQuota)(nil),            // 36: parley.log.v1.MailQuota
+	(*PushSubscription)(nil),     // 37: parley.log.v1.PushSubscription
+	(*QuietHours)(nil),           // 38: parley.log.v1.QuietHours
+	(*NotificationChange)(nil),   // 39: parley.log.v1.NotificationChange
+	(*Notice)(nil),               // 40: parley.log.v1.Notice
+	(*Notices)(nil),              // 41: parley.log.v1.Notices
+	(*Invitation)(nil),           // 42: parley.log.v1.Invitation
+	(*InvitationMove)(nil),       // 43: parley.log.v1.InvitationMove
+	(*Joins)(nil),                // 44: parley.log.v1.Joins
+	(*InvitationChange)(nil),     // 45: parley.log.v1.InvitationChange
+	(*ReplicationBatch)(nil),     // 46: parley.log.v1.ReplicationBatch
+	(*Reconciliation)(nil),       // 47: parley.log.v1.Reconciliation
+	(*ReplicationItem)(nil),      // 48: parley.log.v1.ReplicationItem
+	(*LostEvents)(nil),           // 49: parley.log.v1.LostEvents
+	(*Conversation)(nil),         // 50: parley.log.v1.Conversation
+	(*Thread)(nil),               // 51: parley.log.v1.Thread
+	(*EventRef)(nil),             // 52: parley.log.v1.EventRef
+	(*Replica)(nil),              // 53: parley.log.v1.Replica
+	(*IdempotencyKey)(nil),       // 54: parley.log.v1.IdempotencyKey
+	(*Meta)(nil),                 // 55: parley.log.v1.Meta
+	(*LinkPosition)(nil),         // 56: parley.log.v1.LinkPosition
+	(*Row)(nil),                  // 57: parley.log.v1.Row
+	(*ConversationInfo)(nil),     // 58: parley.log.v1.ConversationInfo
+	(*Zone)(nil),                 // 59: parley.log.v1.Zone
+	(*FieldStamps)(nil),          // 60: parley.log.v1.FieldStamps
+	(*Measurements)(nil),         // 61: parley.log.v1.Measurements
+	(*Binding)(nil),              // 62: parley.log.v1.Binding
+	(*Account)(nil),              // 63: parley.log.v1.Account
+	(*DeliveryTrace)(nil),        // 64: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	3,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
@@ -6051,117 +6277,122 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	9,   // 8: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
 	8,   // 9: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
 	7,   // 10: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
-	57,  // 11: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
+	59,  // 11: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
 	4,   // 12: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
 	4,   // 13: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
 	12,  // 14: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
 	4,   // 15: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	58,  // 16: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	60,  // 16: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
 	14,  // 17: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
 	15,  // 18: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
-	44,  // 19: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
-	0,   // 20: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
-	30,  // 21: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
-	30,  // 22: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
-	30,  // 23: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
-	30,  // 24: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
-	31,  // 25: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
-	11,  // 26: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
-	29,  // 27: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
-	31,  // 28: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
-	27,  // 29: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
-	28,  // 30: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
-	26,  // 31: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	59,  // 32: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	16,  // 33: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	60,  // 34: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	60,  // 35: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	11,  // 36: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
-	30,  // 37: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	20,  // 38: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	24,  // 39: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
-	21,  // 40: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
-	22,  // 41: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
-	23,  // 42: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	61,  // 43: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
-	17,  // 44: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
-	25,  // 45: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	32,  // 46: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	43,  // 47: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	38,  // 48: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	40,  // 49: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	31,  // 50: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	35,  // 51: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	42,  // 52: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	31,  // 53: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	31,  // 54: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	4,   // 55: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	8,   // 56: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	4,   // 57: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	0,   // 58: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	4,   // 59: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	3,   // 60: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	4,   // 61: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	57,  // 62: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	16,  // 63: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	32,  // 64: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	60,  // 65: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	33,  // 66: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	17,  // 67: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	61,  // 68: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	40,  // 69: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	58,  // 70: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	36,  // 71: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	37,  // 72: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	34,  // 73: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	58,  // 74: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	36,  // 75: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	37,  // 76: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	34,  // 77: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	4,   // 78: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	4,   // 79: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	4,   // 80: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	39,  // 81: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	39,  // 82: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	39,  // 83: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	39,  // 84: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	3,   // 85: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	41,  // 86: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 87: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	46,  // 88: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	45,  // 89: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 90: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	6,   // 91: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	47,  // 92: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	11,  // 93: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	62,  // 94: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	31,  // 95: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	4,   // 96: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	4,   // 97: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	4,   // 98: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	51,  // 99: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	50,  // 100: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	10,  // 101: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	8,   // 102: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	57,  // 103: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	4,   // 104: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	14,  // 105: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	19,  // 106: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	56,  // 107: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	6,   // 108: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	11,  // 109: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	62,  // 110: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	31,  // 111: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	11,  // 112: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	4,   // 113: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	3,   // 114: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	11,  // 115: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	57,  // 116: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	117, // [117:117] is the sub-list for method output_type
-	117, // [117:117] is the sub-list for method input_type
-	117, // [117:117] is the sub-list for extension type_name
-	117, // [117:117] is the sub-list for extension extendee
-	0,   // [0:117] is the sub-list for field type_name
+	46,  // 19: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
+	24,  // 20: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	0,   // 21: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
+	31,  // 22: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
+	31,  // 23: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
+	31,  // 24: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
+	31,  // 25: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
+	32,  // 26: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
+	11,  // 27: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
+	30,  // 28: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
+	32,  // 29: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
+	28,  // 30: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
+	29,  // 31: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
+	27,  // 32: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
+	61,  // 33: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	16,  // 34: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
+	62,  // 35: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	62,  // 36: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	11,  // 37: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
+	31,  // 38: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	20,  // 39: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
+	25,  // 40: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	21,  // 41: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
+	22,  // 42: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
+	23,  // 43: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
+	63,  // 44: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	17,  // 45: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
+	26,  // 46: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	33,  // 47: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	45,  // 48: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	39,  // 49: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	41,  // 50: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	32,  // 51: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	24,  // 52: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
+	43,  // 53: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	36,  // 54: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	44,  // 55: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	32,  // 56: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	32,  // 57: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	4,   // 58: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	8,   // 59: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	4,   // 60: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	0,   // 61: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	4,   // 62: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	3,   // 63: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	4,   // 64: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	59,  // 65: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	16,  // 66: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	33,  // 67: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	62,  // 68: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	34,  // 69: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	17,  // 70: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	63,  // 71: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	41,  // 72: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	60,  // 73: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	37,  // 74: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	38,  // 75: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	35,  // 76: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	60,  // 77: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	37,  // 78: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	38,  // 79: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	35,  // 80: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	4,   // 81: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	4,   // 82: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	4,   // 83: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	40,  // 84: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	40,  // 85: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	40,  // 86: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	40,  // 87: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	42,  // 88: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 89: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	42,  // 90: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 91: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	48,  // 92: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	47,  // 93: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 94: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	6,   // 95: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	49,  // 96: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	11,  // 97: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	64,  // 98: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	32,  // 99: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	4,   // 100: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	4,   // 101: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	4,   // 102: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	53,  // 103: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	52,  // 104: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	10,  // 105: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	8,   // 106: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	59,  // 107: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	4,   // 108: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	14,  // 109: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	19,  // 110: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	24,  // 111: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	58,  // 112: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	6,   // 113: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	11,  // 114: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	64,  // 115: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	32,  // 116: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	11,  // 117: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	4,   // 118: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	3,   // 119: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	11,  // 120: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	59,  // 121: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	122, // [122:122] is the sub-list for method output_type
+	122, // [122:122] is the sub-list for method input_type
+	122, // [122:122] is the sub-list for extension type_name
+	122, // [122:122] is the sub-list for extension extendee
+	0,   // [0:122] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -6174,14 +6405,14 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_fields_proto_init()
 	file_region_commitlog_logpb_measurements_proto_init()
 	file_region_commitlog_logpb_zone_proto_init()
-	file_region_commitlog_logpb_log_proto_msgTypes[38].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[39].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_log_proto_rawDesc), len(file_region_commitlog_logpb_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   57,
+			NumMessages:   59,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

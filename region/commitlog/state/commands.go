@@ -42,6 +42,8 @@ var commands = []command{
 	field(3, (*logpb.Command).GetTakeOverUser, (*txn).takeOverUser),
 	field(3, (*logpb.Command).GetMailQuota, (*txn).countMail),
 	field(4, (*logpb.Command).GetJoins, (*txn).joinTogether),
+	field(VersionRemoval, (*logpb.Command).GetRemoveRegion, (*txn).removeRegion),
+	field(VersionRemoval, (*logpb.Command).GetMoveInvitation, (*txn).moveInvitation),
 	field(VersionBindings, (*logpb.Command).GetClaimAccount, (*txn).claimAccount),
 	field(VersionBindings, (*logpb.Command).GetSetBinding, (*txn).setBinding),
 }

@@ -7,9 +7,10 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// An invitation lets users join a room. It exists only in the region that made it, which counts the users who join, so
-// their number is exact. It ends when it expires, is used up or withdrawn, and when its maker leaves the room or is
-// deactivated. All regions record its uses and its end: see spent_invitations.go.
+// An invitation lets users join a room. It exists only in one region, which counts the users who join, so their number
+// is exact: the region that made it, or the one to which it has moved with its maker. It ends when it expires, is used
+// up or withdrawn, and when its maker leaves the room or is deactivated. All regions record its uses and its end: see
+// spent_invitations.go.
 
 const (
 	// maxInvitations is how many invitations to a room a region has.
@@ -99,6 +100,9 @@ func (t *txn) makeInvitation(conv event.Conv, x *logpb.Invitation) (Result, erro
 			valid++
 			continue
 		}
+		if old.GetMovedTo() != "" && old.GetExpires() > t.now {
+			continue // it leads to the region that has it now
+		}
 		if err := t.delete(invitationKey(conv, old.GetSecret())); err != nil {
 			return Result{}, err
 		}
@@ -129,7 +133,7 @@ func (t *txn) endInvitations(c *conversation, maker string) error {
 // caller checks HasEnded for each user who joins, and writes the join with the maker as its sender.
 func (t *txn) backedInvitation(conv event.Conv, secret string) (*logpb.Invitation, *conversation, error) {
 	x := &logpb.Invitation{}
-	if exists, err := t.get(invitationKey(conv, secret), x); err != nil || !exists {
+	if exists, err := t.get(invitationKey(conv, secret), x); err != nil || !exists || x.GetMovedTo() != "" {
 		return nil, nil, err
 	}
 	c, maker, err := t.memberOf(conv, x.GetBy())
@@ -211,6 +215,9 @@ func (t *txn) withdrawInvitation(conv event.Conv, secret, by string) (Result, er
 	exists, err := t.get(invitationKey(conv, secret), &x)
 	if err != nil || !exists {
 		return Result{}, err // withdrawn already
+	}
+	if x.GetMovedTo() != "" {
+		return refuse(NotFound, "token: the invitation has moved to %s", x.GetMovedTo()), nil
 	}
 	if x.GetBy() != by && member.GetRole() != event.RoleOwner {
 		return refuse(Forbidden, "token: only its maker or an owner of the room may withdraw an invitation"), nil

@@ -178,13 +178,14 @@ func (t *txn) applyReconciliation(from string, batch *logpb.ReplicationBatch) (R
 	if err != nil {
 		return Result{}, err
 	}
-	if isReadable(p, batch.GetOrigin()) && !t.haveZonesChanged(p, batch.GetReconciliation()) {
+	keepsPosition := t.keepsPosition(batch)
+	if isReadable(p, batch.GetOrigin()) && !keepsPosition && !t.haveZonesChanged(p, batch.GetReconciliation()) {
 		return refuse(WrongPosition, "the log continues from row %d of %s: no reconciliation is needed", p.GetRow(), batch.GetOrigin()), nil
 	}
 	if refusal, err := t.writeItems(from, batch); refusal != nil || err != nil {
 		return Result{Refusal: refusal}, err
 	}
-	if err := t.forwardHeads(from, batch.GetItems()); err != nil || !batch.GetReconciliation().GetDone() {
+	if err := t.forwardHeads(from, batch.GetItems()); err != nil || keepsPosition || !batch.GetReconciliation().GetDone() {
 		return Result{}, err
 	}
 	if p.GetOrigin() != "" && p.GetOrigin() != batch.GetOrigin() && (t.version < 3 || !SameLog(p.GetOrigin(), batch.GetOrigin())) {
@@ -198,6 +199,12 @@ func (t *txn) applyReconciliation(from string, batch *logpb.ReplicationBatch) (R
 		p.Zones = batch.GetReconciliation().GetZones()
 	}
 	return Result{}, t.put(linkKey(from), p)
+}
+
+// keepsPosition reports whether a batch is from a reconciliation that runs while the link reads on. It fetches what the
+// other region has read from a third one that is lost.
+func (t *txn) keepsPosition(batch *logpb.ReplicationBatch) bool {
+	return t.version >= VersionRemoval && batch.GetReconciliation().GetKeepsPosition()
 }
 
 // restoreFromDatabase writes what the region's database holds of a lost log. It skips what the log has already. The

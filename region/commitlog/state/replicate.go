@@ -43,6 +43,7 @@ func (t *txn) replicate(batch *logpb.ReplicationBatch) (Result, error) {
 // writeItems writes all items or none.
 func (t *txn) writeItems(from string, batch *logpb.ReplicationBatch) (*Refusal, error) {
 	p := itemPlan{t: t, from: from, reconciling: batch.GetReconciliation() != nil || batch.GetDatabase(), heads: make(map[event.Conv]event.Cursor)}
+	p.keepsPosition = t.keepsPosition(batch)
 	if refusal, err := p.planItems(batch.GetItems()); refusal != nil || err != nil {
 		return refusal, err
 	}
@@ -61,6 +62,8 @@ type itemPlan struct {
 	reconciling bool                        // the items are from a reconciliation: missing events are fetched afterwards
 	heads       map[event.Conv]event.Cursor // the heads of conversations after the planned changes
 	changes     []func() error              // one for each item that changes something; they run when all items are accepted
+
+	keepsPosition bool // see txn.keepsPosition
 }
 
 // planItems plans all items. It does not change the state.
@@ -152,7 +155,7 @@ func (p *itemPlan) planSnapshot(snapshot *logpb.ConversationSnapshot) (*Refusal,
 		return p.refuseMissing(id, nil)
 	case !known && p.reconciling && !needsReplica(snapshot, p.t.s.region):
 		return nil, nil // this region needs no replica, and has never had one
-	case !known && p.reconciling:
+	case !known && p.startsEmpty(snapshot):
 		p.heads[id] = nil
 	case !known:
 		p.heads[id] = want
@@ -173,8 +176,14 @@ func (p *itemPlan) applySnapshot(conv event.Conv, snapshot *logpb.ConversationSn
 	case c != nil:
 		return p.t.mergeSnapshot(p.from, c, snapshot)
 	default:
-		return p.t.startReplica(p.from, conv, snapshot, p.reconciling)
+		return p.t.startReplica(p.from, conv, snapshot, p.startsEmpty(snapshot))
 	}
+}
+
+// startsEmpty reports whether all events of a new replica are fetched. If the sender would have to read some of them
+// from a lost region, the replica starts at the heads instead: that region may come back.
+func (p *itemPlan) startsEmpty(snapshot *logpb.ConversationSnapshot) bool {
+	return p.reconciling && (!p.keepsPosition || snapshot.GetComplete())
 }
 
 // needsReplica reports whether a member in the snapshot needs a replica in region.

@@ -34,7 +34,7 @@ func invitationRevocation(x *logpb.Invitation, uses uint32) *logpb.Revocation {
 
 // spendInvitation revokes the first uses of an invitation in all regions.
 func (t *txn) spendInvitation(x *logpb.Invitation, uses uint32) error {
-	if t.version < versionGrants || x.GetExpires() <= t.now {
+	if t.version < versionGrants || x.GetExpires() <= t.now || uses == 0 { // one that has moved has no uses here
 		return nil
 	}
 	return t.addRevocation(invitationRevocation(x, uses))

@@ -25,6 +25,82 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+type HeardRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Region        string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"` // the region that asks
+	Shard         uint32                 `protobuf:"varint,2,opt,name=shard,proto3" json:"shard,omitempty"`
+	Shards        uint32                 `protobuf:"varint,3,opt,name=shards,proto3" json:"shards,omitempty"`
+	Lost          string                 `protobuf:"bytes,4,opt,name=lost,proto3" json:"lost,omitempty"`
+	SilentMs      int64                  `protobuf:"varint,5,opt,name=silent_ms,json=silentMs,proto3" json:"silent_ms,omitempty"` // without a failover, how long it must not have answered
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HeardRequest) Reset() {
+	*x = HeardRequest{}
+	mi := &file_region_link_linkpb_link_proto_msgTypes[0]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HeardRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HeardRequest) ProtoMessage() {}
+
+func (x *HeardRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_region_link_linkpb_link_proto_msgTypes[0]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HeardRequest.ProtoReflect.Descriptor instead.
+func (*HeardRequest) Descriptor() ([]byte, []int) {
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{0}
+}
+
+func (x *HeardRequest) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+func (x *HeardRequest) GetShard() uint32 {
+	if x != nil {
+		return x.Shard
+	}
+	return 0
+}
+
+func (x *HeardRequest) GetShards() uint32 {
+	if x != nil {
+		return x.Shards
+	}
+	return 0
+}
+
+func (x *HeardRequest) GetLost() string {
+	if x != nil {
+		return x.Lost
+	}
+	return ""
+}
+
+func (x *HeardRequest) GetSilentMs() int64 {
+	if x != nil {
+		return x.SilentMs
+	}
+	return 0
+}
+
 type InviteRequest struct {
 	state         protoimpl.MessageState  `protogen:"open.v1"`
 	Change        *logpb.InvitationChange `protobuf:"bytes,1,opt,name=change,proto3" json:"change,omitempty"`
@@ -35,7 +111,7 @@ type InviteRequest struct {
 
 func (x *InviteRequest) Reset() {
 	*x = InviteRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[0]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -47,7 +123,7 @@ func (x *InviteRequest) String() string {
 func (*InviteRequest) ProtoMessage() {}
 
 func (x *InviteRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[0]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -60,7 +136,7 @@ func (x *InviteRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteRequest.ProtoReflect.Descriptor instead.
 func (*InviteRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{0}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{1}
 }
 
 func (x *InviteRequest) GetChange() *logpb.InvitationChange {
@@ -88,7 +164,7 @@ type InviteReply struct {
 
 func (x *InviteReply) Reset() {
 	*x = InviteReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[1]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -100,7 +176,7 @@ func (x *InviteReply) String() string {
 func (*InviteReply) ProtoMessage() {}
 
 func (x *InviteReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[1]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -113,7 +189,7 @@ func (x *InviteReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteReply.ProtoReflect.Descriptor instead.
 func (*InviteReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{1}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *InviteReply) GetInvitations() []*logpb.Invitation {
@@ -151,7 +227,7 @@ type ReadRequest struct {
 
 func (x *ReadRequest) Reset() {
 	*x = ReadRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[2]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -163,7 +239,7 @@ func (x *ReadRequest) String() string {
 func (*ReadRequest) ProtoMessage() {}
 
 func (x *ReadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[2]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -176,7 +252,7 @@ func (x *ReadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadRequest.ProtoReflect.Descriptor instead.
 func (*ReadRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{2}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *ReadRequest) GetRegion() string {
@@ -234,7 +310,7 @@ type Rows struct {
 
 func (x *Rows) Reset() {
 	*x = Rows{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[3]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -246,7 +322,7 @@ func (x *Rows) String() string {
 func (*Rows) ProtoMessage() {}
 
 func (x *Rows) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[3]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -259,7 +335,7 @@ func (x *Rows) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rows.ProtoReflect.Descriptor instead.
 func (*Rows) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{3}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Rows) GetOrigin() string {
@@ -309,7 +385,7 @@ type ClockSample struct {
 
 func (x *ClockSample) Reset() {
 	*x = ClockSample{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[4]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -321,7 +397,7 @@ func (x *ClockSample) String() string {
 func (*ClockSample) ProtoMessage() {}
 
 func (x *ClockSample) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[4]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -334,7 +410,7 @@ func (x *ClockSample) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockSample.ProtoReflect.Descriptor instead.
 func (*ClockSample) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{4}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *ClockSample) GetNode() string {
@@ -371,7 +447,7 @@ type ReachedRequest struct {
 
 func (x *ReachedRequest) Reset() {
 	*x = ReachedRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[5]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -383,7 +459,7 @@ func (x *ReachedRequest) String() string {
 func (*ReachedRequest) ProtoMessage() {}
 
 func (x *ReachedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[5]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -396,7 +472,7 @@ func (x *ReachedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReachedRequest.ProtoReflect.Descriptor instead.
 func (*ReachedRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{5}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *ReachedRequest) GetRegion() string {
@@ -442,7 +518,7 @@ type ReachedReply struct {
 
 func (x *ReachedReply) Reset() {
 	*x = ReachedReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[6]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -454,7 +530,7 @@ func (x *ReachedReply) String() string {
 func (*ReachedReply) ProtoMessage() {}
 
 func (x *ReachedReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[6]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -467,7 +543,7 @@ func (x *ReachedReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReachedReply.ProtoReflect.Descriptor instead.
 func (*ReachedReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{6}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{7}
 }
 
 type CompareRequest struct {
@@ -475,6 +551,7 @@ type CompareRequest struct {
 	Region        string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"` // the reader's region
 	Shard         uint32                 `protobuf:"varint,2,opt,name=shard,proto3" json:"shard,omitempty"`
 	Shards        uint32                 `protobuf:"varint,3,opt,name=shards,proto3" json:"shards,omitempty"`
+	Lost          string                 `protobuf:"bytes,950,opt,name=lost,proto3" json:"lost,omitempty"`          // the reader keeps its position, and needs only what this lost region may have written
 	Origin        *string                `protobuf:"bytes,50,opt,name=origin,proto3,oneof" json:"origin,omitempty"` // of the reader's position, or empty; unset in earlier versions
 	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`       // as in ReadRequest
 	unknownFields protoimpl.UnknownFields
@@ -483,7 +560,7 @@ type CompareRequest struct {
 
 func (x *CompareRequest) Reset() {
 	*x = CompareRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[7]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -495,7 +572,7 @@ func (x *CompareRequest) String() string {
 func (*CompareRequest) ProtoMessage() {}
 
 func (x *CompareRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[7]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -508,7 +585,7 @@ func (x *CompareRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompareRequest.ProtoReflect.Descriptor instead.
 func (*CompareRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{7}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *CompareRequest) GetRegion() string {
@@ -530,6 +607,13 @@ func (x *CompareRequest) GetShards() uint32 {
 		return x.Shards
 	}
 	return 0
+}
+
+func (x *CompareRequest) GetLost() string {
+	if x != nil {
+		return x.Lost
+	}
+	return ""
 }
 
 func (x *CompareRequest) GetOrigin() string {
@@ -558,7 +642,7 @@ type ReconcileBatch struct {
 
 func (x *ReconcileBatch) Reset() {
 	*x = ReconcileBatch{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[8]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -570,7 +654,7 @@ func (x *ReconcileBatch) String() string {
 func (*ReconcileBatch) ProtoMessage() {}
 
 func (x *ReconcileBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[8]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -583,7 +667,7 @@ func (x *ReconcileBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconcileBatch.ProtoReflect.Descriptor instead.
 func (*ReconcileBatch) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{8}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *ReconcileBatch) GetOrigin() string {
@@ -618,7 +702,7 @@ type GreetRequest struct {
 
 func (x *GreetRequest) Reset() {
 	*x = GreetRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[9]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -630,7 +714,7 @@ func (x *GreetRequest) String() string {
 func (*GreetRequest) ProtoMessage() {}
 
 func (x *GreetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[9]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -643,7 +727,7 @@ func (x *GreetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GreetRequest.ProtoReflect.Descriptor instead.
 func (*GreetRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{9}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *GreetRequest) GetLastRows() bool {
@@ -686,7 +770,7 @@ type GreetReply struct {
 
 func (x *GreetReply) Reset() {
 	*x = GreetReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[10]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -698,7 +782,7 @@ func (x *GreetReply) String() string {
 func (*GreetReply) ProtoMessage() {}
 
 func (x *GreetReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[10]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -711,7 +795,7 @@ func (x *GreetReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GreetReply.ProtoReflect.Descriptor instead.
 func (*GreetReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{10}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *GreetReply) GetRegion() string {
@@ -802,7 +886,7 @@ type ReachableRegion struct {
 
 func (x *ReachableRegion) Reset() {
 	*x = ReachableRegion{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[11]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -814,7 +898,7 @@ func (x *ReachableRegion) String() string {
 func (*ReachableRegion) ProtoMessage() {}
 
 func (x *ReachableRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[11]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -827,7 +911,7 @@ func (x *ReachableRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReachableRegion.ProtoReflect.Descriptor instead.
 func (*ReachableRegion) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{11}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *ReachableRegion) GetRegion() string {
@@ -854,7 +938,7 @@ type HomeRequest struct {
 
 func (x *HomeRequest) Reset() {
 	*x = HomeRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[12]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -866,7 +950,7 @@ func (x *HomeRequest) String() string {
 func (*HomeRequest) ProtoMessage() {}
 
 func (x *HomeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[12]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -879,7 +963,7 @@ func (x *HomeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HomeRequest.ProtoReflect.Descriptor instead.
 func (*HomeRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{12}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *HomeRequest) GetUser() string {
@@ -905,7 +989,7 @@ type HomeReply struct {
 
 func (x *HomeReply) Reset() {
 	*x = HomeReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[13]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -917,7 +1001,7 @@ func (x *HomeReply) String() string {
 func (*HomeReply) ProtoMessage() {}
 
 func (x *HomeReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[13]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -930,7 +1014,7 @@ func (x *HomeReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HomeReply.ProtoReflect.Descriptor instead.
 func (*HomeReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{13}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *HomeReply) GetHome() string {
@@ -967,7 +1051,7 @@ type PageRequest struct {
 
 func (x *PageRequest) Reset() {
 	*x = PageRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[14]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -979,7 +1063,7 @@ func (x *PageRequest) String() string {
 func (*PageRequest) ProtoMessage() {}
 
 func (x *PageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[14]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -992,7 +1076,7 @@ func (x *PageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PageRequest.ProtoReflect.Descriptor instead.
 func (*PageRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{14}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *PageRequest) GetConv() []byte {
@@ -1144,7 +1228,7 @@ type PageReply struct {
 
 func (x *PageReply) Reset() {
 	*x = PageReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[15]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1156,7 +1240,7 @@ func (x *PageReply) String() string {
 func (*PageReply) ProtoMessage() {}
 
 func (x *PageReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[15]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1169,7 +1253,7 @@ func (x *PageReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PageReply.ProtoReflect.Descriptor instead.
 func (*PageReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{15}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *PageReply) GetEvents() []*logpb.Event {
@@ -1239,7 +1323,7 @@ type IntroduceRequest struct {
 
 func (x *IntroduceRequest) Reset() {
 	*x = IntroduceRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1251,7 +1335,7 @@ func (x *IntroduceRequest) String() string {
 func (*IntroduceRequest) ProtoMessage() {}
 
 func (x *IntroduceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1264,7 +1348,7 @@ func (x *IntroduceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IntroduceRequest.ProtoReflect.Descriptor instead.
 func (*IntroduceRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{16}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *IntroduceRequest) GetConv() []byte {
@@ -1298,7 +1382,7 @@ type EraseRequest struct {
 
 func (x *EraseRequest) Reset() {
 	*x = EraseRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[17]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1310,7 +1394,7 @@ func (x *EraseRequest) String() string {
 func (*EraseRequest) ProtoMessage() {}
 
 func (x *EraseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[17]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1323,7 +1407,7 @@ func (x *EraseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseRequest.ProtoReflect.Descriptor instead.
 func (*EraseRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{17}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *EraseRequest) GetUser() string {
@@ -1349,7 +1433,7 @@ type EraseReply struct {
 
 func (x *EraseReply) Reset() {
 	*x = EraseReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[18]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1361,7 +1445,7 @@ func (x *EraseReply) String() string {
 func (*EraseReply) ProtoMessage() {}
 
 func (x *EraseReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[18]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1374,7 +1458,7 @@ func (x *EraseReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseReply.ProtoReflect.Descriptor instead.
 func (*EraseReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{18}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *EraseReply) GetEvents() uint64 {
@@ -1394,7 +1478,7 @@ type ArrivedRequest struct {
 
 func (x *ArrivedRequest) Reset() {
 	*x = ArrivedRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[19]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1406,7 +1490,7 @@ func (x *ArrivedRequest) String() string {
 func (*ArrivedRequest) ProtoMessage() {}
 
 func (x *ArrivedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[19]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1419,7 +1503,7 @@ func (x *ArrivedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArrivedRequest.ProtoReflect.Descriptor instead.
 func (*ArrivedRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{19}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ArrivedRequest) GetUserHome() *logpb.UserHome {
@@ -1447,7 +1531,7 @@ type ArrivedReply struct {
 
 func (x *ArrivedReply) Reset() {
 	*x = ArrivedReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[20]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1459,7 +1543,7 @@ func (x *ArrivedReply) String() string {
 func (*ArrivedReply) ProtoMessage() {}
 
 func (x *ArrivedReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[20]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1472,7 +1556,7 @@ func (x *ArrivedReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArrivedReply.ProtoReflect.Descriptor instead.
 func (*ArrivedReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{20}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ArrivedReply) GetHomeApplied() bool {
@@ -1507,7 +1591,7 @@ type CompleteConversation struct {
 
 func (x *CompleteConversation) Reset() {
 	*x = CompleteConversation{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[21]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1519,7 +1603,7 @@ func (x *CompleteConversation) String() string {
 func (*CompleteConversation) ProtoMessage() {}
 
 func (x *CompleteConversation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[21]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1532,7 +1616,7 @@ func (x *CompleteConversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompleteConversation.ProtoReflect.Descriptor instead.
 func (*CompleteConversation) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{21}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *CompleteConversation) GetConv() []byte {
@@ -1564,7 +1648,7 @@ type RelayedFrames struct {
 
 func (x *RelayedFrames) Reset() {
 	*x = RelayedFrames{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1576,7 +1660,7 @@ func (x *RelayedFrames) String() string {
 func (*RelayedFrames) ProtoMessage() {}
 
 func (x *RelayedFrames) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1589,7 +1673,7 @@ func (x *RelayedFrames) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RelayedFrames.ProtoReflect.Descriptor instead.
 func (*RelayedFrames) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{22}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *RelayedFrames) GetEntryPoint() *EntryPoint {
@@ -1639,7 +1723,7 @@ type EntryPoint struct {
 
 func (x *EntryPoint) Reset() {
 	*x = EntryPoint{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1651,7 +1735,7 @@ func (x *EntryPoint) String() string {
 func (*EntryPoint) ProtoMessage() {}
 
 func (x *EntryPoint) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1664,7 +1748,7 @@ func (x *EntryPoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EntryPoint.ProtoReflect.Descriptor instead.
 func (*EntryPoint) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{23}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *EntryPoint) GetRegion() string {
@@ -1692,7 +1776,13 @@ var File_region_link_linkpb_link_proto protoreflect.FileDescriptor
 
 const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\n" +
-	"\x1dregion/link/linkpb/link.proto\x12\x0eparley.link.v1\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\x1aregion/querypb/query.proto\"\\\n" +
+	"\x1dregion/link/linkpb/link.proto\x12\x0eparley.link.v1\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\x1aregion/querypb/query.proto\"\x85\x01\n" +
+	"\fHeardRequest\x12\x16\n" +
+	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
+	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
+	"\x06shards\x18\x03 \x01(\rR\x06shards\x12\x12\n" +
+	"\x04lost\x18\x04 \x01(\tR\x04lost\x12\x1b\n" +
+	"\tsilent_ms\x18\x05 \x01(\x03R\bsilentMs\"\\\n" +
 	"\rInviteRequest\x127\n" +
 	"\x06change\x18\x01 \x01(\v2\x1f.parley.log.v1.InvitationChangeR\x06change\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\fR\x04conv\"x\n" +
@@ -1723,11 +1813,12 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x06shards\x18\x03 \x01(\rR\x06shards\x12\x16\n" +
 	"\x06origin\x18\x04 \x01(\tR\x06origin\x12\x10\n" +
 	"\x03row\x18\x05 \x01(\x04R\x03row\"\x0e\n" +
-	"\fReachedReply\"\x95\x01\n" +
+	"\fReachedReply\"\xaa\x01\n" +
 	"\x0eCompareRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
-	"\x06shards\x18\x03 \x01(\rR\x06shards\x12\x1b\n" +
+	"\x06shards\x18\x03 \x01(\rR\x06shards\x12\x13\n" +
+	"\x04lost\x18\xb6\a \x01(\tR\x04lost\x12\x1b\n" +
 	"\x06origin\x182 \x01(\tH\x00R\x06origin\x88\x01\x01\x12\x15\n" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zonesB\t\n" +
 	"\a_origin\"p\n" +
@@ -1825,7 +1916,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"EntryPoint\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x12\n" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x19\n" +
-	"\anearest\x18\xe8\x02 \x01(\tR\anearest2\x97\a\n" +
+	"\anearest\x18\xe8\x02 \x01(\tR\anearest2\xe6\b\n" +
 	"\x06Region\x12;\n" +
 	"\x04Read\x12\x1b.parley.link.v1.ReadRequest\x1a\x14.parley.link.v1.Rows0\x01\x12G\n" +
 	"\aReached\x12\x1e.parley.link.v1.ReachedRequest\x1a\x1c.parley.link.v1.ReachedReply\x12K\n" +
@@ -1837,7 +1928,10 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\tIntroduce\x12 .parley.link.v1.IntroduceRequest\x1a#.parley.log.v1.ConversationSnapshot\x12G\n" +
 	"\aArrived\x12\x1e.parley.link.v1.ArrivedRequest\x1a\x1c.parley.link.v1.ArrivedReply\x12A\n" +
 	"\x05Erase\x12\x1c.parley.link.v1.EraseRequest\x1a\x1a.parley.link.v1.EraseReply\x12D\n" +
-	"\x06Invite\x12\x1d.parley.link.v1.InviteRequest\x1a\x1b.parley.link.v1.InviteReply\x12>\n" +
+	"\x06Invite\x12\x1d.parley.link.v1.InviteRequest\x1a\x1b.parley.link.v1.InviteReply\x12B\n" +
+	"\x05Heard\x12\x1c.parley.link.v1.HeardRequest\x1a\x1b.parley.log.v1.LinkPosition\x12H\n" +
+	"\x06Remove\x12\x1f.parley.query.v1.RemovalRequest\x1a\x1d.parley.query.v1.RemovalReply\x12?\n" +
+	"\x05Adopt\x12\x19.parley.log.v1.Invitation\x1a\x1b.parley.link.v1.InviteReply\x12>\n" +
 	"\x06Search\x12\x1c.parley.query.v1.SearchQuery\x1a\x16.parley.query.v1.Found\x12J\n" +
 	"\x06Travel\x12\x1d.parley.link.v1.RelayedFrames\x1a\x1d.parley.link.v1.RelayedFrames(\x010\x01B2Z0github.com/parley-chat/parley/region/link/linkpbb\x06proto3"
 
@@ -1853,91 +1947,101 @@ func file_region_link_linkpb_link_proto_rawDescGZIP() []byte {
 	return file_region_link_linkpb_link_proto_rawDescData
 }
 
-var file_region_link_linkpb_link_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
+var file_region_link_linkpb_link_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
 var file_region_link_linkpb_link_proto_goTypes = []any{
-	(*InviteRequest)(nil),              // 0: parley.link.v1.InviteRequest
-	(*InviteReply)(nil),                // 1: parley.link.v1.InviteReply
-	(*ReadRequest)(nil),                // 2: parley.link.v1.ReadRequest
-	(*Rows)(nil),                       // 3: parley.link.v1.Rows
-	(*ClockSample)(nil),                // 4: parley.link.v1.ClockSample
-	(*ReachedRequest)(nil),             // 5: parley.link.v1.ReachedRequest
-	(*ReachedReply)(nil),               // 6: parley.link.v1.ReachedReply
-	(*CompareRequest)(nil),             // 7: parley.link.v1.CompareRequest
-	(*ReconcileBatch)(nil),             // 8: parley.link.v1.ReconcileBatch
-	(*GreetRequest)(nil),               // 9: parley.link.v1.GreetRequest
-	(*GreetReply)(nil),                 // 10: parley.link.v1.GreetReply
-	(*ReachableRegion)(nil),            // 11: parley.link.v1.ReachableRegion
-	(*HomeRequest)(nil),                // 12: parley.link.v1.HomeRequest
-	(*HomeReply)(nil),                  // 13: parley.link.v1.HomeReply
-	(*PageRequest)(nil),                // 14: parley.link.v1.PageRequest
-	(*PageReply)(nil),                  // 15: parley.link.v1.PageReply
-	(*IntroduceRequest)(nil),           // 16: parley.link.v1.IntroduceRequest
-	(*EraseRequest)(nil),               // 17: parley.link.v1.EraseRequest
-	(*EraseReply)(nil),                 // 18: parley.link.v1.EraseReply
-	(*ArrivedRequest)(nil),             // 19: parley.link.v1.ArrivedRequest
-	(*ArrivedReply)(nil),               // 20: parley.link.v1.ArrivedReply
-	(*CompleteConversation)(nil),       // 21: parley.link.v1.CompleteConversation
-	(*RelayedFrames)(nil),              // 22: parley.link.v1.RelayedFrames
-	(*EntryPoint)(nil),                 // 23: parley.link.v1.EntryPoint
-	(*logpb.InvitationChange)(nil),     // 24: parley.log.v1.InvitationChange
-	(*logpb.Invitation)(nil),           // 25: parley.log.v1.Invitation
-	(*logpb.ReplicationItem)(nil),      // 26: parley.log.v1.ReplicationItem
-	(*logpb.Failover)(nil),             // 27: parley.log.v1.Failover
-	(*logpb.Pos)(nil),                  // 28: parley.log.v1.Pos
-	(*logpb.Event)(nil),                // 29: parley.log.v1.Event
-	(*logpb.UserHome)(nil),             // 30: parley.log.v1.UserHome
-	(*logpb.BindingsQuery)(nil),        // 31: parley.log.v1.BindingsQuery
-	(*querypb.SearchQuery)(nil),        // 32: parley.query.v1.SearchQuery
-	(*logpb.Bindings)(nil),             // 33: parley.log.v1.Bindings
-	(*logpb.ConversationSnapshot)(nil), // 34: parley.log.v1.ConversationSnapshot
-	(*querypb.Found)(nil),              // 35: parley.query.v1.Found
+	(*HeardRequest)(nil),               // 0: parley.link.v1.HeardRequest
+	(*InviteRequest)(nil),              // 1: parley.link.v1.InviteRequest
+	(*InviteReply)(nil),                // 2: parley.link.v1.InviteReply
+	(*ReadRequest)(nil),                // 3: parley.link.v1.ReadRequest
+	(*Rows)(nil),                       // 4: parley.link.v1.Rows
+	(*ClockSample)(nil),                // 5: parley.link.v1.ClockSample
+	(*ReachedRequest)(nil),             // 6: parley.link.v1.ReachedRequest
+	(*ReachedReply)(nil),               // 7: parley.link.v1.ReachedReply
+	(*CompareRequest)(nil),             // 8: parley.link.v1.CompareRequest
+	(*ReconcileBatch)(nil),             // 9: parley.link.v1.ReconcileBatch
+	(*GreetRequest)(nil),               // 10: parley.link.v1.GreetRequest
+	(*GreetReply)(nil),                 // 11: parley.link.v1.GreetReply
+	(*ReachableRegion)(nil),            // 12: parley.link.v1.ReachableRegion
+	(*HomeRequest)(nil),                // 13: parley.link.v1.HomeRequest
+	(*HomeReply)(nil),                  // 14: parley.link.v1.HomeReply
+	(*PageRequest)(nil),                // 15: parley.link.v1.PageRequest
+	(*PageReply)(nil),                  // 16: parley.link.v1.PageReply
+	(*IntroduceRequest)(nil),           // 17: parley.link.v1.IntroduceRequest
+	(*EraseRequest)(nil),               // 18: parley.link.v1.EraseRequest
+	(*EraseReply)(nil),                 // 19: parley.link.v1.EraseReply
+	(*ArrivedRequest)(nil),             // 20: parley.link.v1.ArrivedRequest
+	(*ArrivedReply)(nil),               // 21: parley.link.v1.ArrivedReply
+	(*CompleteConversation)(nil),       // 22: parley.link.v1.CompleteConversation
+	(*RelayedFrames)(nil),              // 23: parley.link.v1.RelayedFrames
+	(*EntryPoint)(nil),                 // 24: parley.link.v1.EntryPoint
+	(*logpb.InvitationChange)(nil),     // 25: parley.log.v1.InvitationChange
+	(*logpb.Invitation)(nil),           // 26: parley.log.v1.Invitation
+	(*logpb.ReplicationItem)(nil),      // 27: parley.log.v1.ReplicationItem
+	(*logpb.Failover)(nil),             // 28: parley.log.v1.Failover
+	(*logpb.Pos)(nil),                  // 29: parley.log.v1.Pos
+	(*logpb.Event)(nil),                // 30: parley.log.v1.Event
+	(*logpb.UserHome)(nil),             // 31: parley.log.v1.UserHome
+	(*logpb.BindingsQuery)(nil),        // 32: parley.log.v1.BindingsQuery
+	(*querypb.RemovalRequest)(nil),     // 33: parley.query.v1.RemovalRequest
+	(*querypb.SearchQuery)(nil),        // 34: parley.query.v1.SearchQuery
+	(*logpb.Bindings)(nil),             // 35: parley.log.v1.Bindings
+	(*logpb.ConversationSnapshot)(nil), // 36: parley.log.v1.ConversationSnapshot
+	(*logpb.LinkPosition)(nil),         // 37: parley.log.v1.LinkPosition
+	(*querypb.RemovalReply)(nil),       // 38: parley.query.v1.RemovalReply
+	(*querypb.Found)(nil),              // 39: parley.query.v1.Found
 }
 var file_region_link_linkpb_link_proto_depIdxs = []int32{
-	24, // 0: parley.link.v1.InviteRequest.change:type_name -> parley.log.v1.InvitationChange
-	25, // 1: parley.link.v1.InviteReply.invitations:type_name -> parley.log.v1.Invitation
-	26, // 2: parley.link.v1.Rows.items:type_name -> parley.log.v1.ReplicationItem
-	4,  // 3: parley.link.v1.Rows.clock:type_name -> parley.link.v1.ClockSample
-	26, // 4: parley.link.v1.ReconcileBatch.items:type_name -> parley.log.v1.ReplicationItem
-	4,  // 5: parley.link.v1.GreetReply.clock:type_name -> parley.link.v1.ClockSample
-	27, // 6: parley.link.v1.GreetReply.failovers:type_name -> parley.log.v1.Failover
-	11, // 7: parley.link.v1.GreetReply.reachable:type_name -> parley.link.v1.ReachableRegion
-	28, // 8: parley.link.v1.PageRequest.after:type_name -> parley.log.v1.Pos
-	28, // 9: parley.link.v1.PageRequest.before:type_name -> parley.log.v1.Pos
-	28, // 10: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
-	28, // 11: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
-	29, // 12: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
-	30, // 13: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
-	21, // 14: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
-	28, // 15: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
-	23, // 16: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
-	2,  // 17: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
-	5,  // 18: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
-	7,  // 19: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
-	9,  // 20: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
-	12, // 21: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
-	31, // 22: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
-	14, // 23: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
-	16, // 24: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
-	19, // 25: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
-	17, // 26: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
-	0,  // 27: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
-	32, // 28: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
-	22, // 29: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
-	3,  // 30: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
-	6,  // 31: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
-	8,  // 32: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
-	10, // 33: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
-	13, // 34: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
-	33, // 35: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
-	15, // 36: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
-	34, // 37: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
-	20, // 38: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
-	18, // 39: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
-	1,  // 40: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
-	35, // 41: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
-	22, // 42: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
-	30, // [30:43] is the sub-list for method output_type
-	17, // [17:30] is the sub-list for method input_type
+	25, // 0: parley.link.v1.InviteRequest.change:type_name -> parley.log.v1.InvitationChange
+	26, // 1: parley.link.v1.InviteReply.invitations:type_name -> parley.log.v1.Invitation
+	27, // 2: parley.link.v1.Rows.items:type_name -> parley.log.v1.ReplicationItem
+	5,  // 3: parley.link.v1.Rows.clock:type_name -> parley.link.v1.ClockSample
+	27, // 4: parley.link.v1.ReconcileBatch.items:type_name -> parley.log.v1.ReplicationItem
+	5,  // 5: parley.link.v1.GreetReply.clock:type_name -> parley.link.v1.ClockSample
+	28, // 6: parley.link.v1.GreetReply.failovers:type_name -> parley.log.v1.Failover
+	12, // 7: parley.link.v1.GreetReply.reachable:type_name -> parley.link.v1.ReachableRegion
+	29, // 8: parley.link.v1.PageRequest.after:type_name -> parley.log.v1.Pos
+	29, // 9: parley.link.v1.PageRequest.before:type_name -> parley.log.v1.Pos
+	29, // 10: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
+	29, // 11: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
+	30, // 12: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
+	31, // 13: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
+	22, // 14: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
+	29, // 15: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
+	24, // 16: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
+	3,  // 17: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
+	6,  // 18: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
+	8,  // 19: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
+	10, // 20: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
+	13, // 21: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
+	32, // 22: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
+	15, // 23: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
+	17, // 24: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
+	20, // 25: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
+	18, // 26: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
+	1,  // 27: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
+	0,  // 28: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
+	33, // 29: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
+	26, // 30: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
+	34, // 31: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
+	23, // 32: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
+	4,  // 33: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
+	7,  // 34: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
+	9,  // 35: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
+	11, // 36: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
+	14, // 37: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
+	35, // 38: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
+	16, // 39: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
+	36, // 40: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
+	21, // 41: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
+	19, // 42: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
+	2,  // 43: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
+	37, // 44: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
+	38, // 45: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
+	2,  // 46: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
+	39, // 47: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
+	23, // 48: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
+	33, // [33:49] is the sub-list for method output_type
+	17, // [17:33] is the sub-list for method input_type
 	17, // [17:17] is the sub-list for extension type_name
 	17, // [17:17] is the sub-list for extension extendee
 	0,  // [0:17] is the sub-list for field type_name
@@ -1948,14 +2052,14 @@ func file_region_link_linkpb_link_proto_init() {
 	if File_region_link_linkpb_link_proto != nil {
 		return
 	}
-	file_region_link_linkpb_link_proto_msgTypes[7].OneofWrappers = []any{}
+	file_region_link_linkpb_link_proto_msgTypes[8].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_link_linkpb_link_proto_rawDesc), len(file_region_link_linkpb_link_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   24,
+			NumMessages:   25,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -34,6 +34,9 @@ const (
 	Region_Arrived_FullMethodName      = "/parley.link.v1.Region/Arrived"
 	Region_Erase_FullMethodName        = "/parley.link.v1.Region/Erase"
 	Region_Invite_FullMethodName       = "/parley.link.v1.Region/Invite"
+	Region_Heard_FullMethodName        = "/parley.link.v1.Region/Heard"
+	Region_Remove_FullMethodName       = "/parley.link.v1.Region/Remove"
+	Region_Adopt_FullMethodName        = "/parley.link.v1.Region/Adopt"
 	Region_Search_FullMethodName       = "/parley.link.v1.Region/Search"
 	Region_Travel_FullMethodName       = "/parley.link.v1.Region/Travel"
 )
@@ -65,6 +68,12 @@ type RegionClient interface {
 	Erase(ctx context.Context, in *EraseRequest, opts ...grpc.CallOption) (*EraseReply, error)
 	// Invite changes an invitation that the region has made, or returns those to a room.
 	Invite(ctx context.Context, in *InviteRequest, opts ...grpc.CallOption) (*InviteReply, error)
+	// Heard returns how far a shard has read the log of a third region, if that region is lost here too.
+	Heard(ctx context.Context, in *HeardRequest, opts ...grpc.CallOption) (*logpb.LinkPosition, error)
+	// Remove does this region's part in a step of the removal of a region.
+	Remove(ctx context.Context, in *querypb.RemovalRequest, opts ...grpc.CallOption) (*querypb.RemovalReply, error)
+	// Adopt takes over an invitation whose creator has moved here.
+	Adopt(ctx context.Context, in *logpb.Invitation, opts ...grpc.CallOption) (*InviteReply, error)
 	// Search finds messages in conversations that the query names.
 	Search(ctx context.Context, in *querypb.SearchQuery, opts ...grpc.CallOption) (*querypb.Found, error)
 	// Travel relays the frames of a roaming client to its home region.
@@ -207,6 +216,36 @@ func (c *regionClient) Invite(ctx context.Context, in *InviteRequest, opts ...gr
 	return out, nil
 }
 
+func (c *regionClient) Heard(ctx context.Context, in *HeardRequest, opts ...grpc.CallOption) (*logpb.LinkPosition, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(logpb.LinkPosition)
+	err := c.cc.Invoke(ctx, Region_Heard_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *regionClient) Remove(ctx context.Context, in *querypb.RemovalRequest, opts ...grpc.CallOption) (*querypb.RemovalReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(querypb.RemovalReply)
+	err := c.cc.Invoke(ctx, Region_Remove_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *regionClient) Adopt(ctx context.Context, in *logpb.Invitation, opts ...grpc.CallOption) (*InviteReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(InviteReply)
+	err := c.cc.Invoke(ctx, Region_Adopt_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *regionClient) Search(ctx context.Context, in *querypb.SearchQuery, opts ...grpc.CallOption) (*querypb.Found, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(querypb.Found)
@@ -257,6 +296,12 @@ type RegionServer interface {
 	Erase(context.Context, *EraseRequest) (*EraseReply, error)
 	// Invite changes an invitation that the region has made, or returns those to a room.
 	Invite(context.Context, *InviteRequest) (*InviteReply, error)
+	// Heard returns how far a shard has read the log of a third region, if that region is lost here too.
+	Heard(context.Context, *HeardRequest) (*logpb.LinkPosition, error)
+	// Remove does this region's part in a step of the removal of a region.
+	Remove(context.Context, *querypb.RemovalRequest) (*querypb.RemovalReply, error)
+	// Adopt takes over an invitation whose creator has moved here.
+	Adopt(context.Context, *logpb.Invitation) (*InviteReply, error)
 	// Search finds messages in conversations that the query names.
 	Search(context.Context, *querypb.SearchQuery) (*querypb.Found, error)
 	// Travel relays the frames of a roaming client to its home region.
@@ -303,6 +348,15 @@ func (UnimplementedRegionServer) Erase(context.Context, *EraseRequest) (*EraseRe
 }
 func (UnimplementedRegionServer) Invite(context.Context, *InviteRequest) (*InviteReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method Invite not implemented")
+}
+func (UnimplementedRegionServer) Heard(context.Context, *HeardRequest) (*logpb.LinkPosition, error) {
+	return nil, status.Error(codes.Unimplemented, "method Heard not implemented")
+}
+func (UnimplementedRegionServer) Remove(context.Context, *querypb.RemovalRequest) (*querypb.RemovalReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method Remove not implemented")
+}
+func (UnimplementedRegionServer) Adopt(context.Context, *logpb.Invitation) (*InviteReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method Adopt not implemented")
 }
 func (UnimplementedRegionServer) Search(context.Context, *querypb.SearchQuery) (*querypb.Found, error) {
 	return nil, status.Error(codes.Unimplemented, "method Search not implemented")
@@ -515,6 +569,60 @@ func _Region_Invite_Handler(srv interface{}, ctx context.Context, dec func(inter
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Region_Heard_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(HeardRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RegionServer).Heard(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Region_Heard_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RegionServer).Heard(ctx, req.(*HeardRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Region_Remove_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(querypb.RemovalRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RegionServer).Remove(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Region_Remove_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RegionServer).Remove(ctx, req.(*querypb.RemovalRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Region_Adopt_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(logpb.Invitation)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RegionServer).Adopt(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Region_Adopt_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RegionServer).Adopt(ctx, req.(*logpb.Invitation))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Region_Search_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(querypb.SearchQuery)
 	if err := dec(in); err != nil {
@@ -582,6 +690,18 @@ var Region_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Invite",
 			Handler:    _Region_Invite_Handler,
+		},
+		{
+			MethodName: "Heard",
+			Handler:    _Region_Heard_Handler,
+		},
+		{
+			MethodName: "Remove",
+			Handler:    _Region_Remove_Handler,
+		},
+		{
+			MethodName: "Adopt",
+			Handler:    _Region_Adopt_Handler,
 		},
 		{
 			MethodName: "Search",

@@ -1,0 +1,71 @@
+package state
+
+import (
+	"cmp"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// An invitation moves to the home of its maker in three steps, each of which can be repeated. First its region stops
+// counting uses, then the other region adopts it, and last the first one records that. So at most one region admits
+// users at any time. The former region keeps an ended record until the invitation expires, which leads to the new one.
+
+// moveInvitation applies one of these steps.
+func (t *txn) moveInvitation(m *logpb.InvitationMove) (Result, error) {
+	conv, err := event.ConvFromBytes(m.GetInvitation().GetConv())
+	secret := m.GetInvitation().GetSecret()
+	if err != nil || secret == "" || len(secret) > maxSecret {
+		return refuse(BadRequest, "invitation: want a conversation and a secret of up to %d bytes", maxSecret), nil
+	}
+	key, x := invitationKey(conv, secret), &logpb.Invitation{}
+	exists, err := t.get(key, x)
+	switch {
+	case err != nil:
+		return Result{}, err
+	case m.GetAdopt() && exists && x.GetMoves() >= m.GetInvitation().GetMoves():
+		return Result{}, nil
+	case m.GetAdopt():
+		return t.adoptInvitation(conv, m.GetInvitation())
+	case !exists || HasEnded(x, t.now) || x.GetMoves() != m.GetInvitation().GetMoves():
+		return Result{}, nil // the step was repeated
+	case m.GetDone() && x.GetMovedTo() != "":
+		x.Uses, x.Used = 0, 0
+		return Result{}, t.put(key, x)
+	case event.CheckRegion(m.GetTo()) != nil || m.GetTo() == t.s.region:
+		return refuse(BadRequest, "to: %.70q: want another region", m.GetTo()), nil
+	}
+	c, err := t.loadConversation(conv)
+	if err != nil || c == nil {
+		return Result{}, err
+	}
+	maker, err := t.membership(c, x.GetBy())
+	if err != nil {
+		return Result{}, err
+	}
+	x.MovedTo, x.Moves, x.MadeIn, x.Joined = m.GetTo(), x.GetMoves()+1, cmp.Or(x.GetMadeIn(), t.s.region), maker.GetTs()
+	return Result{}, t.put(key, x)
+}
+
+// adoptInvitation stores an invitation of another region, unless it has ended: that region may not have learned that
+// its maker has left the room.
+func (t *txn) adoptInvitation(conv event.Conv, x *logpb.Invitation) (Result, error) {
+	if event.CheckRegion(x.GetMadeIn()) != nil || x.GetUses() > event.MaxInvitationUses {
+		return refuse(BadRequest, "invitation: want its region, and up to %d uses", event.MaxInvitationUses), nil
+	}
+	c, member, err := t.memberOf(conv, x.GetBy())
+	if err != nil || member == nil || HasEnded(x, t.now) {
+		return Result{}, err
+	}
+	maker, err := t.membership(c, x.GetBy())
+	if err != nil || maker.GetTs() > x.GetJoined() {
+		return Result{}, err
+	}
+	if isDeactivated, err := t.isDeactivated(x.GetBy()); err != nil || isDeactivated {
+		return Result{}, err
+	}
+	return Result{}, t.put(invitationKey(conv, x.GetSecret()), &logpb.Invitation{
+		Conv: conv[:], Secret: x.GetSecret(), By: x.GetBy(), Uses: x.GetUses(), Used: x.GetUsed(),
+		Expires: x.GetExpires(), Moves: x.GetMoves(), MadeIn: x.GetMadeIn(),
+	})
+}

@@ -1,0 +1,129 @@
+package state
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// VersionRemoval is the first version of entries in which invitations move, a lost region can be removed, and a region
+// reconciles while its link reads on.
+const VersionRemoval = 4
+
+// maxRemovedRegions bounds the records of removed regions. Each is kept only while the configuration links its region.
+const maxRemovedRegions = 64
+
+// removeRegion records that a lost region is removed, and whether this shard has reconciled since.
+func (t *txn) removeRegion(x *logpb.RemovedRegion) (Result, error) {
+	if err := event.CheckRegion(x.GetRegion()); err != nil || x.GetRegion() == t.s.region {
+		return refuse(BadRequest, "region: %.70q: want another region", x.GetRegion()), nil
+	}
+	all := slices.Clone(t.s.meta.GetRemovedRegions())
+	i := slices.IndexFunc(all, func(old *logpb.RemovedRegion) bool { return old.GetRegion() == x.GetRegion() })
+	switch {
+	case x.GetForget():
+		if i >= 0 && all[i].GetReconciled() {
+			all = slices.Delete(all, i, i+1)
+		}
+	case i >= 0:
+		all[i] = &logpb.RemovedRegion{Region: x.GetRegion(), Reconciled: x.GetReconciled()}
+	case len(all) == maxRemovedRegions:
+		return refuse(Conflict, "%d removed regions are still linked: remove them from links first", len(all)), nil
+	case !x.GetReconciled():
+		all = append(all, &logpb.RemovedRegion{Region: x.GetRegion()})
+	}
+	t.s.meta.RemovedRegions = all
+	return Result{}, nil
+}
+
+// maxInventoryKeys is how many keys one page of an inventory examines.
+const maxInventoryKeys = 1_000
+
+// scanPage calls add for a page of the keys of some tables, starting at the key start, or at the beginning if that is
+// empty. next is the start of the next page, or nil at the end.
+func (r Reader) scanPage(tables, start []byte, add func(key, value []byte) error) (next []byte, err error) {
+	keys := 0
+	for _, table := range tables {
+		from := []byte{table}
+		if len(start) > 0 && start[0] != table {
+			continue // an earlier page had it
+		} else if len(start) > 0 {
+			from, start = start, nil
+		}
+		err := r.scan(from, []byte{table + 1}, func(key, value []byte) (bool, error) {
+			if keys++; keys > maxInventoryKeys {
+				next = bytes.Clone(key)
+				return false, nil
+			}
+			return true, add(key, value)
+		})
+		if err != nil || next != nil {
+			return next, err
+		}
+	}
+	return nil, nil
+}
+
+// ScanConversations calls visit for a page of all conversations, with the number of events in their gaps. The views have
+// only the fields that need no further reads. start and next are as in Reconcile.
+func (r Reader) ScanConversations(start []byte, visit func(v *View, lost uint64)) (next []byte, err error) {
+	return r.scanPage([]byte{tableConv}, start, func(key, value []byte) error {
+		var x logpb.Conversation
+		if err := x.UnmarshalVT(value); err != nil {
+			return err
+		}
+		c, lost := decodeConversation(event.Conv(key[1:]), &x), uint64(0)
+		for _, g := range c.gaps {
+			lost += g.upto - g.after
+		}
+		visit(c.view(r.region), lost)
+		return nil
+	})
+}
+
+// ScanInvitations calls visit for a page of all invitations. start and next are as in Reconcile.
+func (r Reader) ScanInvitations(start []byte, visit func(*logpb.Invitation)) (next []byte, err error) {
+	return r.scanPage([]byte{tableInvitation}, start, func(_, value []byte) error {
+		x := &logpb.Invitation{}
+		err := x.UnmarshalVT(value)
+		if err == nil {
+			visit(x)
+		}
+		return err
+	})
+}
+
+// ScanUsers calls visit for a page of the users whose home is none of the regions remaining: once for their
+// registration, with a nil view, and once for each conversation of which they are a member. start and next are as in
+// Reconcile.
+func (r Reader) ScanUsers(remaining []string, start []byte, visit func(*logpb.UserHome, *View)) (next []byte, err error) {
+	var v *View // the conversation of the latest membership
+	return r.scanPage([]byte{tableMembership, tableUserHome}, start, func(key, value []byte) error {
+		if key[0] == tableUserHome {
+			u := &logpb.UserHome{}
+			err := u.UnmarshalVT(value)
+			isCarrier := u.GetHome() == "none" && strings.HasPrefix(u.GetUser(), "_") // see RevocationItem
+			if err == nil && !isCarrier && !slices.Contains(remaining, u.GetHome()) {
+				visit(u, nil)
+			}
+			return err
+		}
+		var m logpb.Membership
+		if err := m.UnmarshalVT(value); err != nil || m.GetLeft() || slices.Contains(remaining, m.GetMember().GetHome()) {
+			return err
+		}
+		if id := event.Conv(key[1:]); v == nil || v.ID != id {
+			c, err := r.conversation(id)
+			if err != nil || c == nil {
+				return err
+			}
+			v = c.view(r.region)
+		}
+		member := m.GetMember()
+		visit(&logpb.UserHome{User: member.GetUser(), Home: member.GetHome(), NextHome: m.GetNextHome(), Moves: m.GetMoves()}, v)
+		return nil
+	})
+}
