@@ -1,6 +1,7 @@
 package edge
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/base64"
@@ -21,7 +22,7 @@ import (
 const defaultInvitationAge = 7 * 24 * time.Hour
 
 // invitationToken is the content of the token of an invitation: "region~conversation~secret". The region has made the
-// invitation, and counts its uses.
+// invitation, and counts its uses until it moves with its creator.
 type invitationToken struct {
 	region string
 	conv   event.Conv
@@ -72,7 +73,7 @@ func (s *session) invite(ctx context.Context, f *wire.Invite) (wire.ServerFrame,
 // wireInvitation describes an invitation of a region. The URL begins with that of this region or, if this region has none,
 // with that of another one.
 func (s *Server) wireInvitation(regionName string, x *logpb.Invitation) *wire.Invitation {
-	token := invitationToken{regionName, event.Conv(x.GetConv()), x.GetSecret()}.String()
+	token := invitationToken{cmp.Or(x.GetMadeIn(), regionName), event.Conv(x.GetConv()), x.GetSecret()}.String()
 	url := ""
 	for _, place := range s.cfg.RegionURLs() {
 		if url == "" || place.Name == s.region.Name() {

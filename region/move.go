@@ -115,6 +115,9 @@ func (r *Region) finishMove(ctx context.Context, u *logpb.UserHome, report func(
 		}
 	}
 	report(CleaningUp)
+	if err := r.moveInvitationsOf(ctx, u.GetUser()); err != nil {
+		return err
+	}
 	if err := r.dropReplicas(ctx, u); err != nil {
 		return err
 	}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/querypb"
 )
@@ -35,7 +34,7 @@ func (s Shard) Profiles(ctx context.Context, q *querypb.ProfilesQuery) ([]*logpb
 	return found, err
 }
 
-// Invitations returns the invitations to a conversation that this region has made, including those that have ended.
+// Invitations returns the invitations to a conversation that this region stores, including those that have ended.
 func (s Shard) Invitations(ctx context.Context, conv event.Conv) ([]*logpb.Invitation, error) {
 	all, err := query(ctx, s, &querypb.AskRequest{Of: &querypb.AskRequest_Invitations{Invitations: conv[:]}},
 		func(l *commitlog.Leader) ([]*logpb.Invitation, error) { return l.Invitations(conv) }, field((*querypb.AskReply).GetInvitations))
@@ -109,30 +108,7 @@ func (r *Region) eraseProfile(ctx context.Context, user string) error {
 	return r.SetProfile(ctx, &logpb.Profile{User: user})
 }
 
-// ChangeInvitation makes, uses or withdraws an invitation in the region regionName, which stores the invitation.
-func (r *Region) ChangeInvitation(ctx context.Context, regionName string, x *logpb.InvitationChange) error {
-	if regionName != r.name {
-		if r.others == nil || !slices.Contains(r.others.Names(), regionName) {
-			return &state.Refusal{Code: state.NotFound, Message: "invitation: its region " + regionName + " does not exist any more"}
-		}
-		_, err := r.others.Invite(ctx, regionName, x, event.Conv{})
-		return err
-	}
-	conv, err := event.ConvFromBytes(x.GetInvitation().GetConv())
-	if err != nil {
-		return &state.Refusal{Code: state.BadRequest, Message: "invitation: " + err.Error()}
-	}
-	if x.GetJoins() != nil {
-		if err := r.CheckJoin(ctx, conv, x.GetJoins()); err != nil {
-			return err
-		}
-		return r.joins.join(ctx, r.ShardOf(conv), invitationID{conv, x.GetInvitation().GetSecret()}, x.GetJoins())
-	}
-	_, err = r.ShardOf(conv).Execute(ctx, &logpb.Command{Invitation: x})
-	return err
-}
-
-// Invitations returns the invitations to a room by the region that made them, and the regions that did not answer.
+// Invitations returns the invitations to a room by the region that stores them, and the regions that did not answer.
 func (r *Region) Invitations(ctx context.Context, conv event.Conv) (all map[string][]*logpb.Invitation, unreachable []string, err error) {
 	all = make(map[string][]*logpb.Invitation)
 	if all[r.name], err = r.ShardOf(conv).Invitations(ctx, conv); err != nil || r.others == nil {

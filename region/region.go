@@ -36,6 +36,8 @@ type OtherRegions interface {
 	// Invite sends a change of an invitation to the region that stores the invitation. If x is nil, Invite returns that
 	// region's invitations to a conversation.
 	Invite(ctx context.Context, region string, x *logpb.InvitationChange, conv event.Conv) ([]*logpb.Invitation, error)
+	// Adopt asks one region to run AdoptInvitation.
+	Adopt(ctx context.Context, region string, x *logpb.Invitation) error
 	// Search asks one region to search in the conversations q.Convs.
 	Search(ctx context.Context, region string, q commitlog.Search) (commitlog.Found, error)
 	// MoveProgress asks one region for its MoveProgress.

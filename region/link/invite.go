@@ -57,3 +57,26 @@ func (s *Service) Invite(ctx context.Context, q *linkpb.InviteRequest) (*linkpb.
 	all, err := s.region.ShardOf(conv).Invitations(ctx, conv)
 	return &linkpb.InviteReply{Invitations: all}, toStatus(err)
 }
+
+// Adopt implements region.OtherRegions.
+func (l *Links) Adopt(ctx context.Context, name string, x *logpb.Invitation) error {
+	p, err := l.peer(name)
+	if err != nil {
+		return err
+	}
+	ctx, cancel, err := p.whileReachable(ctx)
+	if err != nil {
+		return err
+	}
+	defer cancel()
+	_, err = p.client.Adopt(ctx, x)
+	return p.fromStatus(err)
+}
+
+// Adopt implements the gRPC service.
+func (s *Service) Adopt(ctx context.Context, x *logpb.Invitation) (*linkpb.InviteReply, error) {
+	if err := s.ready(); err != nil {
+		return nil, err
+	}
+	return &linkpb.InviteReply{}, toStatus(s.region.AdoptInvitation(ctx, x))
+}
