@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -51,4 +52,14 @@ func (r *Region) takeOver(ctx context.Context, u *logpb.UserHome) (*logpb.UserHo
 		return nil, err
 	}
 	return u, nil
+}
+
+// IsSilent reports whether another region is lost: its standby serves its users, or it has not answered this node for
+// the time minSilence.
+func (r *Region) IsSilent(name string, minSilence time.Duration) bool {
+	if r.others == nil {
+		return false
+	}
+	since := r.others.Info(name).SilentSince
+	return r.Lost()[name] != "" || !since.IsZero() && time.Since(since) >= minSilence
 }

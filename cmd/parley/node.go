@@ -376,6 +376,7 @@ func (n *node) startBackground(standbyAfter time.Duration, logger *slog.Logger) 
 	if n.notifier != nil {
 		n.serving.Go(func() { n.notifier.Run(ctx, n.cluster.WaitLeadership) })
 	}
+	n.serving.Go(func() { n.links.WatchLostRegions(ctx) })
 	n.serving.Go(func() { n.region.DecideFailovers(ctx, standbyAfter, n.cluster.WaitLeadership, logger) })
 	for shard := range n.region.Shards() {
 		n.serving.Go(func() { n.region.PrepareStandby(ctx, shard, n.cluster.WaitLeadership, logger) })

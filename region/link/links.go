@@ -48,6 +48,10 @@ type Links struct {
 	peers      map[string]*peer // by region; the map is replaced as a whole, and never changed
 	detours    Detours
 	closed     bool
+
+	setting    sync.Mutex          // held while peers are replaced; taken before mu
+	configured map[string][]string // as in Config.Peers; guarded by setting
+	unlinked   []string            // configured regions that were removed as lost; guarded by setting
 }
 
 var _ region.OtherRegions = (*Links)(nil)
@@ -78,7 +82,12 @@ func (l *Links) Follow(r *region.Region, leadership region.LeadershipFunc) {
 // SetAddresses replaces the other regions and their addresses. Links to remaining regions continue; requests to
 // removed regions end. After an error nothing has changed.
 func (l *Links) SetAddresses(addresses map[string][]string) error {
-	removed, err := l.replacePeers(addresses)
+	l.setting.Lock()
+	removed, err := l.replacePeers(without(addresses, l.unlinked))
+	if err == nil {
+		l.configured = addresses
+	}
+	l.setting.Unlock()
 	return errors.Join(err, closeAll(removed))
 }
 

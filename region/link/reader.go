@@ -43,6 +43,9 @@ type reader struct {
 
 	lastUp    time.Time // when the link last worked, or its first attempt
 	hasWarned bool      // it was logged that the link is down
+
+	// lost is set in a reader that only reconciles, beside the one that follows the log: see lost_regions.go.
+	lost string
 }
 
 // follow starts the readers for a region.
@@ -182,6 +185,7 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *time.Timer,
 	isSameLog := rows.GetOrigin() == position.GetOrigin() // otherwise another log, or the rows after the position were removed
 	if !isSameLog || !slices.Equal(position.GetZones(), r.zones) {
 		cancel()
+		r.log.Info("reconciling with another region: no usable position in its log")
 		return r.reconcile(ctx, silenceTimer, position.GetOrigin())
 	}
 	go r.sendPositions(readCtx, cancel, position) // ends with the reading

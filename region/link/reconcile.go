@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"google.golang.org/grpc"
 
+	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -33,8 +35,10 @@ func (s *Service) Compare(q *linkpb.CompareRequest, stream grpc.ServerStreamingS
 	if err != nil {
 		return toStatus(err)
 	}
-	if err := recordPosition(ctx, shard, &logpb.ReaderPosition{Region: q.GetRegion(), Row: row, Reconciles: true}); err != nil {
-		return toStatus(err)
+	if q.GetLost() == "" {
+		if err := recordPosition(ctx, shard, &logpb.ReaderPosition{Region: q.GetRegion(), Row: row, Reconciles: true}); err != nil {
+			return toStatus(err)
+		}
 	}
 	// If the other region has a position in this log, rows after that position were removed. Its new position then gets an alias
 	// of this log's origin, so that it differs from the old one. A region that sends no origin may have such a position too.
@@ -50,6 +54,9 @@ func (s *Service) Compare(q *linkpb.CompareRequest, stream grpc.ServerStreamingS
 		if items, err = s.itemsFor(ctx, q, items); err != nil {
 			return toStatus(err)
 		}
+		if q.GetLost() != "" {
+			items = slices.DeleteFunc(items, func(item *logpb.ReplicationItem) bool { return isUntouchedBy(item, q.GetLost()) })
+		}
 		if err := stream.Send(&linkpb.ReconcileBatch{Origin: origin, Row: row, Items: items}); err != nil {
 			return err
 		}
@@ -61,7 +68,6 @@ func (s *Service) Compare(q *linkpb.CompareRequest, stream grpc.ServerStreamingS
 // formerOrigin is the origin of the unusable position, or "". After an interruption, events that were fetched are not fetched
 // again.
 func (r *reader) reconcile(ctx context.Context, silenceTimer *time.Timer, formerOrigin string) error {
-	r.log.Info("reconciling with another region: no usable position in its log")
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	if err := r.updateZones(ctx); err != nil {
@@ -70,11 +76,13 @@ func (r *reader) reconcile(ctx context.Context, silenceTimer *time.Timer, former
 	stream, err := r.peer.client.Compare(ctx, &linkpb.CompareRequest{
 		Zones:  r.zones,
 		Region: r.region.Name(), Shard: uint32(r.shard), Shards: uint32(len(r.region.Shards())), Origin: &formerOrigin, //nolint:gosec // small counts
+		Lost: r.lost,
 	})
 	if err != nil {
 		return err
 	}
 	var last *linkpb.ReconcileBatch
+	var skipped error // why a conversation was left for the next attempt
 	for {
 		silenceTimer.Reset(maxSilence)
 		next, err := stream.Recv()
@@ -91,11 +99,17 @@ func (r *reader) reconcile(ctx context.Context, silenceTimer *time.Timer, former
 		}
 		for _, item := range last.GetItems() {
 			if snapshot := item.GetSnapshot(); len(snapshot.GetHeads()) > 0 {
-				if err := r.fetchDifferences(ctx, last, snapshot); err != nil {
+				err := r.fetchDifferences(ctx, last, snapshot)
+				if r.lost != "" && errors.Is(err, region.ErrUnavailable) {
+					skipped = fmt.Errorf("reconcile %x: %w", snapshot.GetConv(), err)
+				} else if err != nil {
 					return fmt.Errorf("reconcile %x: %w", snapshot.GetConv(), err)
 				}
 			}
 		}
+	}
+	if r.lost != "" {
+		return skipped
 	}
 	return r.writeReconciled(ctx, last, true, nil)
 }
@@ -110,6 +124,7 @@ func (r *reader) writeReconciled(ctx context.Context, source *linkpb.ReconcileBa
 	}
 	batch := &logpb.ReplicationBatch{Origin: source.GetOrigin(), Shard: uint32(r.shard), Items: items, Reconciliation: &logpb.Reconciliation{Done: isLast}} //nolint:gosec // a small count
 	batch.Reconciliation.Zones = r.zones
+	batch.Reconciliation.KeepsPosition = r.lost != ""
 	if isLast {
 		batch.Upto = source.GetRow()
 	}
@@ -136,8 +151,9 @@ func (r *reader) fetchDifferences(ctx context.Context, source *linkpb.ReconcileB
 	}
 	heads := logpb.ToCursor(snapshot.GetHeads())
 	m := missing{
-		conv: conv, after: logpb.ToCursor(own.GetHeads()), upto: heads, isReconciling: true,
-		write: func(items []*logpb.ReplicationItem) error { return r.writeReconciled(ctx, source, false, items) },
+		conv: conv, after: logpb.ToCursor(own.GetHeads()), upto: heads,
+		isReconciling: r.lost == "", // otherwise no reconciliation with the lost region follows that would fill gaps
+		write:         func(items []*logpb.ReplicationItem) error { return r.writeReconciled(ctx, source, false, items) },
 	}
 	if err := r.fetch(ctx, m); err != nil {
 		return err

@@ -187,6 +187,7 @@ func (w *testRegions) start(name string) {
 		serving.Go(func() { s.Backfill(filling, i, leads, cfg.Logger) })
 		serving.Go(func() { s.PrepareStandby(filling, i, leads, cfg.Logger) })
 	}
+	serving.Go(func() { links.WatchLostRegions(filling) })
 	if w.standbys != nil {
 		serving.Go(func() { s.WatchFailovers(filling, func(_, _ map[string]string) {}) })
 		serving.Go(func() { s.DecideFailovers(filling, w.standbyAfter, leads, cfg.Logger) })
