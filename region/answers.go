@@ -39,6 +39,8 @@ func (s Shard) Answer(ctx context.Context, q *querypb.AskRequest) (a *querypb.As
 		for _, user := range users {
 			a.UserHomes = append(a.UserHomes, &logpb.UserHome{User: user})
 		}
+	case *querypb.AskRequest_Inventory:
+		a.Inventory, err = s.Inventory(ctx, question.Inventory)
 	case *querypb.AskRequest_IsMoving:
 		a.IsMoving, err = s.IsMoving(ctx, question.IsMoving)
 	case *querypb.AskRequest_PendingBackfills:

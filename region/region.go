@@ -13,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/querypb"
 )
 
 // OtherRegions sends requests to the other regions. If a region cannot be reached, the error wraps ErrUnavailable. The
@@ -38,6 +39,8 @@ type OtherRegions interface {
 	Invite(ctx context.Context, region string, x *logpb.InvitationChange, conv event.Conv) ([]*logpb.Invitation, error)
 	// Adopt asks one region to run AdoptInvitation.
 	Adopt(ctx context.Context, region string, x *logpb.Invitation) error
+	// Remove asks one region to run AnswerRemoval.
+	Remove(ctx context.Context, region string, q *querypb.RemovalRequest) (*querypb.RemovalReply, error)
 	// Search asks one region to search in the conversations q.Convs.
 	Search(ctx context.Context, region string, q commitlog.Search) (commitlog.Found, error)
 	// MoveProgress asks one region for its MoveProgress.

@@ -84,7 +84,7 @@ from the file that PARLEY_CREDENTIAL_FILE names, or from the variable PARLEY_CRE
 		newBots(&admin), newDeactivate(&admin), newReactivate(&admin),
 		newVoters(&admin), newWan(&admin), newWhere(&admin),
 	)
-	c.AddCommand(newBind(&admin), newUnbind(&admin))
+	c.AddCommand(newBind(&admin), newUnbind(&admin), newRemoveRegion(&admin))
 	return c
 }
 

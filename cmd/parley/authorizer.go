@@ -170,11 +170,14 @@ func fromLoopback(r *http.Request) bool {
 // a request changes nothing and reads no messages. All others need a full credential, and are written to the audit
 // log.
 var readsOnly = map[string]func(question []byte) bool{
-	"/status": alwaysReadsOnly, "/locate": alwaysReadsOnly, "/where": alwaysReadsOnly, "/slo": alwaysReadsOnly, "/shards": alwaysReadsOnly, "/leaving": alwaysReadsOnly,
+	"/status": alwaysReadsOnly, "/locate": alwaysReadsOnly, "/where": alwaysReadsOnly, "/slo": alwaysReadsOnly, "/shards": alwaysReadsOnly,
 	"/bots":   alwaysReadsOnly,
 	"/places": alwaysReadsOnly,
 	"/voters": readsOnlyIf(func(q votersChange) bool { return q == votersChange{} }),
 	"/erase":  readsOnlyIf(func(q eraseRequest) bool { return q.OnlyCount }),
+
+	"/leaving":       readsOnlyIf(func(q rehomeRequest) bool { return q.Dry || q.User != "" }), // otherwise it redirects new users
+	"/remove-region": readsOnlyIf(func(q removalRequest) bool { return q.Dry }),
 }
 
 func alwaysReadsOnly([]byte) bool { return true }

@@ -45,6 +45,7 @@ func (n *node) adminHandler(m metrics, addRoutes func(*http.ServeMux)) http.Hand
 	route(mux, "POST /bind", n.bind)
 	route(mux, "POST /unbind", n.unbind)
 	mux.HandleFunc("POST /move", requireJSON(n.move))
+	mux.HandleFunc("POST /remove-region", requireJSON(n.removeRegion))
 	if addRoutes != nil {
 		addRoutes(mux)
 	}

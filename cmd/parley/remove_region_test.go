@@ -1,0 +1,59 @@
+package main
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/event"
+)
+
+func TestOnlyDryRunsOfARemovalAreForReaders(t *testing.T) {
+	for request, want := range map[[2]string]bool{
+		{"/remove-region", `{"region":"aa","to":"bb","dry":true}`}: true,
+		{"/remove-region", `{"region":"aa","to":"bb"}`}:            false,
+		{"/leaving", `{"from":"aa","to":"bb","dry":true}`}:         true,
+		{"/leaving", `{"from":"aa","to":"bb"}`}:                    false, // it changes the home of new users
+	} {
+		require.Equal(t, want, readsOnly[request[0]]([]byte(request[1])), request)
+	}
+}
+
+// A region is removed while it runs. Afterwards its loss costs nothing, and its invitation links work.
+func TestRemoveRegionMovesEverything(t *testing.T) {
+	t.Parallel()
+	d := startDev(t, "--nodes", "1", "--wan", "2ms")
+	d.connect(2, "cyd").Close() // so that her home is ap-south
+	ada, cyd := d.connect(0, "ada"), d.connect(0, "cyd")
+	room, err := cyd.Create(t.Context(), wire.Create{Kind: event.ConvRoom, Name: "plans"})
+	require.NoError(t, err)
+	cyd.say(room.ID, "before")
+	link, err := cyd.Invite(t.Context(), wire.Invite{Conv: room.ID})
+	require.NoError(t, err)
+	remove := func(at int, name string, flags ...string) result {
+		return parley(t, append([]string{"admin", "remove-region", "--admin", d.Regions[at].Nodes[0].Admin, "--region", name, "--to", "us-east"}, flags...)...)
+	}
+
+	dry := remove(2, "ap-south", "--dry-run")
+	require.Equal(t, "ap-south can be removed. Users who would move to us-east: 2\n", dry.out, dry.errors)
+	refused := remove(0, "ap-south", "--lost")
+	require.NotZero(t, refused.code)
+	require.Contains(t, refused.errors, "ap-south is not lost")
+	done := remove(2, "ap-south")
+	require.Contains(t, done.out, "users moved to us-east: 2\nNothing depends on ap-south any more.", done.errors)
+	require.Contains(t, done.errors, "] moving users\n")
+
+	for _, other := range []string{"us-east", "eu-west"} {
+		d.admin(wanChange{From: "ap-south", To: other, Cut: true})
+	}
+	lost := remove(0, "ap-south", "--lost")
+	require.Contains(t, lost.out, "users moved to us-east: 0\nconversations with lost events: 0\n", lost.errors)
+	_, err = ada.Join(t.Context(), link.Token)
+	require.NoError(t, err)
+	ada.finds("before", "before")
+	listed, err := cyd.Invitations(t.Context(), room.ID)
+	require.NoError(t, err)
+	require.Len(t, listed.Invitations, 1)
+	require.Equal(t, link.Token, listed.Invitations[0].Token)
+}

@@ -1,0 +1,37 @@
+package link
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/querypb"
+)
+
+// Remove implements region.OtherRegions.
+func (l *Links) Remove(ctx context.Context, name string, q *querypb.RemovalRequest) (*querypb.RemovalReply, error) {
+	p, err := l.peer(name)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel, err := p.whileReachable(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer cancel()
+	reply, err := p.client.Remove(ctx, q)
+	if err = p.fromStatus(err); errors.Is(err, region.ErrUnsupported) {
+		return nil, fmt.Errorf("%w: upgrade it first", err)
+	}
+	return reply, err
+}
+
+// Remove implements the gRPC service.
+func (s *Service) Remove(ctx context.Context, q *querypb.RemovalRequest) (*querypb.RemovalReply, error) {
+	if err := s.ready(); err != nil {
+		return nil, err
+	}
+	reply, err := s.region.AnswerRemoval(ctx, q)
+	return reply, toStatus(err)
+}

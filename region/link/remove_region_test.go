@@ -1,0 +1,166 @@
+package link
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+)
+
+// removal returns the removal of aa, whose users move to bb.
+func removal(isLost bool) region.Removal {
+	return region.Removal{
+		Region: "aa", To: "bb", IsLost: isLost,
+		Stays:        func(string) bool { return false },
+		CheckReaders: func(context.Context) error { return nil },
+		OnProgress:   func(region.RemovalProgress) {},
+	}
+}
+
+// removeWithInterruptions interrupts a removal in each of its steps, and then lets it finish.
+func (s *testRegion) removeWithInterruptions(q region.Removal) region.RemovalResult {
+	for stopAt := 1; ; stopAt++ {
+		ctx, cancel := context.WithTimeout(s.t.Context(), time.Minute)
+		var last region.RemovalProgress
+		q.OnProgress = func(p region.RemovalProgress) {
+			if last = p; p.Step == stopAt {
+				cancel()
+			}
+		}
+		result, err := s.RemoveRegion(ctx, q)
+		cancel()
+		if stopAt > last.Steps {
+			require.NoError(s.t, err, "%+v", last)
+			return result
+		}
+		require.GreaterOrEqual(s.t, last.Step, stopAt, "%+v: %v", last, err)
+	}
+}
+
+// After a removal nothing depends on the region: not its users and their bots, not the history that others read from it,
+// and not its invitations.
+func TestRemovedRegionLeavesNothingBehind(t *testing.T) {
+	t.Parallel()
+	w := newTestRegions(t, "aa", "bb", "cc")
+	w.connected()
+	aa, bb, cc := w.sites["aa"], w.sites["bb"], w.sites["cc"]
+	users := []string{"ann", "ann:bot", "idle"}
+	for _, user := range users {
+		require.NoError(t, aa.RegisterLocally(t.Context(), user))
+	}
+	_, err := cc.AssignHome(t.Context(), "unknown-at-home", "aa")
+	require.NoError(t, err)
+	notes, abandoned := w.open("ann"), w.open("ann")
+	aa.say(notes.id, "ann", "a note")
+	aa.say(abandoned.id, "ann", "only in aa")
+	w.add(abandoned, "cid")
+	aa.do(abandoned.id, &logpb.Command{RemoveMembers: members(abandoned.id, "ann", map[string]string{"ann": "aa"})})
+	link := w.invite(notes, "secret", 1)
+
+	q, readersLag := removal(false), true
+	q.CheckReaders = func(context.Context) (err error) {
+		if readersLag {
+			err = errors.New("the database lacks 3 rows")
+		}
+		readersLag = false
+		return err
+	}
+	aa.removeWithInterruptions(q)
+	require.False(t, readersLag)
+
+	w.lose("aa") // the others still link it
+	for _, user := range append(users, "unknown-at-home") {
+		w.servedIn(user, "bb")
+	}
+	require.Equal(t, []string{"a note"}, bb.pageTexts(notes.id, region.Query{Limit: 50}))
+	require.Equal(t, []string{"only in aa"}, cc.pageTexts(abandoned.id, region.Query{Limit: 50}))
+	require.NoError(t, link.join(cc, "c1"))
+
+	w.stop("cc")
+	w.names = []string{"bb", "cc"}
+	w.start("cc")
+	require.NoError(t, link.join(w.sites["cc"], "c1"), "a repeated request, now without a link to the region in the token")
+	requireEnded(t, link.join(w.sites["cc"], "c2"))
+}
+
+// A removal that would harm somebody changes nothing, and says what to do first.
+func TestRemovalNamesWhatStandsInItsWay(t *testing.T) {
+	t.Parallel()
+	w := newTestRegions(t)
+	w.names, w.standbys = []string{"aa", "bb", "cc"}, map[string]string{"cc": "aa"}
+	for _, name := range w.names {
+		w.start(name)
+	}
+	w.connected()
+	aa, bb := w.sites["aa"], w.sites["bb"]
+	_, err := bb.SetNewUsersHome(t.Context(), "cc")
+	require.NoError(t, err)
+	for _, c := range []struct {
+		at         *testRegion
+		region, to string
+		isLost     bool
+		want       string
+	}{
+		{aa, "aa", "bb", false, "aa is the standby of cc"},
+		{aa, "aa", "bb", false, "new users of bb get the home cc"},
+		{bb, "aa", "bb", true, "aa is not lost: its log answers cc"},
+		{bb, "aa", "bb", false, "ask one in aa, or add --lost"},
+		{bb, "aa", "cc", true, "ask a node in cc"},
+		{aa, "aa", "aa", false, "to: want another region"},
+		{aa, "aa", "dd", false, "want one of bb, cc"},
+		{aa, "A A", "bb", false, "region: "},
+	} {
+		q := removal(c.isLost)
+		q.Region, q.To = c.region, c.to
+		_, err := c.at.RemoveRegion(t.Context(), q)
+		require.ErrorContains(t, err, c.want)
+	}
+	home, err := aa.NewUsersHome(t.Context())
+	require.NoError(t, err)
+	require.Equal(t, "aa", home)
+}
+
+// A region is gone for good while the others still link it. They get what any of them has, and the result says what none has.
+func TestRemovalOfALostRegionSavesWhatIsLeft(t *testing.T) {
+	t.Parallel()
+	w := newTestRegions(t, "aa", "bb", "cc")
+	w.connected()
+	partial := w.open("ann")
+	w.sites["aa"].say(partial.id, "ann", "only in aa")
+	w.add(partial, "cid")
+	partial.add(w.sites["aa"].say(partial.id, "ann", "also in cc"))
+	w.sites["cc"].waitFor(partial.id, partial.head)
+	u := w.loseWithUnheardEvents()
+	bb, cc := w.sites["bb"], w.sites["cc"]
+
+	q := removal(true)
+	var steps []string
+	q.OnProgress = func(p region.RemovalProgress) { steps = append(steps, p.Name+": "+p.Note) }
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	result, err := bb.RemoveRegion(ctx, q)
+	require.NoError(t, err, strings.Join(steps, "\n"))
+	require.Equal(t, []string{"ann"}, result.WithoutStandby)
+	require.Equal(t, map[string]uint64{partial.id.String(): 2}, result.LostEvents)
+	w.requireHeard(u)
+	w.servedIn("ann", "bb")
+	for _, s := range []*testRegion{bb, cc} {
+		require.True(t, s.IsRemoved("aa"))
+		require.Equal(t, []string{"also in cc"}, s.pageTexts(partial.id, region.Query{Limit: 50, LocalOnly: true}))
+	}
+	require.NoError(t, bb.MoveUser(ctx, "ann", "cc", func(region.Stage) {}), "a move no longer waits for aa")
+
+	w.stop("bb")
+	w.names = []string{"bb", "cc"}
+	w.start("bb")
+	eventually(t, "the name is free for a new region", func() bool {
+		b, err := w.sites["bb"].Shards()[0].Bootstrap(t.Context())
+		return err == nil && len(b.GetRemovedRegions()) == 0
+	})
+}

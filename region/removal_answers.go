@@ -1,0 +1,183 @@
+package region
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/querypb"
+)
+
+// Each region does its own part of a removal, on request of the node that runs it. A request reads a page of the state
+// or works for a few seconds, so that the operator sees progress and an interruption costs little.
+
+const (
+	// removalWork is the time after which a request begins no further work.
+	removalWork = 2 * time.Second
+	// removalTimeout bounds a request.
+	removalTimeout = time.Minute
+	// lostCheckTimeout is the time in which the log of a region must answer, so that it does not count as lost.
+	lostCheckTimeout = 3 * time.Second
+)
+
+// Inventory returns a page of what the shard has, for the removal of a region.
+func (s Shard) Inventory(ctx context.Context, q *querypb.InventoryQuery) (*querypb.Inventory, error) {
+	return query(ctx, s, &querypb.AskRequest{Of: &querypb.AskRequest_Inventory{Inventory: q}},
+		func(l *commitlog.Leader) (*querypb.Inventory, error) { return readInventory(l, q) },
+		field((*querypb.AskReply).GetInventory))
+}
+
+func readInventory(l *commitlog.Leader, q *querypb.InventoryQuery) (page *querypb.Inventory, err error) {
+	page = &querypb.Inventory{}
+	switch q.GetPart() {
+	case querypb.InventoryQuery_CONVERSATIONS: // only those that lack events
+		page.Next, err = l.ScanConversations(q.GetStart(), func(v *state.View, lost uint64) {
+			if v.NeedsReplica && len(v.HistoryStart) > 0 {
+				page.Conversations = append(page.Conversations, &querypb.View{Id: v.ID[:], HistoryRegion: v.HistoryRegion})
+			}
+			if v.NeedsReplica && lost > 0 {
+				page.Lost = append(page.Lost, &querypb.LostCount{Conv: v.ID[:], Events: lost})
+			}
+		})
+	case querypb.InventoryQuery_INVITATIONS:
+		page.Next, err = l.ScanInvitations(q.GetStart(), func(x *logpb.Invitation) {
+			page.Invitations = append(page.Invitations, x)
+		})
+	case querypb.InventoryQuery_USERS:
+		page.Next, err = l.ScanUsers(q.GetRemaining(), q.GetStart(), func(u *logpb.UserHome, v *state.View) {
+			page.Users = append(page.Users, u)
+			if v != nil && v.NeedsReplica && !v.Zone.Allows(q.GetTo()) {
+				page.Pinned = append(page.Pinned, &querypb.PinnedMember{User: u.GetUser(), Zone: v.Zone})
+			}
+		})
+	default:
+		err = ErrUnsupported
+	}
+	return page, err
+}
+
+// AnswerRemoval does this region's part in a step of RemoveRegion.
+func (r *Region) AnswerRemoval(ctx context.Context, q *querypb.RemovalRequest) (*querypb.RemovalReply, error) {
+	if err := event.CheckRegion(q.GetRegion()); err != nil || int(q.GetShard()) >= len(r.shards) || r.others == nil {
+		return nil, &state.Refusal{Code: state.BadRequest, Message: fmt.Sprintf(
+			"remove %.70q, shard %d: want a region, and a shard below %d", q.GetRegion(), q.GetShard(), len(r.shards))}
+	}
+	ctx, cancel := context.WithTimeout(ctx, removalTimeout)
+	defer cancel()
+	shard := r.shards[q.GetShard()]
+	switch q.GetStep() {
+	case querypb.RemovalRequest_STATUS:
+		return r.removalStatus(ctx, q)
+	case querypb.RemovalRequest_INVENTORY:
+		page, err := shard.Inventory(ctx, q.GetPage())
+		return &querypb.RemovalReply{Inventory: page}, err
+	case querypb.RemovalRequest_UNLINK:
+		return &querypb.RemovalReply{}, r.unlink(ctx, q.GetRegion())
+	case querypb.RemovalRequest_READ:
+		for _, name := range r.others.Names() {
+			if err := r.waitReplicated(ctx, name); err != nil {
+				return nil, fmt.Errorf("%w: %s has not read the log of %s yet", ErrUnavailable, r.name, name)
+			}
+		}
+		return &querypb.RemovalReply{}, nil
+	case querypb.RemovalRequest_HISTORY:
+		return r.copyHistory(ctx, shard, q)
+	}
+	return nil, ErrUnsupported
+}
+
+// removalStatus returns what decides whether a region can be removed.
+func (r *Region) removalStatus(ctx context.Context, q *querypb.RemovalRequest) (*querypb.RemovalReply, error) {
+	reply := &querypb.RemovalReply{Standby: r.standby, Links: r.others.Names(), Version: state.Version}
+	for _, shard := range r.shards {
+		b, err := shard.Bootstrap(ctx)
+		if err != nil {
+			return nil, err
+		}
+		reply.Version, reply.NewUsersHome = min(reply.GetVersion(), b.GetInUse()), b.GetNewUsersHome()
+		for _, x := range b.GetRemovedRegions() {
+			reply.Reconciling = reply.GetReconciling() || x.GetRegion() == q.GetRegion() && !x.GetReconciled()
+		}
+	}
+	reply.Answers = q.GetLost() && r.answers(ctx, q.GetRegion())
+	return reply, nil
+}
+
+// answers reports whether the log of a region answers this one.
+func (r *Region) answers(ctx context.Context, name string) bool {
+	ctx, cancel := context.WithTimeout(ctx, lostCheckTimeout)
+	defer cancel()
+	_, err := r.others.Positions(ctx, name)
+	return err == nil
+}
+
+// unlink records in all shards that a lost region is removed. The nodes then end their links to it, and the leaders
+// reconcile with the remaining regions.
+func (r *Region) unlink(ctx context.Context, name string) error {
+	if name == r.name || r.answers(ctx, name) {
+		return &state.Refusal{Code: state.BadRequest, Message: name + " is not lost: its log answers " + r.name}
+	}
+	for _, shard := range r.shards {
+		if _, err := shard.Execute(ctx, &logpb.Command{RemoveRegion: &logpb.RemovedRegion{Region: name}}); err != nil {
+			return fmt.Errorf("record the removal of %s: %w", name, err)
+		}
+	}
+	return nil
+}
+
+// copyHistory backfills those replicas of a page whose earlier events may depend on the region that is removed.
+func (r *Region) copyHistory(ctx context.Context, shard Shard, q *querypb.RemovalRequest) (*querypb.RemovalReply, error) {
+	page, err := shard.Inventory(ctx, &querypb.InventoryQuery{Start: q.GetPage().GetStart()})
+	if err != nil {
+		return nil, err
+	}
+	convs, err := r.dependentHistory(ctx, page.GetConversations(), q.GetRegion())
+	if err != nil {
+		return nil, err
+	}
+	reply := &querypb.RemovalReply{Inventory: &querypb.Inventory{Next: page.GetNext()}}
+	for start := time.Now(); len(convs) > 0; {
+		c, err := shard.Conversation(ctx, convs[0])
+		if err != nil {
+			return nil, err
+		}
+		if c == nil || !c.NeedsReplica || len(c.HistoryStart) == 0 {
+			convs, reply.Copied = convs[1:], reply.GetCopied()+1
+			continue
+		}
+		if reply.Again = time.Since(start) > removalWork; reply.GetAgain() {
+			break
+		}
+		if err := r.backfillPage(ctx, shard, c); err != nil {
+			return nil, fmt.Errorf("copy the history of %s to %s: %w", c.ID, r.name, err)
+		}
+	}
+	return reply, nil
+}
+
+// dependentHistory returns the conversations whose history region is removed, or has no complete replica itself and
+// may read from the removed region in turn.
+func (r *Region) dependentHistory(ctx context.Context, views []*querypb.View, removed string) (convs []event.Conv, err error) {
+	byRegion := make(map[string][]event.Conv)
+	for _, v := range views {
+		byRegion[v.GetHistoryRegion()] = append(byRegion[v.GetHistoryRegion()], toConv(v.GetId()))
+	}
+	for name, some := range byRegion {
+		var there MoveProgress
+		if name != removed && !r.IsRemoved(name) {
+			if there, err = r.others.MoveProgress(ctx, name, nil, some); err != nil {
+				return nil, err
+			}
+		}
+		convs = append(convs, slices.DeleteFunc(some, func(conv event.Conv) bool {
+			_, isComplete := there.Complete[conv]
+			return isComplete
+		})...)
+	}
+	return convs, nil
+}
