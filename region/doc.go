@@ -1,5 +1,5 @@
 // Package region provides the operations of a region that need its whole log or other regions: sign-in, history
-// pages, moves of users, erasure, and compaction.
+// pages, moves of users, removals of regions, erasure, and compaction.
 //
 // # Guarantees
 //
@@ -7,6 +7,7 @@
 //     not know the user.
 //   - A page has the same events in every region, wherever they are stored. A forward page has no gaps: it has an event
 //     without content for each event that is lost.
+//   - At most one region admits users by an invitation, also while it moves with its creator.
 //
 // # Left to others
 //

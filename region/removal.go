@@ -12,7 +12,7 @@ import (
 )
 
 // Before a region is removed, its users move to another one, and new users get that home too. Users who were left behind
-// can be taken over by any other region.
+// can be taken over by any other region. remove_region.go has the whole procedure.
 
 // SetNewUsersHome sets the home of the users who are registered with this region from now on. The name of this region ends
 // the setting. After SetNewUsersHome, UsersToMove returns all users who were registered here before. Until the region's
@@ -39,7 +39,7 @@ func (r *Region) NewUsersHome(ctx context.Context) (string, error) {
 	return cmp.Or(b.GetNewUsersHome(), r.name), err
 }
 
-// IsRemoved reports whether the home region of a user was removed: this region has no link to it. IsRemoved returns false
+// IsRemoved reports whether a home or history region was removed: this region has no link to it. IsRemoved returns false
 // if home is "", for an unknown user.
 func (r *Region) IsRemoved(home string) bool {
 	return home != "" && home != r.name && r.others != nil && !slices.Contains(r.others.Names(), home)
