@@ -47,6 +47,9 @@ func (i *instance) planResource(block *hclsyntax.Block, each cty.Value) (cty.Val
 		kinds = i.world.schema.Data
 	}
 	kind, known := kinds[block.Labels[0]]
+	if block.Labels[0] == "terraform_data" { // built into Terraform
+		kind, known = blockType{Attributes: map[string]string{"input": "optional any"}}, true
+	}
 	if !known {
 		return cty.DynamicVal, fmt.Errorf("%s: schema/aws.json has no %s: run `make aws-schema`, unless that is a typo", block.DefRange(), block.Labels[0])
 	}
@@ -70,7 +73,7 @@ func (i *instance) planResource(block *hclsyntax.Block, each cty.Value) (cty.Val
 			}
 		}
 	}
-	body.Blocks = slices.DeleteFunc(body.Blocks, func(b *hclsyntax.Block) bool { return b.Type == "lifecycle" })
+	body.Blocks = slices.DeleteFunc(body.Blocks, func(b *hclsyntax.Block) bool { return b.Type == "lifecycle" || b.Type == "provisioner" })
 	return i.planBlock(kind, &body, block.DefRange(), strings.Join(block.Labels, "."), each)
 }
 
