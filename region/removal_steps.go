@@ -26,7 +26,7 @@ func (m *removal) check(ctx context.Context) error {
 	var reasons []string
 	add := func(format string, a ...any) { reasons = append(reasons, fmt.Sprintf(format, a...)) }
 	for _, name := range m.regions() {
-		s, err := m.ask(ctx, name, &querypb.RemovalRequest{Step: querypb.RemovalRequest_STATUS})
+		s, err := m.ask(ctx, name, &querypb.RemovalRequest{Step: querypb.RemovalRequest_STATUS, Lost: m.IsLost})
 		if err != nil {
 			return err
 		}
@@ -267,8 +267,9 @@ func (m *removal) moveInvitations(ctx context.Context) error {
 // copyHistory makes the remaining regions copy the earlier events that they would read from the removed one.
 func (m *removal) copyHistory(ctx context.Context) error {
 	return m.eachPage(ctx, m.remaining(), querypb.RemovalRequest_HISTORY, &querypb.InventoryQuery{}, func(_ string, reply *querypb.RemovalReply) error {
-		m.result.Histories += reply.GetCopied()
-		m.count(fmt.Sprintf("%d conversations", m.result.Histories))
+		if m.result.Histories += reply.GetCopied(); reply.GetCopied() > 0 {
+			m.count(fmt.Sprintf("%d conversations", m.result.Histories))
+		}
 		return nil
 	})
 }

@@ -27,6 +27,8 @@ type Removal struct {
 
 	// Stays reports whether a user ends with the region instead of moving.
 	Stays func(user string) bool
+	// MoveFiles hands over files that only the region has, and returns an error while some remain.
+	MoveFiles func(ctx context.Context) error
 	// CheckReaders returns an error while the database or an export target lacks rows of this region's log.
 	CheckReaders func(ctx context.Context) error
 	// OnProgress is called when a step begins, and when it has news. Calls do not overlap.
@@ -96,6 +98,7 @@ func (m *removal) steps() []removalStep {
 			{"moving users", m.takeOverUsers},
 			{"waiting for the links", m.readLogs},
 			{"copying history", m.copyHistory},
+			{"moving files", m.MoveFiles},
 			{"checking that no user is left", m.verify},
 			{"counting what is lost", m.countLosses},
 		}
@@ -106,6 +109,7 @@ func (m *removal) steps() []removalStep {
 		{"moving invitations", m.moveInvitations},
 		{"waiting for the links", m.readLogs},
 		{"copying history", m.copyHistory},
+		{"moving files", m.MoveFiles},
 		{"waiting for the database and export targets", m.CheckReaders},
 		{"checking that no user is left", m.verify},
 	}
@@ -212,7 +216,7 @@ func (m *removal) regions() []string {
 
 // ask sends a request to a region, which may be this one.
 func (m *removal) ask(ctx context.Context, name string, q *querypb.RemovalRequest) (*querypb.RemovalReply, error) {
-	q.Region, q.Lost = m.Region, m.IsLost
+	q.Region = m.Region
 	if name == m.r.name {
 		return m.r.AnswerRemoval(ctx, q)
 	}

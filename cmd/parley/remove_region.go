@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/files"
 )
 
 // removalRequest is the request of admin remove-region.
@@ -25,10 +26,17 @@ type removalRequest struct {
 	Dry    bool   `json:"dry,omitempty"`
 }
 
+// removalResult is the result of admin remove-region.
+type removalResult struct {
+	region.RemovalResult
+	LostFiles        int64            `json:"lost_files"`                   // of which no remaining region has a copy
+	LostFileExamples []files.LostFile `json:"lost_file_examples,omitempty"` // the first of them
+}
+
 // removalStatus is a line of the answer to a removalRequest. The last one has a result or an error.
 type removalStatus struct {
 	Progress *region.RemovalProgress `json:"progress,omitempty"`
-	Result   *region.RemovalResult   `json:"result,omitempty"`
+	Result   *removalResult          `json:"result,omitempty"`
 	Error    string                  `json:"error,omitempty"`
 }
 
@@ -42,12 +50,15 @@ func (n *node) removeRegion(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "application/x-ndjson")
 	to, flush := json.NewEncoder(w), http.NewResponseController(w)
 	send := func(s removalStatus) { _ = errors.Join(to.Encode(s), flush.Flush()) } // the client may have disconnected
-	result, err := n.region.RemoveRegion(r.Context(), region.Removal{
+	var result removalResult
+	var err error
+	result.RemovalResult, err = n.region.RemoveRegion(r.Context(), region.Removal{
 		Region:       q.Region,
 		To:           q.To,
 		IsLost:       q.Lost,
 		IsDry:        q.Dry,
 		Stays:        func(user string) bool { return strings.HasPrefix(user, probeUserPrefix) },
+		MoveFiles:    func(ctx context.Context) error { return n.moveFiles(ctx, q, &result) },
 		CheckReaders: n.checkReaders,
 		OnProgress:   func(p region.RemovalProgress) { send(removalStatus{Progress: &p}) },
 	})
@@ -56,6 +67,20 @@ func (n *node) removeRegion(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	send(removalStatus{Result: &result})
+}
+
+// moveFiles hands over files that only the removed region has, and returns an error while some remain. It adds those that
+// no region has to result.
+func (n *node) moveFiles(ctx context.Context, q removalRequest, result *removalResult) error {
+	if n.files == nil {
+		return nil
+	}
+	d, err := n.files.Depending(ctx, q.Region, q.Lost)
+	if err == nil && d.Remaining > 0 {
+		err = fmt.Errorf("%d files with %d bytes are only in %s", d.Remaining, d.RemainingBytes, q.Region)
+	}
+	result.LostFiles, result.LostFileExamples = d.Lost, d.LostExamples
+	return err
 }
 
 // checkReaders returns an error while the database or an export target lacks rows of the region's log.
@@ -117,13 +142,13 @@ for it and save what they have of it, and the command reports what is lost. This
 	c.Flags().StringVar(&q.To, "to", "", "`REGION` that becomes the home of its users")
 	c.Flags().BoolVar(&q.Lost, "lost", false, "the region is gone for good: save what the others have of it")
 	c.Flags().BoolVar(&q.Dry, "dry-run", false, "only check whether the region can be removed")
-	c.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON, with complete lists")
+	c.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON, with longer lists")
 	requireFlags(c, "region", "to")
 	return c
 }
 
 // followRemoval asks a node to remove a region, and prints the progress until that is done.
-func followRemoval(ctx context.Context, admin string, q removalRequest, progress io.Writer) (*region.RemovalResult, error) {
+func followRemoval(ctx context.Context, admin string, q removalRequest, progress io.Writer) (*removalResult, error) {
 	body, err := postAdmin(ctx, admin, "/remove-region", q)
 	if err != nil {
 		return nil, err
@@ -152,24 +177,31 @@ func followRemoval(ctx context.Context, admin string, q removalRequest, progress
 const maxListed = 10
 
 // describeRemoval returns the output of admin remove-region.
-func describeRemoval(q removalRequest, r *region.RemovalResult) string {
+func describeRemoval(q removalRequest, r *removalResult) string {
 	if q.Dry {
 		return fmt.Sprintf("%s can be removed. Users who would move to %s: %d\n", q.Region, q.To, r.Users)
 	}
 	var out strings.Builder
-	fmt.Fprintf(&out, "users moved to %s: %d\n", q.To, r.Users)
-	if !q.Lost {
-		fmt.Fprintf(&out, "Nothing depends on %s any more. Stop its nodes, and remove it from links of the other regions.\n", q.Region)
-		return out.String()
-	}
-	list := func(title string, items []string) {
-		fmt.Fprintf(&out, "%s: %d\n", title, len(items))
+	list := func(title string, total int64, items []string) {
+		fmt.Fprintf(&out, "%s: %d\n", title, total)
 		for _, item := range items[:min(len(items), maxListed)] {
 			fmt.Fprintf(&out, "  %s\n", item)
 		}
 		if len(items) > maxListed {
-			out.WriteString("  ... (--json lists all)\n")
+			out.WriteString("  ... (--json lists more)\n")
 		}
+	}
+	var lostFiles []string
+	for _, f := range r.LostFileExamples {
+		lostFiles = append(lostFiles, fmt.Sprintf("%s: message %s in %s", f.ID, f.Message, f.Conv))
+	}
+	list("users moved to "+q.To, int64(r.Users), nil)
+	if !q.Lost {
+		if r.LostFiles > 0 {
+			list("files that were lost before", r.LostFiles, lostFiles)
+		}
+		fmt.Fprintf(&out, "Nothing depends on %s any more. Stop its nodes, and remove it from links of the other regions.\n", q.Region)
+		return out.String()
 	}
 	convs := slices.SortedFunc(maps.Keys(r.LostEvents), func(a, b string) int {
 		return cmp.Or(cmp.Compare(r.LostEvents[b], r.LostEvents[a]), cmp.Compare(a, b))
@@ -177,8 +209,9 @@ func describeRemoval(q removalRequest, r *region.RemovalResult) string {
 	for i, conv := range convs {
 		convs[i] = fmt.Sprintf("%s: up to %d", conv, r.LostEvents[conv])
 	}
-	list("conversations with lost events", convs)
-	list("users without a standby, who lose conversations that had no member in another region", r.WithoutStandby)
+	list("conversations with lost events", int64(len(convs)), convs)
+	list("lost files", r.LostFiles, lostFiles)
+	list("users without a standby, who lose conversations that had no member in another region", int64(len(r.WithoutStandby)), r.WithoutStandby)
 	fmt.Fprintf(&out, "Also lost: the invitations that %s stored, and messages that it had not sent to any region.\n", q.Region)
 	fmt.Fprintf(&out, "%s is removed. Remove it from links of the other regions.\n", q.Region)
 	return out.String()

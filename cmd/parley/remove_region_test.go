@@ -23,12 +23,15 @@ func TestOnlyDryRunsOfARemovalAreForReaders(t *testing.T) {
 // A region is removed while it runs. Afterwards its loss costs nothing, and its invitation links work.
 func TestRemoveRegionMovesEverything(t *testing.T) {
 	t.Parallel()
-	d := startDev(t, "--nodes", "1", "--wan", "2ms")
+	d := startDev(t, "--nodes", "1", "--wan", "2ms", "--shards", "2", "--data", t.TempDir())
 	d.connect(2, "cyd").Close() // so that her home is ap-south
 	ada, cyd := d.connect(0, "ada"), d.connect(0, "cyd")
 	room, err := cyd.Create(t.Context(), wire.Create{Kind: event.ConvRoom, Name: "plans"})
 	require.NoError(t, err)
 	cyd.say(room.ID, "before")
+	file := cyd.upload("plan.txt", "north by northwest")
+	_, err = cyd.Send(t.Context(), wire.Send{Conv: room.ID, Key: "file", Kind: event.KindMessage, Files: []string{file}})
+	require.NoError(t, err)
 	link, err := cyd.Invite(t.Context(), wire.Invite{Conv: room.ID})
 	require.NoError(t, err)
 	remove := func(at int, name string, flags ...string) result {
@@ -48,10 +51,12 @@ func TestRemoveRegionMovesEverything(t *testing.T) {
 		d.admin(wanChange{From: "ap-south", To: other, Cut: true})
 	}
 	lost := remove(0, "ap-south", "--lost")
-	require.Contains(t, lost.out, "users moved to us-east: 0\nconversations with lost events: 0\n", lost.errors)
+	require.Contains(t, lost.out, "users moved to us-east: 0\nconversations with lost events: 0\nlost files: 0\n", lost.errors)
 	_, err = ada.Join(t.Context(), link.Token)
 	require.NoError(t, err)
 	ada.finds("before", "before")
+	content, _ := ada.open(room.ID, file)
+	require.Equal(t, "north by northwest", content)
 	listed, err := cyd.Invitations(t.Context(), room.ID)
 	require.NoError(t, err)
 	require.Len(t, listed.Invitations, 1)

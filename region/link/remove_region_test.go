@@ -18,6 +18,7 @@ func removal(isLost bool) region.Removal {
 	return region.Removal{
 		Region: "aa", To: "bb", IsLost: isLost,
 		Stays:        func(string) bool { return false },
+		MoveFiles:    func(context.Context) error { return nil },
 		CheckReaders: func(context.Context) error { return nil },
 		OnProgress:   func(region.RemovalProgress) {},
 	}
