@@ -21,6 +21,8 @@ const (
 	removalWork = 2 * time.Second
 	// removalTimeout bounds a request.
 	removalTimeout = time.Minute
+	// readTimeout is how long a request waits for the links, before the operator learns which one is behind.
+	readTimeout = 15 * time.Second
 	// lostCheckTimeout is the time in which the log of a region must answer, so that it does not count as lost.
 	lostCheckTimeout = 3 * time.Second
 )
@@ -49,10 +51,12 @@ func readInventory(l *commitlog.Leader, q *querypb.InventoryQuery) (page *queryp
 			page.Invitations = append(page.Invitations, x)
 		})
 	case querypb.InventoryQuery_USERS:
-		page.Next, err = l.ScanUsers(q.GetRemaining(), q.GetStart(), func(u *logpb.UserHome, v *state.View) {
-			page.Users = append(page.Users, u)
-			if v != nil && v.NeedsReplica && !v.Zone.Allows(q.GetTo()) {
-				page.Pinned = append(page.Pinned, &querypb.PinnedMember{User: u.GetUser(), Zone: v.Zone})
+		page.Next, err = l.ScanUsers(q.GetRemaining(), q.GetStart(), func(u state.ScannedUser) {
+			if !slices.Contains(q.GetRemaining(), u.Home.GetHome()) {
+				page.Users = append(page.Users, u.Home)
+			}
+			if u.Zone != nil {
+				page.Pinned = append(page.Pinned, &querypb.PinnedMember{User: u.Home.GetUser(), Zone: u.Zone, Stranded: u.IsStranded})
 			}
 		})
 	default:
@@ -79,12 +83,7 @@ func (r *Region) AnswerRemoval(ctx context.Context, q *querypb.RemovalRequest) (
 	case querypb.RemovalRequest_UNLINK:
 		return &querypb.RemovalReply{}, r.unlink(ctx, q.GetRegion())
 	case querypb.RemovalRequest_READ:
-		for _, name := range r.others.Names() {
-			if err := r.waitReplicated(ctx, name); err != nil {
-				return nil, fmt.Errorf("%w: %s has not read the log of %s yet", ErrUnavailable, r.name, name)
-			}
-		}
-		return &querypb.RemovalReply{}, nil
+		return &querypb.RemovalReply{}, r.waitAllReplicated(ctx)
 	case querypb.RemovalRequest_HISTORY:
 		return r.copyHistory(ctx, shard, q)
 	}
@@ -106,6 +105,18 @@ func (r *Region) removalStatus(ctx context.Context, q *querypb.RemovalRequest) (
 	}
 	reply.Answers = q.GetLost() && r.answers(ctx, q.GetRegion())
 	return reply, nil
+}
+
+// waitAllReplicated waits until this region has replicated the present rows of all others.
+func (r *Region) waitAllReplicated(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+	for _, name := range r.others.Names() {
+		if err := r.waitReplicated(ctx, name); err != nil {
+			return fmt.Errorf("%w: %s has not read the log of %s yet", ErrUnavailable, r.name, name)
+		}
+	}
+	return nil
 }
 
 // answers reports whether the log of a region answers this one.

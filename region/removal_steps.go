@@ -64,16 +64,17 @@ func (m *removal) check(ctx context.Context) error {
 	return m.checkPinned(pinned)
 }
 
-// checkPinned fails if users are in pinned rooms that their new home may not store.
+// checkPinned fails if users would lose pinned rooms.
 func (m *removal) checkPinned(pinned map[string]*logpb.Zone) error {
 	var reasons []string
 	for _, user := range slices.Sorted(maps.Keys(pinned)) {
 		zone := pinned[user]
-		advice := "it has no other region, so remove them from the zone's rooms"
-		if i := slices.IndexFunc(m.remaining(), zone.Allows); i >= 0 {
-			advice = fmt.Sprintf("run parley admin rehome --user %s --to %s", user, m.remaining()[i])
+		advice := "no other region may store it, so they have to leave it"
+		remaining := m.remaining()
+		if i := slices.IndexFunc(remaining, func(name string) bool { return m.r.mayHold(name, zone) }); i >= 0 {
+			advice = fmt.Sprintf("run parley admin rehome --user %s --to %s", user, remaining[i])
 		}
-		reasons = append(reasons, fmt.Sprintf("%s is in a room of the zone %s, which %s may not store: %s", user, zone.GetName(), m.To, advice))
+		reasons = append(reasons, fmt.Sprintf("%s would lose a room of the zone %s: %s", user, zone.GetName(), advice))
 	}
 	if len(reasons) > 0 {
 		return &RemovalBlockedError{reasons}
@@ -82,11 +83,12 @@ func (m *removal) checkPinned(pinned map[string]*logpb.Zone) error {
 }
 
 // findUsers returns the users whose home is the removed region in any record of any region, each with the latest such
-// record. pinned has those of them who are in a room whose zone excludes their new home.
+// record. pinned has the users who need a home in a zone: their new home may not store one of their rooms, or only
+// the removed region has it.
 func (m *removal) findUsers(ctx context.Context) (users map[string]*logpb.UserHome, pinned map[string]*logpb.Zone, err error) {
 	users, pinned = make(map[string]*logpb.UserHome), make(map[string]*logpb.Zone)
 	reasons := make(map[string]bool)
-	q := &querypb.InventoryQuery{Part: querypb.InventoryQuery_USERS, Remaining: m.remaining(), To: m.To}
+	q := &querypb.InventoryQuery{Part: querypb.InventoryQuery_USERS, Remaining: m.remaining()}
 	err = m.eachPage(ctx, m.regions(), querypb.RemovalRequest_INVENTORY, q, func(name string, reply *querypb.RemovalReply) error {
 		for _, u := range reply.GetInventory().GetUsers() {
 			switch known := users[u.GetUser()]; {
@@ -99,7 +101,8 @@ func (m *removal) findUsers(ctx context.Context) (users map[string]*logpb.UserHo
 			}
 		}
 		for _, p := range reply.GetInventory().GetPinned() {
-			if users[p.GetUser()] != nil && (m.IsLost || name == m.Region) {
+			cannotMove := users[p.GetUser()] != nil && (m.IsLost || name == m.Region) && !m.r.mayHold(m.To, p.GetZone())
+			if cannotMove || p.GetStranded() && name == m.Region {
 				pinned[p.GetUser()] = p.GetZone()
 			}
 		}
@@ -192,7 +195,12 @@ func (m *removal) takeOverUsers(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	maps.DeleteFunc(users, func(user string, _ *logpb.UserHome) bool { return pinned[user] != nil })
+	for user := range pinned { // MoveUser needs a registration, and only the lost region may have had one
+		if _, err := m.r.registerUser(ctx, user, m.Region); err != nil {
+			return err
+		}
+		delete(users, user)
+	}
 	for user, u := range users {
 		if u.GetNextHome() == "" && !slices.Contains(m.result.WithoutStandby, user) {
 			m.result.WithoutStandby = append(m.result.WithoutStandby, user)
@@ -277,10 +285,10 @@ func (m *removal) copyHistory(ctx context.Context) error {
 // verify fails if users could not move, or have moved to the region meanwhile.
 func (m *removal) verify(ctx context.Context) error {
 	users, pinned, err := m.findUsers(ctx)
-	if err != nil || len(users) == 0 {
+	if err != nil {
 		return err
 	}
-	if err := m.checkPinned(pinned); err != nil {
+	if err := m.checkPinned(pinned); err != nil || len(users) == 0 {
 		return err
 	}
 	names := slices.Sorted(maps.Keys(users))

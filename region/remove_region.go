@@ -165,7 +165,7 @@ func (m *removal) wait(ctx context.Context, run func(context.Context) error) err
 		var blocked *RemovalBlockedError
 		var refusal *state.Refusal
 		switch {
-		case err == nil, errors.As(err, &blocked), errors.Is(err, ErrUnsupported):
+		case err == nil, errors.As(err, &blocked), errors.Is(err, ErrUnsupported), errors.Is(err, ErrOutsideZone):
 			return err
 		case errors.As(err, &refusal) && refusal.Code != state.Conflict: // a conflict is with another move
 			return err

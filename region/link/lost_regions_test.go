@@ -13,6 +13,7 @@ import (
 // unheard is what aa has written while cc could not read its log, and bb could.
 type unheard struct {
 	shared, unknown, left *room
+	late                  *room // unknown to cc too, and bb lacks its beginning
 	deleted               event.ID
 }
 
@@ -36,7 +37,11 @@ func (w *testRegions) loseWithUnheardEvents() (u unheard) {
 	u.unknown = &room{id: event.NewRoom()}
 	aa.do(u.unknown.id, &logpb.Command{CreateConversation: members(u.unknown.id, "ann", map[string]string{"ann": "aa", "ben": "bb", "cid": "cc"})})
 	u.unknown.add(aa.say(u.unknown.id, "ann", "a new room"))
-	for _, r := range []*room{u.shared, u.left, u.unknown} {
+	u.late = w.open("ann")
+	aa.say(u.late.id, "ann", "the beginning")
+	w.add(u.late, "ben")
+	u.late.add(aa.do(u.late.id, &logpb.Command{AddMembers: members(u.late.id, "ann", map[string]string{"cid": "cc"})}))
+	for _, r := range []*room{u.shared, u.left, u.unknown, u.late} {
 		bb.waitFor(r.id, r.head)
 	}
 	w.stop("aa")
@@ -56,6 +61,7 @@ func (w *testRegions) requireHeard(u unheard) {
 	deleted, err := cc.ShardOf(u.shared.id).Event(w.t.Context(), u.shared.id, u.deleted)
 	require.NoError(w.t, err)
 	require.True(w.t, deleted.IsDeleted())
+	cc.waitFor(u.late.id, u.late.head)
 	cc.until(u.left.id, func(shard region.Shard) bool {
 		view, err := shard.View(w.t.Context(), u.left.id, "cid")
 		return err == nil && view == nil
@@ -63,7 +69,8 @@ func (w *testRegions) requireHeard(u unheard) {
 }
 
 // A region loses a link, accepts events and dies. The region that did not get them has them from a third one, without a
-// standby or an operator. When the lost region is back, the links continue from their positions.
+// standby or an operator. When the lost region is back, the links continue from their positions, and
+// nothing that only it had counts as lost.
 func TestEventsOfALostRegionReachAllRegions(t *testing.T) {
 	t.Parallel()
 	w := newTestRegions(t, "aa", "bb", "cc")
@@ -72,7 +79,7 @@ func TestEventsOfALostRegionReachAllRegions(t *testing.T) {
 
 	w.setCut("cc", "aa", false)
 	w.start("aa")
-	for _, r := range []*room{u.shared, u.unknown} {
+	for _, r := range []*room{u.shared, u.unknown, u.late} {
 		r.add(w.sites["aa"].say(r.id, "ann", "back again"))
 		w.sites["cc"].waitFor(r.id, r.head)
 		require.Equal(t, w.sites["aa"].eventTexts(r.id, nil), w.sites["cc"].eventTexts(r.id, nil))

@@ -3,6 +3,7 @@ package link
 import (
 	"context"
 	"errors"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -11,6 +12,8 @@ import (
 
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/purge/purgetest"
 )
 
 // removal returns the removal of aa, whose users move to bb.
@@ -148,7 +151,7 @@ func TestRemovalOfALostRegionSavesWhatIsLeft(t *testing.T) {
 	result, err := bb.RemoveRegion(ctx, q)
 	require.NoError(t, err, strings.Join(steps, "\n"))
 	require.Equal(t, []string{"ann"}, result.WithoutStandby)
-	require.Equal(t, map[string]uint64{partial.id.String(): 2}, result.LostEvents)
+	require.Equal(t, map[string]uint64{partial.id.String(): 2, u.late.id.String(): 2}, result.LostEvents)
 	w.requireHeard(u)
 	w.servedIn("ann", "bb")
 	for _, s := range []*testRegion{bb, cc} {
@@ -164,4 +167,55 @@ func TestRemovalOfALostRegionSavesWhatIsLeft(t *testing.T) {
 		b, err := w.sites["bb"].Shards()[0].Bootstrap(t.Context())
 		return err == nil && len(b.GetRemovedRegions()) == 0
 	})
+}
+
+// A member of a pinned room needs a home in its zone, whether or not their region is lost. Nothing of the room leaves it.
+func TestRemovalKeepsPinnedRoomsInTheirZone(t *testing.T) {
+	t.Parallel()
+	w := newTestRegions(t)
+	aa, bb, cc := w.startZones(map[string]map[string][]string{"aa": zoneAB, "bb": zoneAB})
+	require.NoError(t, aa.RegisterLocally(t.Context(), "ann"))
+	conv := aa.pin(map[string]string{"ann": "aa", "ben": "bb"})
+	said := aa.say(conv, "ann", "more")
+	bb.waitFor(conv, event.Cursor{{Origin: said.Origin, Seq: said.Seq}})
+	const advice = "ann would lose a room of the zone ab: run parley admin rehome --user ann --to bb"
+	q := removal(false)
+	q.To = "cc"
+	_, err := aa.RemoveRegion(t.Context(), q)
+	require.ErrorContains(t, err, advice)
+
+	w.lose("aa")
+	q.IsLost = true
+	_, err = cc.RemoveRegion(t.Context(), q)
+	require.ErrorContains(t, err, advice)
+	home, err := bb.Home(t.Context(), "ann") // as parley admin rehome does
+	require.NoError(t, err)
+	require.Equal(t, "aa", home)
+	require.NoError(t, bb.MoveUser(t.Context(), "ann", "bb", func(region.Stage) {}))
+	_, err = cc.RemoveRegion(t.Context(), q)
+	require.NoError(t, err)
+	w.servedIn("ann", "bb")
+	require.Empty(t, purgetest.Find(t, filepath.Join(w.dir, "cc"), "top secret"))
+}
+
+// The only member of a pinned room has a home outside its zone, so the room is only in the region that is to be removed.
+func TestRemovalWaitsForMembersOutsideTheirZone(t *testing.T) {
+	t.Parallel()
+	w := newTestRegions(t)
+	aa, bb, cc := w.startZones(map[string]map[string][]string{"aa": zoneAB, "bb": zoneAB})
+	require.NoError(t, aa.RegisterLocally(t.Context(), "ann"))
+	conv := aa.pin(map[string]string{"ann": "aa"})
+	for _, shard := range aa.Shards() { // as if she had joined during her move
+		_, err := shard.Execute(t.Context(), &logpb.Command{MoveUser: &logpb.UserHome{User: "ann", Home: "cc", Moves: 1}})
+		require.NoError(t, err)
+	}
+	w.servedIn("ann", "cc")
+	_, err := aa.RemoveRegion(t.Context(), removal(false))
+	require.ErrorContains(t, err, "run parley admin rehome --user ann --to bb")
+
+	require.NoError(t, cc.MoveUser(t.Context(), "ann", "bb", func(region.Stage) {}))
+	_, err = aa.RemoveRegion(t.Context(), removal(false))
+	require.NoError(t, err)
+	w.lose("aa")
+	require.Equal(t, []string{"top secret"}, bb.pageTexts(conv, region.Query{Limit: 50}))
 }

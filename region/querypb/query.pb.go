@@ -900,7 +900,6 @@ type InventoryQuery struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Part          InventoryQuery_Part    `protobuf:"varint,1,opt,name=part,proto3,enum=parley.query.v1.InventoryQuery_Part" json:"part,omitempty"`
 	Remaining     []string               `protobuf:"bytes,2,rep,name=remaining,proto3" json:"remaining,omitempty"` // with USERS: leave out those whose home is one of these regions
-	To            string                 `protobuf:"bytes,3,opt,name=to,proto3" json:"to,omitempty"`               // with USERS: the region to which they are to move
 	Start         []byte                 `protobuf:"bytes,4,opt,name=start,proto3" json:"start,omitempty"`         // as in Inventory.next; empty for the first page
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -948,13 +947,6 @@ func (x *InventoryQuery) GetRemaining() []string {
 		return x.Remaining
 	}
 	return nil
-}
-
-func (x *InventoryQuery) GetTo() string {
-	if x != nil {
-		return x.To
-	}
-	return ""
 }
 
 func (x *InventoryQuery) GetStart() []byte {
@@ -1102,11 +1094,12 @@ func (x *LostCount) GetEvents() uint64 {
 	return 0
 }
 
-// PinnedMember is a member of a room that the region InventoryQuery.to may not store.
+// PinnedMember is a member of a pinned room.
 type PinnedMember struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	Zone          *logpb.Zone            `protobuf:"bytes,2,opt,name=zone,proto3" json:"zone,omitempty"`
+	Stranded      bool                   `protobuf:"varint,3,opt,name=stranded,proto3" json:"stranded,omitempty"` // the homes of all members are outside the zone, so no region needs a replica
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1153,6 +1146,13 @@ func (x *PinnedMember) GetZone() *logpb.Zone {
 		return x.Zone
 	}
 	return nil
+}
+
+func (x *PinnedMember) GetStranded() bool {
+	if x != nil {
+		return x.Stranded
+	}
+	return false
 }
 
 // RemovalRequest asks a region for its part in a step of the removal of a region. Each can be repeated.
@@ -3221,11 +3221,10 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x04best\x18\x04 \x01(\bR\x04best\x12\x14\n" +
 	"\x05after\x18\x05 \x01(\fR\x05after\x12\x14\n" +
 	"\x05limit\x18\x06 \x01(\rR\x05limit\x12$\n" +
-	"\rasked_regions\x18\x9e\x05 \x03(\tR\faskedRegions\"\xc5\x01\n" +
+	"\rasked_regions\x18\x9e\x05 \x03(\tR\faskedRegions\"\xb5\x01\n" +
 	"\x0eInventoryQuery\x128\n" +
 	"\x04part\x18\x01 \x01(\x0e2$.parley.query.v1.InventoryQuery.PartR\x04part\x12\x1c\n" +
-	"\tremaining\x18\x02 \x03(\tR\tremaining\x12\x0e\n" +
-	"\x02to\x18\x03 \x01(\tR\x02to\x12\x14\n" +
+	"\tremaining\x18\x02 \x03(\tR\tremaining\x12\x14\n" +
 	"\x05start\x18\x04 \x01(\fR\x05start\"5\n" +
 	"\x04Part\x12\x11\n" +
 	"\rCONVERSATIONS\x10\x00\x12\x0f\n" +
@@ -3240,10 +3239,11 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x04next\x18\x06 \x01(\fR\x04next\"7\n" +
 	"\tLostCount\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
-	"\x06events\x18\x02 \x01(\x04R\x06events\"K\n" +
+	"\x06events\x18\x02 \x01(\x04R\x06events\"g\n" +
 	"\fPinnedMember\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12'\n" +
-	"\x04zone\x18\x02 \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\x87\x02\n" +
+	"\x04zone\x18\x02 \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\x12\x1a\n" +
+	"\bstranded\x18\x03 \x01(\bR\bstranded\"\x87\x02\n" +
 	"\x0eRemovalRequest\x128\n" +
 	"\x04step\x18\x01 \x01(\x0e2$.parley.query.v1.RemovalRequest.StepR\x04step\x12\x16\n" +
 	"\x06region\x18\x02 \x01(\tR\x06region\x12\x14\n" +

@@ -96,34 +96,52 @@ func (r Reader) ScanInvitations(start []byte, visit func(*logpb.Invitation)) (ne
 	})
 }
 
+// ScannedUser is a registration or a membership that ScanUsers has found.
+type ScannedUser struct {
+	Home *logpb.UserHome
+	// Zone is set for a member of a pinned room that has a replica here, or is stranded.
+	Zone *logpb.Zone
+	// IsStranded means that the homes of all members are outside the zone: only former replicas have the room.
+	IsStranded bool
+}
+
 // ScanUsers calls visit for a page of the users whose home is none of the regions remaining: once for their
-// registration, with a nil view, and once for each conversation of which they are a member. start and next are as in
-// Reconcile.
-func (r Reader) ScanUsers(remaining []string, start []byte, visit func(*logpb.UserHome, *View)) (next []byte, err error) {
-	var v *View // the conversation of the latest membership
-	return r.scanPage([]byte{tableMembership, tableUserHome}, start, func(key, value []byte) error {
+// registration, and once for each conversation of which they are a member. It also calls visit for all members of
+// stranded rooms. start and next are as in Reconcile.
+func (r Reader) ScanUsers(remaining []string, start []byte, visit func(ScannedUser)) (next []byte, err error) {
+	var pinned *conversation // the latest pinned room
+	return r.scanPage([]byte{tableMembership, tableUserHome}, start, func(key, value []byte) (err error) {
 		if key[0] == tableUserHome {
 			u := &logpb.UserHome{}
 			err := u.UnmarshalVT(value)
 			isCarrier := u.GetHome() == "none" && strings.HasPrefix(u.GetUser(), "_") // see RevocationItem
 			if err == nil && !isCarrier && !slices.Contains(remaining, u.GetHome()) {
-				visit(u, nil)
+				visit(ScannedUser{Home: u})
 			}
 			return err
 		}
 		var m logpb.Membership
-		if err := m.UnmarshalVT(value); err != nil || m.GetLeft() || slices.Contains(remaining, m.GetMember().GetHome()) {
+		if err := m.UnmarshalVT(value); err != nil || m.GetLeft() {
 			return err
 		}
-		if id := event.Conv(key[1:]); v == nil || v.ID != id {
-			c, err := r.conversation(id)
-			if err != nil || c == nil {
-				return err
+		found := ScannedUser{Home: &logpb.UserHome{
+			User: m.GetMember().GetUser(), Home: m.GetMember().GetHome(), NextHome: m.GetNextHome(), Moves: m.GetMoves(),
+		}}
+		if id := event.Conv(key[1:]); id.IsPinned() {
+			if pinned == nil || pinned.id != id {
+				if pinned, err = r.conversation(id); err != nil || pinned == nil {
+					return err
+				}
 			}
-			v = c.view(r.region)
+			isNeeded := pinned.membersAt(r.region) > 0
+			found.IsStranded = !isNeeded && len(pinned.replicaRegions(r.region)) == 0
+			if isNeeded || found.IsStranded {
+				found.Zone = pinned.zone
+			}
 		}
-		member := m.GetMember()
-		visit(&logpb.UserHome{User: member.GetUser(), Home: member.GetHome(), NextHome: m.GetNextHome(), Moves: m.GetMoves()}, v)
+		if found.IsStranded || !slices.Contains(remaining, found.Home.GetHome()) {
+			visit(found)
+		}
 		return nil
 	})
 }
