@@ -3,6 +3,8 @@ package edge
 import (
 	"context"
 	"log/slog"
+	"net"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -94,4 +96,54 @@ func TestRoamingClientIsRelayedPastACrashedNode(t *testing.T) {
 	away := startRoamingNodeAt(t, proxy.Addr().String(), home.port())
 	_, w := away.connect("ann")
 	require.Equal(t, "us-east", w.Home)
+}
+
+// hangingConn passes nothing on once its node hangs.
+type hangingConn struct {
+	net.Conn
+	hangs *atomic.Bool
+}
+
+func (c hangingConn) Write(b []byte) (int, error) {
+	if c.hangs.Load() {
+		return len(b), nil
+	}
+	return c.Conn.Write(b)
+}
+
+// hangingListener accepts connections also while its node hangs, as the kernel does.
+type hangingListener struct {
+	net.Listener
+	hangs *atomic.Bool
+}
+
+func (l hangingListener) Accept() (net.Conn, error) {
+	conn, err := l.Listener.Accept()
+	return hangingConn{conn, l.hangs}, err
+}
+
+func TestRoamingClientLeavesAHomeNodeThatHangs(t *testing.T) {
+	t.Parallel()
+	first := start(t, nil)
+	second := start(t, func(c *Config) { c.Region, c.Node = first.server.region, "us-east-2" })
+	first.connect("ann")
+	var hangs atomic.Bool
+	server := rpc.NewServer()
+	link.Register(server).Open(first.server.region, first.server)
+	port, err := transport.TCP().Listen(t.Context(), "127.0.0.1:0")
+	require.NoError(t, err)
+	go func() { _ = server.Serve(hangingListener{port, &hangs}) }() // until it is stopped
+	t.Cleanup(server.Stop)
+	away := startRoamingNodeAt(t, port.Addr().String(), second.port())
+	ann, _ := away.connect("ann")
+
+	hangs.Store(true)
+	next[*wire.Goaway](ann)
+	require.Equal(t, wire.CloseGoingAway, ann.closed())
+	for isServed := false; !isServed; { // the link may still be looking for another node
+		ann = away.dial()
+		ann.send(&wire.Hello{ID: 1, Token: token(t, "ann")})
+		_, isServed = ann.read().(*wire.Welcome)
+	}
+	require.Equal(t, 1, second.server.Sessions())
 }
