@@ -17,7 +17,7 @@ const (
 	cutOffReason = "this server cannot reach the rest of its region"
 	// maxRefusalDelay is the longest average retry delay for a refused client while few are refused. That client may know
 	// a node that works. maxPacedDelay is the longest one while many are.
-	maxRefusalDelay, maxPacedDelay = 2 * time.Second, 30 * time.Second
+	maxRefusalDelay, maxPacedDelay = time.Second, 30 * time.Second
 )
 
 // cutOff is a time in which this node cannot reach the leader of a shard, whether or not the shard has one. The node

@@ -138,7 +138,7 @@ func TestRefusedClientsReturnAtABoundedRate(t *testing.T) {
 		c := &cutOff{since: time.Now()}
 		require.Less(t, c.retryDelay(perSecond), 2*minReconnectDelay)
 		time.Sleep(time.Hour) // virtual time
-		require.InDelta(t, 2, c.retryDelay(perSecond).Seconds(), 1)
+		require.InDelta(t, 1, c.retryDelay(perSecond).Seconds(), 0.5)
 		bySecond := make(map[time.Duration]int)
 		for range 40 * perSecond {
 			bySecond[c.retryDelay(perSecond).Truncate(time.Second)]++
