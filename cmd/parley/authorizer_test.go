@@ -70,6 +70,7 @@ func TestAdminAsksForACredential(t *testing.T) {
 		{closed, remote, "node2.example.net", readerSecret, "/deactivate", `{"user":"bob"}`, 403},
 		{closed, remote, "node2.example.net", readerSecret, "/bots", `{"user":"bob"}`, 200},
 		{closed, remote, "node2.example.net", readerSecret, "/copy", "{}", 403},
+		{closed, remote, "node2.example.net", readerSecret, "/copy-files", "{}", 403},
 		{closed, remote, "node2.example.net", readerSecret, "/a-later-one", "{}", 403},
 		{open, remote, "node2.example.net", "", "/revoke", "{}", 200},
 		{open, loopback, "node2.example.net", "", "/revoke", "{}", 200},

@@ -14,18 +14,18 @@ import (
 
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/region/backup"
-	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/storage"
 )
 
 // shardsResult is the answer with the number of shards to back up.
 type shardsResult struct {
-	Region string `json:"region"`
-	Shards int    `json:"shards"`
+	Region   string `json:"region"`
+	Shards   int    `json:"shards"`
+	HasFiles bool   `json:"has_files,omitempty"` // backups include files
 }
 
 func (n *node) shards(context.Context, struct{}) (shardsResult, error) {
-	return shardsResult{Region: n.region.Name(), Shards: len(n.region.Shards())}, nil
+	return shardsResult{Region: n.region.Name(), Shards: len(n.region.Shards()), HasFiles: n.files.IsInFolder()}, nil
 }
 
 // copyRequest is the request for a copy of a shard.
@@ -91,10 +91,12 @@ func newBackup(admin *string) *cobra.Command {
 	dir, zone := "", ""
 	c := &cobra.Command{
 		Use:   "backup --out DIR",
-		Short: "Back up the region's log while the region serves clients",
+		Short: "Back up the region's log and files while the region serves clients",
 		Long: `Copy the region's log, with all conversations that it stores, while the region serves clients. Any node of the region can be asked. DIR is
 created on this machine when the copy is complete. A region with pinned rooms refuses the backup unless --zone says that DIR is inside
 their zone.
+
+If the region's file storage is a folder, the backup also has the files that users have sent.
 
 "parley serve --recover --backup DIR" starts a region from it.`,
 		Example: `  parley admin backup --out /backups/us-east-$(date +%F)`,
@@ -105,16 +107,9 @@ their zone.
 			if err != nil {
 				return err
 			}
-			b, err := commitlog.WriteBackup(dir, all.Region, all.Shards, func(shard int) (io.ReadCloser, int64, error) {
-				body, err := postAdmin(ctx, *admin, "/copy", copyRequest{Shard: shard, Zone: zone})
-				return body, -1, err
-			})
+			total, err := downloadBackup(ctx, *admin, dir, all, copyRequest{Zone: zone})
 			if err != nil {
 				return err
-			}
-			total := int64(0)
-			for _, size := range b.Shards {
-				total += size
 			}
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s is in %s: %d KB\n", all.Region, dir, (total+999)/1000)
 			return err

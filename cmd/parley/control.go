@@ -31,6 +31,7 @@ func (n *node) adminHandler(m metrics, addRoutes func(*http.ServeMux)) http.Hand
 	route(mux, "POST /finalize-upgrade", n.finalizeUpgrade)
 	route(mux, "POST /shards", n.shards)
 	mux.HandleFunc("POST /copy", requireJSON(n.copy))
+	mux.HandleFunc("POST /copy-files", requireJSON(n.copyFiles))
 	route(mux, "POST /disconnect", n.disconnect)
 	route(mux, "POST /revoke", n.revoke)
 	route(mux, "POST /deactivate", n.deactivate)

@@ -255,6 +255,7 @@ func (n *nodeStart) startRegion(ctx context.Context) (err error) {
 	}
 	if b := cfg.backup; b.Target != nil {
 		b.Region, b.Shards, b.Copy, b.Leads, b.Now, b.Logger = cfg.log.Region, len(n.region.Shards()), n.copyForSchedule, n.cluster.WaitLeadership, n.cluster.Time, cfg.logger
+		b.CopyFiles = n.filesCopier(n.placeOf(storage.Backup))
 		n.backups = backup.New(b)
 		n.registry.own.MustRegister(n.backups)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/region/backup"
 	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/retry"
 )
 
@@ -22,6 +23,7 @@ type recoveryOptions struct {
 	isRequested bool
 	backup      string        // the address of a backup, or of a folder with backups; "" for the node's own data
 	store       config.Backup // access settings of an S3-compatible store
+	bucket      files.Bucket  // gets the files of the backup; nil if the region takes none
 	// doneFile is a file that records the recovery, if the configuration asked for it and not the command.
 	doneFile string
 }
@@ -99,7 +101,7 @@ func (r recoveryOptions) run(ctx context.Context, log commitlog.Config, node str
 			}
 		}
 	}
-	files, err := r.open(ctx, log)
+	content, restoreFiles, err := r.open(ctx, log)
 	if err != nil {
 		setting := "--backup"
 		if r.doneFile != "" {
@@ -107,33 +109,47 @@ func (r recoveryOptions) run(ctx context.Context, log commitlog.Config, node str
 		}
 		return fmt.Errorf("%s %s: %w", setting, r.backup, err)
 	}
-	confirm := func() error { // the later events of nodes that were started meanwhile must not be lost
-		if other := findOtherNode(members, node); other != nil {
+	confirm := func() error { // until it succeeds, the recovery can be repeated
+		if err := restoreFiles(); err != nil {
+			return fmt.Errorf("restore files: %w: repeat this command, or repeat it without the backup to continue without them", err)
+		}
+		if other := findOtherNode(members, node); other != nil { // its later events must not be lost
 			return fmt.Errorf("%s was started at %s during the recovery, too early: stop all other nodes, and repeat this command. No data is lost. If the region runs without this node, empty %s instead, and start it without recovery",
 				other.Name, other.Peer, log.Dir)
 		}
 		return nil
 	}
-	if err := commitlog.Recover(ctx, log, files, confirm); err != nil {
+	if err := commitlog.Recover(ctx, log, content, confirm); err != nil {
 		return fmt.Errorf("%s: %w", r.setting(), err)
 	}
 	return r.recordDone()
 }
 
-// open returns the files of the backup, or nil if there is none.
-func (r recoveryOptions) open(ctx context.Context, log commitlog.Config) (fs.FS, error) {
+// open returns the content of the backup, or nil if there is none, and a function that restores the users' files.
+func (r recoveryOptions) open(ctx context.Context, log commitlog.Config) (content fs.FS, restoreFiles func() error, err error) {
 	if r.backup == "" {
-		return nil, nil //nolint:nilnil // as promised
+		return nil, func() error { return nil }, nil
 	}
 	target, err := backupTarget(r.store, r.backup)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	files, name, err := backup.Find(ctx, target, log.Region)
-	if err == nil {
-		log.Logger.Info("starting the log from a backup", "backup", name)
+	content, name, err := backup.Find(ctx, target, log.Region)
+	if err != nil {
+		return nil, nil, err
 	}
-	return files, err
+	log.Logger.Info("starting the log from a backup", "backup", name)
+	return content, func() error {
+		if r.bucket == nil {
+			return nil
+		}
+		log.Logger.Info("restoring the files that the file storage lacks", "to", r.bucket.String())
+		restored, err := backup.RestoreFiles(ctx, target, log.Region, name, r.bucket)
+		if err == nil {
+			log.Logger.Info("restored files", "files", restored)
+		}
+		return err
+	}, nil
 }
 
 // findOtherNode returns another running node of the region, or nil. With one, the region would have two logs after a recovery.

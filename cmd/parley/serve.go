@@ -127,6 +127,7 @@ func serve(ctx context.Context, c *config.Config, load func() (*config.Config, e
 	shards.ElectionTimeout = c.Log.ElectionTimeout
 	var prepare func(context.Context) error
 	if recovery.isRequested {
+		recovery.bucket = f.files
 		prepare = func(ctx context.Context) error { return recovery.run(ctx, shards, c.Node, members) }
 	}
 	node := nodeConfig{

@@ -1,13 +1,15 @@
-// Package backup backs up a region's log on a schedule, to a directory or an S3-compatible store.
+// Package backup backs up a region's log and files on a schedule, to a directory or an S3-compatible store.
 //
 // A backup contains the files of commitlog.WriteBackup, under a name such as us-east-20260302T091407Z. The time in
 // the name is the start of the backup, by the clock of the node that made it. commitlog.Recover restores it.
+// The files that users have sent are copied after the log, each once for all backups. RestoreFiles restores them.
 //
 // # Guarantees
 //
 //   - Only the leader of shard 0 makes backups. A new leader continues the schedule.
 //   - An interrupted backup never counts as complete. Its files are removed before the next backup.
 //   - Old backups are removed only after a newer one is complete.
+//   - A failure to copy files never prevents a backup of the log. A file is removed with the last backup that has it.
 //   - Backups of other regions and other files in the same place are not changed.
 //
 // # Ownership

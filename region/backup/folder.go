@@ -2,12 +2,14 @@ package backup
 
 import (
 	"context"
+	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 
 	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/files"
 )
 
 // Folder is a folder with backups. It must exist: otherwise backups would be written below the mount point of a disk
@@ -70,6 +72,22 @@ func (f Folder) Remove(_ context.Context, name string) error {
 func (f Folder) Open(_ context.Context, name string) fs.FS {
 	return os.DirFS(filepath.Join(string(f), name))
 }
+
+// Files implements Target.
+func (f Folder) Files(region string, create bool) (files.Bucket, error) {
+	dir := filepath.Join(string(f), FilesDir(region))
+	_, err := os.Stat(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		if !create {
+			return nil, nil //nolint:nilnil // as promised
+		}
+		err = os.Mkdir(dir, 0o750)
+	}
+	return files.NewFolder(dir, 0), err
+}
+
+// Parent implements Target.
+func (f Folder) Parent() Target { return Folder(filepath.Join(string(f), "..")) }
 
 // String implements Target.
 func (f Folder) String() string { return string(f) }

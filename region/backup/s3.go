@@ -15,6 +15,7 @@ import (
 	"github.com/minio/minio-go/v7"
 
 	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/s3"
 )
 
@@ -133,6 +134,17 @@ func (s *S3) Open(ctx context.Context, name string) fs.FS {
 		prefix += name + "/"
 	}
 	return objects{s, ctx, prefix}
+}
+
+// Files implements Target.
+func (s *S3) Files(region string, _ bool) (files.Bucket, error) {
+	return files.NewS3(&s3.Bucket{Client: s.client, Name: s.bucket, Prefix: s.prefix + FilesDir(region) + "/"}), nil
+}
+
+// Parent implements Target.
+func (s *S3) Parent() Target {
+	prefix, _ := path.Split(strings.TrimSuffix(s.prefix, "/"))
+	return &S3{client: s.client, bucket: s.bucket, prefix: prefix}
 }
 
 // String implements Target.

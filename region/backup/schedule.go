@@ -20,10 +20,12 @@ type Config struct {
 	Keep   time.Duration // how long a backup is kept; the latest one always is
 	Shards int
 	// Copy returns a copy of a shard, to be read and closed, and its size in bytes.
-	Copy   func(ctx context.Context, shard int) (io.ReadCloser, int64, error)
-	Leads  region.LeadershipFunc
-	Now    func() time.Time // dates the backups; nil means time.Now
-	Logger *slog.Logger
+	Copy func(ctx context.Context, shard int) (io.ReadCloser, int64, error)
+	// CopyFiles is nil if the backups have no files.
+	CopyFiles CopyFiles
+	Leads     region.LeadershipFunc
+	Now       func() time.Time // dates the backups; nil means time.Now
+	Logger    *slog.Logger
 }
 
 // Schedule makes the backups of a region while this node leads shard 0. Its methods may be called concurrently.
@@ -107,7 +109,9 @@ func (s *Schedule) backUpIfDue(ctx context.Context) (time.Duration, error) {
 	if last := latestComplete(all, now); last != nil {
 		s.set(func() { s.last = *last })
 		if wait := s.cfg.Every - now.Sub(last.Began); wait > 0 {
-			return min(wait, s.cfg.Every), nil
+			began := time.Now()
+			err := s.backUpFiles(ctx, last.Name) // an earlier attempt may have failed
+			return max(0, min(wait, s.cfg.Every)-time.Since(began)), err
 		}
 	}
 	for _, b := range all {
@@ -125,7 +129,8 @@ func (s *Schedule) backUpIfDue(ctx context.Context) (time.Duration, error) {
 	s.set(func() { s.last = stored })
 	s.cfg.Logger.Info("backup complete", "to", s.cfg.Target.String(), "name", stored.Name, "bytes", stored.Bytes, "took", time.Since(began))
 	s.removeOld(ctx, all, start)
-	return max(0, s.cfg.Every-time.Since(began)), nil
+	err = s.backUpFiles(ctx, stored.Name) // after the log, so that it has no message whose file is missing
+	return max(0, s.cfg.Every-time.Since(began)), err
 }
 
 func (s *Schedule) write(ctx context.Context, start time.Time) (StoredBackup, error) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/files"
 )
 
 // StoredBackup is a backup in a Target.
@@ -32,6 +33,10 @@ type Target interface {
 	// Open returns the files of a backup, which can be read until ctx ends. If name is "", it returns
 	// the files of the target itself.
 	Open(ctx context.Context, name string) fs.FS
+	// Files returns the place of the files of a region's backups. It may be nil if that is missing and create is false.
+	Files(region string, create bool) (files.Bucket, error)
+	// Parent returns the target that contains this one.
+	Parent() Target
 	// String returns the address, which has no secrets.
 	String() string
 }

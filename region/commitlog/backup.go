@@ -125,10 +125,15 @@ func WriteBackup(dir, region string, shards int, copyOf CopyOf) (b Backup, err e
 	if err != nil {
 		return b, err
 	}
+	return b, PublishBackup(unfinished, dir)
+}
+
+// PublishBackup durably renames the folder of a backup that is complete.
+func PublishBackup(unfinished, dir string) error {
 	if err := errors.Join(syncDir(unfinished), os.Rename(unfinished, dir)); err != nil {
-		return b, err
+		return err
 	}
-	return b, syncDir(filepath.Dir(dir))
+	return syncDir(filepath.Dir(dir))
 }
 
 // IsBackup reports whether files are those of a complete backup.

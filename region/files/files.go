@@ -73,6 +73,7 @@ type Files struct {
 	copied   atomic.Int64 // bytes of copies since copies were last removed
 	warned   atomic.Int64 // when a failure of the bucket was logged, in Unix seconds
 
+	isInFolder   bool
 	homesChanged atomic.Bool // a user's regions may have changed since the last sweep began
 
 	mu         sync.Mutex
@@ -85,8 +86,10 @@ func New(server grpc.ServiceRegistrar, cfg Config) *Files {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
+	_, isInFolder := cfg.Bucket.(*Folder)
 	f := &Files{
-		cfg: cfg, metrics: newMetrics(), logger: cfg.Logger, recent: make(map[string]description), pastUsages: make(map[string]pastUsage),
+		isInFolder: isInFolder,
+		cfg:        cfg, metrics: newMetrics(), logger: cfg.Logger, recent: make(map[string]description), pastUsages: make(map[string]pastUsage),
 		uploads:         share.NewPool(maxUploads, maxUserUploads),
 		charging:        share.NewPool(maxCharging, 1),
 		decodes:         share.NewPool(1, 1),
@@ -210,14 +213,19 @@ const (
 func (f *Files) read(ctx context.Context, name string, into any) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, smallTimeout)
 	defer cancel()
-	object, err := f.cfg.Bucket.Open(ctx, name)
+	return f.bucketError(readJSON(ctx, f.cfg.Bucket, name, into))
+}
+
+// readJSON reads an object with JSON from any bucket, or returns ErrNotFound.
+func readJSON(ctx context.Context, b Bucket, name string, into any) error {
+	object, err := b.Open(ctx, name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return ErrNotFound
 	}
-	if err == nil {
-		err = errors.Join(json.NewDecoder(object).Decode(into), object.Close())
+	if err != nil {
+		return err
 	}
-	return f.bucketError(err)
+	return errors.Join(json.NewDecoder(object).Decode(into), object.Close())
 }
 
 // write writes an object with JSON.

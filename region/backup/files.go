@@ -1,0 +1,126 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/parley-chat/parley/region/files"
+)
+
+// The backups of a region share one copy of each file, in a folder beside them such as us-east.files. For each backup,
+// that folder has a list of its files. A file leaves with the last list that names it.
+
+// FilesDir returns the name of the folder with the files of a region's backups. It is no name of a backup.
+func FilesDir(region string) string { return region + ".files" }
+
+// listDir has the lists, each under the name of its backup, with one ID a line.
+const listDir = "lists/"
+
+// backUpFiles copies the files for the latest backup unless that was done, and then removes those that no backup needs.
+// It stops in time for the next backup of the log, and continues after it.
+func (s *Schedule) backUpFiles(ctx context.Context, name string) error {
+	pool, err := s.cfg.Target.Files(s.cfg.Region, s.cfg.CopyFiles != nil)
+	if err != nil || pool == nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, s.cfg.Every)
+	defer cancel()
+	if _, err = readList(ctx, pool, name); errors.Is(err, fs.ErrNotExist) {
+		err = s.copyFiles(ctx, pool, name)
+	}
+	if err == nil {
+		err = s.pruneFiles(ctx, pool)
+	}
+	if err != nil {
+		return fmt.Errorf("back up files: %w", err)
+	}
+	return nil
+}
+
+func (s *Schedule) copyFiles(ctx context.Context, pool files.Bucket, name string) error {
+	if s.cfg.CopyFiles == nil {
+		return nil
+	}
+	ids, err := s.cfg.CopyFiles(ctx, pool)
+	if err != nil {
+		return err
+	}
+	list := strings.Join(ids, "\n")
+	if err := pool.Put(ctx, listDir+name, strings.NewReader(list), int64(len(list))); err != nil {
+		return err
+	}
+	s.cfg.Logger.Info("backup of files complete", "to", pool.String(), "name", name, "files", len(ids))
+	return nil
+}
+
+// pruneFiles removes the lists of backups that are gone, and the files that no other list names.
+func (s *Schedule) pruneFiles(ctx context.Context, pool files.Bucket) error {
+	all, err := s.cfg.Target.List(ctx, s.cfg.Region)
+	if err != nil {
+		return err
+	}
+	isNeeded := make(map[string]bool)
+	for o, err := range pool.List(ctx, listDir) {
+		var ids []string
+		switch name := path.Base(o.Name); {
+		case err != nil:
+		case slices.ContainsFunc(all, func(b StoredBackup) bool { return b.Name == name && b.IsComplete }):
+			ids, err = readList(ctx, pool, name)
+		default:
+			err = pool.Remove(ctx, o.Name)
+		}
+		if err != nil {
+			return err
+		}
+		for _, id := range ids {
+			isNeeded[id] = true
+		}
+	}
+	return files.Prune(ctx, pool, func(id string) bool { return isNeeded[id] })
+}
+
+// readList returns the files of a backup, or fs.ErrNotExist.
+func readList(ctx context.Context, pool files.Bucket, name string) ([]string, error) {
+	list, err := pool.Open(ctx, listDir+name)
+	if err != nil {
+		return nil, err
+	}
+	text, err := io.ReadAll(list)
+	return strings.Fields(string(text)), errors.Join(err, list.Close())
+}
+
+// RestoreFiles copies the files of a backup that a bucket lacks, and returns their number. address is the name that Find
+// has returned for the target. A backup without files, such as that of an earlier version, restores none. If the copying
+// of its files was interrupted, those of earlier backups are restored too.
+func RestoreFiles(ctx context.Context, target Target, region, address string, to files.Bucket) (int, error) {
+	name, places := path.Base(address), []Target{target}
+	if _, isScheduled := parseName(name, region); isScheduled && address == target.String() {
+		places = append(places, target.Parent())
+	}
+	for _, place := range places {
+		pool, err := place.Files(region, false)
+		if err != nil {
+			return 0, err
+		}
+		if pool == nil {
+			continue
+		}
+		ids, err := readList(ctx, pool, name)
+		if errors.Is(err, fs.ErrNotExist) {
+			ids, err = files.InBackup(ctx, pool)
+		}
+		if err != nil {
+			return 0, err
+		}
+		if len(ids) > 0 {
+			return files.Restore(ctx, pool, to, ids)
+		}
+	}
+	return 0, nil
+}

@@ -1,0 +1,71 @@
+package backup
+
+import (
+	"archive/tar"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"iter"
+	"sync"
+
+	"github.com/parley-chat/parley/region/files"
+)
+
+// CopyFiles copies the files that a sink lacks, and returns those that belong to the backup. See files.Files.BackUp.
+type CopyFiles func(ctx context.Context, to files.Sink) (ids []string, err error)
+
+// SendFiles writes all files of a backup as a tar archive.
+func SendFiles(ctx context.Context, to io.Writer, copyFiles CopyFiles) error {
+	sink := &tarSink{archive: tar.NewWriter(to)}
+	if _, err := copyFiles(ctx, sink); err != nil {
+		return err
+	}
+	return sink.archive.Close()
+}
+
+// tarSink writes one object at a time.
+type tarSink struct {
+	turn    sync.Mutex // held during I/O: only the copies of one SendFiles wait for it
+	archive *tar.Writer
+}
+
+// Put implements files.Sink.
+func (s *tarSink) Put(_ context.Context, name string, content io.Reader, size int64) error {
+	s.turn.Lock()
+	defer s.turn.Unlock()
+	if err := s.archive.WriteHeader(&tar.Header{Name: name, Size: size, Mode: 0o600}); err != nil {
+		return err
+	}
+	_, err := io.Copy(s.archive, content)
+	return err
+}
+
+// List implements files.Sink. The receiver has nothing.
+func (*tarSink) List(context.Context, string) iter.Seq2[files.Stored, error] {
+	return func(func(files.Stored, error) bool) {}
+}
+
+// ReceiveFiles stores the archive of SendFiles in the folder of one backup, and returns the size of the files.
+func ReceiveFiles(ctx context.Context, from io.Reader, dir Folder, region string) (bytes int64, err error) {
+	pool, err := dir.Files(region, true)
+	if err != nil {
+		return 0, err
+	}
+	for archive := tar.NewReader(from); ; {
+		header, err := archive.Next()
+		if errors.Is(err, io.EOF) {
+			return bytes, nil
+		}
+		if err != nil {
+			return 0, err
+		}
+		if !files.IsBackupName(header.Name) {
+			return 0, fmt.Errorf("the node has sent %q: want a file or its description", header.Name)
+		}
+		if err := pool.Put(ctx, header.Name, archive, header.Size); err != nil {
+			return 0, err
+		}
+		bytes += header.Size
+	}
+}

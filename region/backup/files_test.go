@@ -1,0 +1,183 @@
+package backup
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"log/slog"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/files"
+	"github.com/parley-chat/parley/region/transport/rpc"
+)
+
+// fileStorage is the folder of a region. Its files are as released versions store them.
+type fileStorage struct {
+	files.Bucket
+
+	t      *testing.T
+	isAway bool
+	copies atomic.Int64 // objects that were written to a backup
+}
+
+func newFileStorage(t *testing.T) *fileStorage {
+	return &fileStorage{Bucket: files.NewFolder(t.TempDir(), 0), t: t}
+}
+
+func (s *fileStorage) add(id, content string) {
+	info, err := json.Marshal(map[string]any{"ID": id, "Name": "a", "Type": "text/plain", "Size": len(content), "User": "ann", "Uploaded": 1})
+	require.NoError(s.t, err)
+	require.NoError(s.t, s.Put(s.t.Context(), "files/"+id, strings.NewReader(content), int64(len(content))))
+	require.NoError(s.t, s.Put(s.t.Context(), "files/"+id+".json", bytes.NewReader(info), int64(len(info))))
+}
+
+func (s *fileStorage) remove(id string) {
+	require.NoError(s.t, errors.Join(s.Remove(s.t.Context(), "files/"+id), s.Remove(s.t.Context(), "files/"+id+".json")))
+}
+
+func (s *fileStorage) copyFiles(ctx context.Context, to files.Sink) ([]string, error) {
+	if s.isAway {
+		return nil, errors.New("the folder is away")
+	}
+	f := files.New(rpc.NewServer(), files.Config{Region: "us-east", Bucket: s.Bucket, Logger: slog.New(slog.DiscardHandler)})
+	return f.BackUp(ctx, countingSink{to, &s.copies}, func(*logpb.Zone) bool { return false })
+}
+
+type countingSink struct {
+	files.Sink
+
+	count *atomic.Int64
+}
+
+func (c countingSink) Put(ctx context.Context, name string, content io.Reader, size int64) error {
+	if !strings.HasSuffix(name, ".json") { // a description is copied again if the store's clock is coarse
+		c.count.Add(1)
+	}
+	return c.Sink.Put(ctx, name, content, size)
+}
+
+// contentOf returns the files in a bucket, by ID.
+func contentOf(t *testing.T, b files.Bucket) map[string]string {
+	t.Helper()
+	ids, err := files.InBackup(t.Context(), b)
+	require.NoError(t, err)
+	all := make(map[string]string)
+	for _, id := range ids {
+		object, err := b.Open(t.Context(), "files/"+id)
+		require.NoError(t, err)
+		content, err := io.ReadAll(object)
+		require.NoError(t, errors.Join(err, object.Close()))
+		all[id] = string(content)
+	}
+	return all
+}
+
+// restored returns the files that a recovery from a target gets.
+func restored(t *testing.T, target Target) map[string]string {
+	t.Helper()
+	_, address, err := Find(t.Context(), target, "us-east")
+	require.NoError(t, err)
+	to := newFileStorage(t)
+	n, err := RestoreFiles(t.Context(), target, "us-east", address, to)
+	require.NoError(t, err)
+	all := contentOf(t, to)
+	require.Len(t, all, n)
+	return all
+}
+
+// testFiles makes a backup a day. below returns the address of one of them as a target.
+func testFiles(t *testing.T, target Target, below func(name string) Target, first string) {
+	const day = 24 * time.Hour
+	storage, now := newFileStorage(t), time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
+	s := New(Config{
+		Region: "us-east", Target: target, Every: day, Keep: 2 * day, Shards: 1, Copy: (&source{}).copy,
+		Now: func() time.Time { return now }, Logger: slog.New(slog.DiscardHandler),
+	})
+	backUp := func(after time.Duration) error {
+		now = now.Add(after)
+		_, err := s.backUpIfDue(t.Context())
+		return err
+	}
+	storage.add("us-east.1", first)
+	storage.add("eu-west.2", "moved here")
+	require.NoError(t, backUp(0))
+	require.Empty(t, restored(t, target), "as a backup of an earlier version")
+
+	s.cfg.CopyFiles = storage.copyFiles
+	require.NoError(t, backUp(time.Hour))
+	storage.remove("us-east.1")
+	storage.add("us-east.3", "new")
+	require.NoError(t, backUp(day))
+	require.EqualValues(t, 3, storage.copies.Load(), "each file is copied once")
+	current := map[string]string{"eu-west.2": "moved here", "us-east.3": "new"}
+	require.Equal(t, current, restored(t, target))
+	earlier := restored(t, below("us-east-20200101T000000Z"))
+	require.Len(t, earlier, 2)
+	require.True(t, earlier["us-east.1"] == first) //nolint:testifylint // too long to print
+
+	storage.isAway = true
+	require.ErrorContains(t, backUp(day), "back up files: the folder is away")
+	require.Equal(t, now, s.last.Began, "the log is backed up")
+	require.Contains(t, restored(t, target), "us-east.3")
+	storage.isAway = false
+	require.NoError(t, backUp(time.Minute))
+	pool, err := target.Files("us-east", false)
+	require.NoError(t, err)
+	require.Equal(t, current, contentOf(t, pool), "the deleted file has expired with its backup")
+
+	s.cfg.CopyFiles = nil // the files are in S3 now
+	require.NoError(t, backUp(2*day))
+	require.Empty(t, contentOf(t, pool))
+}
+
+func TestFilesAreBackedUpOnceAndExpireInAFolder(t *testing.T) {
+	dir := t.TempDir()
+	testFiles(t, Folder(dir), func(name string) Target { return Folder(dir + "/" + name + "/") }, "first")
+}
+
+func TestFilesAreBackedUpOnceAndExpireInS3(t *testing.T) {
+	s := startS3(t)
+	below := func(name string) Target {
+		return &S3{client: s.client, bucket: s.bucket, prefix: s.prefix + name + "/"}
+	}
+	testFiles(t, s, below, strings.Repeat("in several parts ", 3<<20))
+}
+
+func TestFilesReachTheMachineThatAsks(t *testing.T) {
+	storage, dir := newFileStorage(t), Folder(t.TempDir())
+	storage.add("us-east.1", "hello")
+	var stream bytes.Buffer
+	require.NoError(t, SendFiles(t.Context(), &stream, storage.copyFiles))
+	_, err := ReceiveFiles(t.Context(), bytes.NewReader(stream.Bytes()[:515]), dir, "us-east")
+	require.ErrorIs(t, err, io.ErrUnexpectedEOF)
+	_, err = ReceiveFiles(t.Context(), &stream, dir, "us-east")
+	require.NoError(t, err)
+	to := newFileStorage(t)
+	for _, want := range []int{1, 0} { // it may be repeated
+		n, err := RestoreFiles(t.Context(), dir, "us-east", dir.String(), to)
+		require.NoError(t, err)
+		require.Equal(t, want, n)
+	}
+	require.Equal(t, map[string]string{"us-east.1": "hello"}, contentOf(t, to))
+
+	pool, err := dir.Files("us-east", false)
+	require.NoError(t, err)
+	require.NoError(t, pool.Put(t.Context(), "files/us-east.1", strings.NewReader("he"), 2))
+	_, err = RestoreFiles(t.Context(), dir, "us-east", dir.String(), newFileStorage(t))
+	require.ErrorContains(t, err, `file "us-east.1": 2 bytes, want 5: the backup is damaged`)
+
+	stream.Reset()
+	require.NoError(t, SendFiles(t.Context(), &stream, func(ctx context.Context, to files.Sink) ([]string, error) {
+		return nil, to.Put(ctx, "files/../x", strings.NewReader(""), 0)
+	}))
+	_, err = ReceiveFiles(t.Context(), &stream, dir, "us-east")
+	require.ErrorContains(t, err, "want a file or its description")
+}

@@ -1,0 +1,41 @@
+package files
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+)
+
+// The region keeps the file of a pinned room that its log does not have: ann has left the room.
+func TestBackupHasSentFilesThatItsPlaceMayHold(t *testing.T) {
+	w := newWorld(t)
+	s := w.sites[us]
+	open, pinned, fresh := s.upload([]byte("a")), s.upload([]byte("b")), s.upload([]byte("c"))
+	s.upload([]byte("never sent"))
+	room := w.room(us, ap)
+	message := room.send(open)
+	w.pinnedRoom("west", eu).send(pinned)
+	w.work()
+	room.send(fresh)
+	var backup Bucket
+	for place, want := range map[string][]string{ap: {open.ID, fresh.ID}, eu: {open.ID, fresh.ID, pinned.ID}} {
+		backup = newFolder(t)
+		ids, err := s.BackUp(t.Context(), backup, func(zone *logpb.Zone) bool { return zone.Allows(place) })
+		require.NoError(t, err)
+		require.ElementsMatch(t, want, ids)
+		require.Len(t, (&site{t: t, store: store{Bucket: backup}}).list(fileDir), 2*len(want))
+	}
+
+	room.delete(message)
+	w.work()
+	empty := newFolder(t)
+	_, err := Restore(t.Context(), backup, empty, []string{open.ID, fresh.ID})
+	require.NoError(t, err)
+	w.start(us, empty)
+	w.requireKept(open, us)
+	w.work()
+	w.requireGone(open) // deleted after the backup
+	w.requireKept(fresh, us)
+}
