@@ -40,6 +40,7 @@ func (f *Files) Run(ctx context.Context, r *region.Region, leadership region.Lea
 	})
 	running.Go(func() {
 		leadership.RunWhileLeader(ctx, 0, func(ctx context.Context) {
+			defer f.metrics.unsettled.Reset()
 			f.repeat(ctx, "some files are not in all regions that keep them", settleInterval, newSweeper(f).step)
 		})
 	})

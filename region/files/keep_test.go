@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/stretchr/testify/require"
 	"google.golang.org/grpc"
 
@@ -77,11 +78,14 @@ func TestStandbyThatWasAwayGetsFilesAndDeletions(t *testing.T) {
 	w.work()
 	require.NoError(t, w.sweepers[eu].step(t.Context()))
 	w.requireKept(deleted, eu)
+	unsettled := w.sites[us].metrics.unsettled.WithLabelValues("sent")
+	require.Equal(t, 1.0, testutil.ToFloat64(unsettled))
 	w.setDown(eu, false)
 	w.work()
 	w.requireGone(deleted)
 	w.requireKept(missed, us, eu)
 	require.Empty(t, w.sites[us].list(unsentDir))
+	require.Zero(t, testutil.ToFloat64(unsettled))
 }
 
 // Each of two regions believes that only the other one keeps the file.

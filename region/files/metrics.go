@@ -5,6 +5,7 @@ import "github.com/prometheus/client_golang/prometheus"
 type metrics struct {
 	uploaded, fetched, failures prometheus.Counter
 	noPreview, refused          *prometheus.CounterVec // by reason
+	unsettled                   *prometheus.GaugeVec   // by task of the sweeper
 }
 
 func newMetrics() *metrics {
@@ -26,11 +27,15 @@ func newMetrics() *metrics {
 			"Images that this node has stored without a preview because of its budget.", "size", "time", "busy"),
 		refused: byReason("parley_files_uploads_refused_total",
 			"Upload requests that this node has refused because of a limit.", "quota", "share", "busy"),
+		unsettled: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "parley_files_unsettled",
+			Help: "Files of this region that may not be in all regions that keep them yet. The leader of shard 0 reports them.",
+		}, []string{"found"}),
 	}
 }
 
 func (m *metrics) all() []prometheus.Collector {
-	return []prometheus.Collector{m.uploaded, m.fetched, m.failures, m.noPreview, m.refused}
+	return []prometheus.Collector{m.uploaded, m.fetched, m.failures, m.noPreview, m.refused, m.unsettled}
 }
 
 // Describe implements prometheus.Collector.

@@ -127,10 +127,14 @@ func (s *sweeper) settleSent(ctx context.Context) error {
 		}
 	}
 	slices.Sort(sent)
-	return s.eachFile(ctx, slices.Compact(sent), func(x *findings) error {
+	sent = slices.Compact(sent)
+	left := s.metrics.unsettled.WithLabelValues("sent")
+	left.Set(float64(len(sent)))
+	return s.eachFile(ctx, sent, func(x *findings) error {
 		if isDone, err := s.settle(ctx, x); !isDone {
 			return err
 		}
+		left.Dec()
 		return s.bucketError(s.cfg.Bucket.Remove(ctx, unsentDir+x.id))
 	})
 }
@@ -155,12 +159,17 @@ func (s *sweeper) sweep(ctx context.Context) error {
 			unsettled = append(unsettled, id)
 		}
 	}
+	left := s.metrics.unsettled.WithLabelValues("sweep")
+	left.Set(float64(len(unsettled)))
 	return s.eachFile(ctx, unsettled, func(x *findings) error {
 		owner, err := s.homesOf(ctx, x.owner())
 		if err != nil {
 			return err
 		}
 		isDone, err := s.settle(ctx, x)
+		if isDone {
+			left.Dec()
+		}
 		s.resultMu.Lock()
 		defer s.resultMu.Unlock()
 		for name := range x.failures { // so that its next answer starts another sweep

@@ -51,9 +51,12 @@ func newWorld(t *testing.T) *world {
 	t.Helper()
 	t.Parallel()
 	w := &world{t: t, sites: make(map[string]*site), down: make(map[string]bool), sweepers: make(map[string]*sweeper)}
-	for _, name := range []string{us, eu, ap} {
-		w.start(name, newFolder(t))
+	var starting sync.WaitGroup
+	for _, name := range []string{us, eu, ap} { // each waits for an election
+		starting.Go(func() { w.start(name, newFolder(t)) })
 	}
+	starting.Wait()
+	require.Len(t, w.sites, 3)
 	return w
 }
 
