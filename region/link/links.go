@@ -413,7 +413,7 @@ func (p *peer) page(ctx context.Context, conv event.Conv, q region.Query) (regio
 		Limit: uint32(q.Limit), Bytes: uint32(q.Bytes), AskedRegions: q.AskedRegions, LocalOnly: q.LocalOnly, //nolint:gosec // small positive numbers
 		ThreadOrigin: q.Thread.Origin, ThreadSeq: q.Thread.Seq, CountReplies: q.CountReplies, Messages: logpb.FromIDs(q.Messages),
 	}
-	request.Region, request.Zones = p.zonesInRequest()
+	request.Region, request.Zones = p.ownRegion()
 	if !q.Before.IsZero() {
 		request.Before = &logpb.Pos{Origin: q.Before.Origin, Seq: q.Before.Seq}
 	}

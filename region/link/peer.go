@@ -30,7 +30,6 @@ type peer struct {
 
 	mu        sync.Mutex
 	relayConn *relayConn           // for the next relay; nil before the first one
-	ownRegion string               // the name of this region; "" before follow
 	own       *region.Region       // this region; nil before follow
 	info      region.RegionInfo    // as last received
 	greetedAt time.Time            // when info was received; before that, when the link began
@@ -154,9 +153,7 @@ func (p *peer) requestPositions(ctx context.Context) (*linkpb.GreetReply, error)
 
 func (p *peer) sendGreeting(ctx context.Context, q *linkpb.GreetRequest) (*linkpb.GreetReply, error) {
 	sentAt, silentSince := p.now(), time.Now() // p.now may differ from time.Now, with which SilentSince is compared
-	p.mu.Lock()
-	q.Region = p.ownRegion
-	p.mu.Unlock()
+	q.Region, _ = p.ownRegion()
 	reply, err := p.client.Greet(ctx, q)
 	if err != nil {
 		p.mu.Lock()

@@ -51,7 +51,7 @@ type reader struct {
 // follow starts the readers for a region.
 func (p *peer) follow(r *region.Region, leadership region.LeadershipFunc) {
 	p.mu.Lock()
-	p.ownRegion, p.own = r.Name(), r
+	p.own = r
 	p.mu.Unlock()
 	for shard := range r.Shards() {
 		reader := &reader{peer: p, region: r, shard: shard, log: p.log.With("shard", shard)}

@@ -100,8 +100,8 @@ func (r *reader) checkZone(item *logpb.ReplicationItem) error {
 	return nil
 }
 
-// zonesInRequest returns this region's name and zones, for a request about a conversation that its log has.
-func (p *peer) zonesInRequest() (name string, zones []string) {
+// ownRegion returns this region's name and zones for a request. Both are empty before follow.
+func (p *peer) ownRegion() (name string, zones []string) {
 	p.mu.Lock()
 	own := p.own
 	p.mu.Unlock()

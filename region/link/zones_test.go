@@ -59,8 +59,12 @@ func (w *testRegions) lacks(name string, conv event.Conv) {
 func TestRegionGetsPinnedRoomsOnlyWhileItHoldsTheirZone(t *testing.T) {
 	t.Parallel()
 	w := newTestRegions(t)
-	aa, bb, _ := w.startZones(map[string]map[string][]string{"aa": zoneAB})
+	aa, _, _ := w.startZones(map[string]map[string][]string{"aa": zoneAB})
 	conv := aa.pin(map[string]string{"ann": "aa", "ben": "bb"})
+	w.lacks("bb", conv)
+	w.lose("bb")
+	w.start("bb") // it reconciles
+	bb := w.sites["bb"]
 	w.lacks("bb", conv)
 	require.NotEmpty(t, purgetest.Find(t, filepath.Join(w.dir, "aa"), "top secret"))
 	eventually(t, "a known refusal", func() bool { return aa.CheckJoin(t.Context(), conv, &logpb.Member{User: "bob", Home: "bb"}) != nil })
