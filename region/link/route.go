@@ -29,33 +29,33 @@ type route struct {
 
 	since time.Time
 	// replaced ends when the router chooses another path. ended follows at once if this one is broken, and otherwise
-	// after routeDrainTime.
+	// after routeDrainTime. Their cause is ErrRerouted, unless the link is closed.
 	replaced, ended context.Context //nolint:containedctx // the lifetime of the route
-	replace, end    context.CancelFunc
+	replace, end    context.CancelCauseFunc
 }
 
 func newRoute(ctx context.Context, p *path) *route {
 	r := &route{path: p, since: time.Now()}
-	r.ended, r.end = context.WithCancel(ctx)
-	r.replaced, r.replace = context.WithCancel(r.ended)
+	r.ended, r.end = context.WithCancelCause(ctx)
+	r.replaced, r.replace = context.WithCancelCause(r.ended)
 	return r
 }
 
-// bindCall returns a context for a call, which ends with ErrRerouted when until ends. The caller must call release.
+// bindCall returns a context for a call, which ends when until does, with the same cause. The caller must call release.
 func bindCall(ctx, until context.Context) (_ context.Context, release func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
-	stop := context.AfterFunc(until, func() { cancel(ErrRerouted) })
+	stop := context.AfterFunc(until, func() { cancel(context.Cause(until)) })
 	return ctx, func() { stop(); cancel(nil) }
 }
 
 // bindRelay is like bindCall, for a relay on the route.
 func (r *route) bindRelay(ctx context.Context) (_ context.Context, release func()) {
-	leave, cancel := context.WithCancel(r.ended)
+	leave, cancel := context.WithCancelCause(r.ended)
 	stop := context.AfterFunc(r.replaced, func() {
-		time.AfterFunc(rand.N(relaySpread), cancel) //nolint:gosec // not a secret
+		time.AfterFunc(rand.N(relaySpread), func() { cancel(ErrRerouted) }) //nolint:gosec // not a secret
 	})
 	ctx, releaseCall := bindCall(ctx, leave)
-	return ctx, func() { stop(); releaseCall(); cancel() }
+	return ctx, func() { stop(); releaseCall(); cancel(nil) }
 }
 
 // explainRerouted returns ErrRerouted if that is why a call with a context of bindCall has failed, and otherwise err.

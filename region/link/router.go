@@ -18,6 +18,8 @@ const (
 	minHold, maxHold = 10 * time.Second, 160 * time.Second
 	// fasterInterval is the minimum time between two searches for a path that is faster than one that works.
 	fasterInterval = 5 * time.Second
+	// searchPause is the time between two searches for a broken route, which each open several connections.
+	searchPause = 2 * time.Second
 	// maxRacingDetours is how many detours one search tries.
 	maxRacingDetours = 3
 	// minSearchTime is the time for a search, to which searchRoundTrips of its longest detour are added: for the tunnel,
@@ -111,7 +113,7 @@ func (r *router) decide(ctx context.Context) {
 	switch {
 	case route.via != "" && !r.links.mayDetourVia(route.via):
 		r.use(ctx, r.direct, "the configuration no longer permits the detour")
-		route.end()
+		route.end(ErrRerouted)
 	case health.isBroken:
 		r.goodSince = time.Time{}
 		r.replaceBroken(ctx, route)
@@ -142,6 +144,9 @@ func (r *router) replaceBroken(ctx context.Context, broken *route) {
 	detours := r.links.detoursTo(r.to)
 	if len(detours) == 0 && broken.via == "" {
 		r.hasSearched.Store(false)
+		return
+	}
+	if r.hasSearched.Load() && time.Since(r.searchedAt) < searchPause {
 		return
 	}
 	found := r.search(ctx, detours)
@@ -211,15 +216,15 @@ func (r *router) use(ctx context.Context, p *path, why string) {
 	previous := r.current.Swap(next)
 	r.hasSearched.Store(false)
 	if previous.health().isBroken {
-		previous.end()
+		previous.end(ErrRerouted)
 	}
-	previous.replace()
+	previous.replace(ErrRerouted)
 	r.running.Go(func() {
 		retry.Sleep(previous.ended, routeDrainTime)
-		previous.end()
+		previous.end(ErrRerouted)
 	})
 	if p.via == "" {
-		r.log.Info("link is direct again", "reason", why)
+		r.log.Info("detour ended", "reason", why)
 		return
 	}
 	r.log.Warn("link takes a detour: check the network to that region", "via", p.via, "reason", why)
