@@ -70,3 +70,38 @@ func TestAFailoverWithoutALeaderSaysToRepeatIt(t *testing.T) {
 	require.ErrorIs(t, err, ErrUnavailable)
 	require.ErrorContains(t, err, "repeat the command")
 }
+
+// reroutedLink refuses Positions at once, while a detour is being tried until a time.
+type reroutedLink struct {
+	OtherRegions
+
+	settledAt time.Time
+	checks    int
+}
+
+func (l *reroutedLink) Info(string) RegionInfo {
+	if time.Now().Before(l.settledAt) {
+		return RegionInfo{ReroutedAt: time.Now()}
+	}
+	return RegionInfo{ReroutedAt: l.settledAt}
+}
+
+func (l *reroutedLink) Positions(context.Context, string) (LogPositions, error) {
+	l.checks++
+	time.Sleep(time.Millisecond) // virtual time
+	return LogPositions{}, ErrUnavailable
+}
+
+// The log of the region does not answer through the detour either.
+func TestStandbyWaitsForADetourAndOneCheckThroughIt(t *testing.T) {
+	const after = 2 * time.Second
+	clocktest.Bubble(t, func(t *testing.T) {
+		link := &reroutedLink{settledAt: time.Now().Add(4100 * time.Millisecond)}
+		w := newWatchedRegion(New("bb", nil, link), "aa")
+		for !w.shouldServe(t.Context(), false, after) {
+			time.Sleep(w.nextCheck(after)) // virtual time
+		}
+		require.WithinRange(t, w.askedAt, link.settledAt, link.settledAt.Add(pendingInterval))
+		require.Less(t, link.checks, 20, "it does not spin meanwhile")
+	})
+}

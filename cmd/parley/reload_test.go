@@ -120,6 +120,7 @@ links: { %s }
 	require.Contains(t, n.change(same, "configuration reloaded"), "changed=[]")
 	require.NoError(t, os.WriteFile(key, []byte(strings.Repeat("l", 32)), 0o600))
 	require.Contains(t, n.change(same, "configuration reloaded"), "changed=[auth.keys]")
+	require.Contains(t, n.change(same+"detours: { via: [eu-west] }", "configuration reloaded"), "changed=[detours.via]")
 }
 
 // After a reload, a node uses the new certificate for new connections. Existing ones continue.
