@@ -87,6 +87,9 @@ SEQUENTIAL := ./edge/wire ./region/commitlog/state
 # The same goes for these tests of large data, whose packages have other tests for their goroutines.
 BULK_TESTS    := TestFirstLeaderNotifiesOfLateMessagesBeforeManyRows|TestSearchFindsWhatReadingAllMessagesFinds|TestStatementsOfLargeRoomsStayBelow16MiB
 BULK_PACKAGES := ./region/notify ./region/search ./region/store
+# These simulate minutes of probes between regions.
+BULK_TESTS    := $(BULK_TESTS)|TestDetour
+BULK_PACKAGES += ./region/link
 
 .PHONY: race
 race: export TESTED_PARLEY := $(TOOLS)/tested/parley

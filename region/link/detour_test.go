@@ -18,7 +18,7 @@ import (
 	"github.com/parley-chat/parley/region/transport/wan"
 )
 
-func TestTrafficTakesADetourWithinFiveSecondsAndReturns(t *testing.T) {
+func TestDetourIsTakenWithinFiveSecondsAndLeftAgain(t *testing.T) {
 	for name, fault := range map[string]func(w *detourWorld) error{
 		"silent cut":  func(w *detourWorld) error { return w.Cut(us, eu) },
 		"one-way cut": func(w *detourWorld) error { return w.CutOneWay(us, eu) },
@@ -131,7 +131,7 @@ func TestHealthyLinksBetweenRealRegionsAreDirect(t *testing.T) {
 	}
 }
 
-func TestFlappingLinkIsAvoidedForLonger(t *testing.T) {
+func TestDetourLastsLongerOnAFlappingLink(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
 		w := startDetourWorld(t, us, eu, ap)
 		for range 6 {
@@ -147,7 +147,7 @@ func TestFlappingLinkIsAvoidedForLonger(t *testing.T) {
 }
 
 // The fastest detour is through sa. Then it fails too, and finally no region reaches both ends.
-func TestBrokenDetourIsReplacedAndHasOneHop(t *testing.T) {
+func TestDetourIsReplacedWhenBrokenAndHasOneHop(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
 		w := startDetourWorld(t, us, eu, ap, sa)
 		require.NoError(t, w.Cut(us, eu))
@@ -163,7 +163,7 @@ func TestBrokenDetourIsReplacedAndHasOneHop(t *testing.T) {
 	})
 }
 
-func TestFailuresOfNodesAndRegionsCauseNoDetour(t *testing.T) {
+func TestDetourIsNotTakenForFailedNodesOrRegions(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
 		w := newDetourWorld(t, us, eu, ap)
 		w.addresses[eu] = []string{eu + ":1", eu + ":2"}
@@ -190,7 +190,7 @@ func TestFailuresOfNodesAndRegionsCauseNoDetour(t *testing.T) {
 	})
 }
 
-func TestOnlyPermittedRegionsCarryDetours(t *testing.T) {
+func TestDetoursPassOnlyThroughPermittedRegions(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
 		w := startDetourWorld(t, us, eu, ap, sa)
 		goesVia := func(via string) {
@@ -262,7 +262,7 @@ func TestDetourKeepsTheChecksOfCertificates(t *testing.T) {
 	})
 }
 
-func TestTunnelsAreOnlyForLinkedRegionsAndBounded(t *testing.T) {
+func TestDetourTunnelsAreOnlyForLinkedRegionsAndBounded(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
 		w := startDetourWorld(t, us, eu, ap)
 		for _, q := range [][2]string{{us, eu + ":1"}, {us, sa}, {us, ap}, {us, us}, {us, ""}, {sa, eu}, {"", eu}} {
@@ -295,7 +295,7 @@ func TestTunnelsAreOnlyForLinkedRegionsAndBounded(t *testing.T) {
 
 // aa and its standby bb are cut, and both reach cc. The standby waits for the detour, which takes longer than its
 // patience of 2 s. Later aa is isolated.
-func TestStandbyTakesOverOnlyWithoutADetour(t *testing.T) {
+func TestDetourKeepsAStandbyFromTakingOver(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
 		w := newTestRegions(t)
 		table, err := wan.Load("90ms", []string{"aa", "bb", "cc"})
