@@ -1,11 +1,13 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -63,5 +65,17 @@ auth: { keys: [ %s ] }
 		":9080": "http://127.0.0.1:9080", "0.0.0.0:9080": "http://127.0.0.1:9080", "10.1.0.1:9080": "http://10.1.0.1:9080", "[::1]:9080": "http://[::1]:9080",
 	} {
 		require.Equal(t, want, adminURL(&config.Config{Admin: config.Admin{Listen: listen}}))
+	}
+}
+
+func TestProbeDoesNotBlameARegionForAnotherOneThatIsCutOff(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel() // the wait for the other region has taken all the time
+	arrival := make(chan time.Time, 1)
+	for range 50 {
+		arrival <- time.Now()
+		_, hasArrived := waitArrival(ctx, arrival)
+		require.True(t, hasArrived)
 	}
 }

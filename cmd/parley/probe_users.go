@@ -165,14 +165,26 @@ func (p *probeUsers) probeFrom(ctx context.Context, from string, regions []strin
 		if r.err = err; err != nil {
 			continue
 		}
-		select {
-		case at := <-received[r.to]:
+		if at, hasArrived := waitArrival(ctx, received[r.to]); hasArrived {
 			r.after = at.Sub(start)
-		case <-ctx.Done():
+		} else {
 			r.err = errors.New("did not arrive")
 		}
 	}
 	return results
+}
+
+// waitArrival returns when a message has arrived, also if ctx has ended during the wait for another region.
+func waitArrival(ctx context.Context, arrival <-chan time.Time) (at time.Time, hasArrived bool) {
+	select {
+	case at = <-arrival:
+		return at, true
+	case <-ctx.Done():
+		if len(arrival) > 0 {
+			return <-arrival, true
+		}
+		return at, false
+	}
 }
 
 // send sends a message to other probe users in the user's room, which is created the first time.
