@@ -320,7 +320,7 @@ async function elsewhere() {
 }
 
 // Other tests check these steps with a scripted server. `make check-web` runs them with real regions.
-const more = [changes, thread, offline, filesLater, direct, ...points, removed, levels];
+const more = [changes, thread, detour, offline, filesLater, direct, ...points, removed, levels];
 
 // Each step continues where the previous one ended.
 test('three users chat in three regions', async () => {
