@@ -56,7 +56,8 @@ func readInventory(l *commitlog.Leader, q *querypb.InventoryQuery) (page *queryp
 				page.Users = append(page.Users, u.Home)
 			}
 			if u.Zone != nil {
-				page.Pinned = append(page.Pinned, &querypb.PinnedMember{User: u.Home.GetUser(), Zone: u.Zone, Stranded: u.IsStranded})
+				member := &querypb.PinnedMember{User: u.Home.GetUser(), Zone: u.Zone, Stranded: u.IsStranded}
+				page.Pinned = append(page.Pinned, member)
 			}
 		})
 	default:

@@ -222,7 +222,9 @@ func (m *removal) takeOverUsers(ctx context.Context) error {
 }
 
 // eachUser calls move for users in parallel, and reports the progress. An error for one user does not stop the others.
-func (m *removal) eachUser(ctx context.Context, users map[string]*logpb.UserHome, move func(context.Context, *logpb.UserHome) error) error {
+func (m *removal) eachUser(ctx context.Context, users map[string]*logpb.UserHome,
+	move func(context.Context, *logpb.UserHome) error,
+) error {
 	var (
 		moving errgroup.Group
 		mu     sync.Mutex
@@ -252,7 +254,7 @@ func (m *removal) eachUser(ctx context.Context, users map[string]*logpb.UserHome
 // failover, or whose creators moved before the upgrade.
 func (m *removal) moveInvitations(ctx context.Context) error {
 	q := &querypb.InventoryQuery{Part: querypb.InventoryQuery_INVITATIONS}
-	return m.eachPage(ctx, []string{m.Region}, querypb.RemovalRequest_INVENTORY, q, func(_ string, reply *querypb.RemovalReply) error {
+	visit := func(_ string, reply *querypb.RemovalReply) error {
 		for _, x := range reply.GetInventory().GetInvitations() {
 			if state.HasEnded(x, time.Now().UnixMilli()) || m.Stays(x.GetBy()) {
 				continue
@@ -269,17 +271,19 @@ func (m *removal) moveInvitations(ctx context.Context) error {
 			}
 		}
 		return nil
-	})
+	}
+	return m.eachPage(ctx, []string{m.Region}, querypb.RemovalRequest_INVENTORY, q, visit)
 }
 
 // copyHistory makes the remaining regions copy the earlier events that they would read from the removed one.
 func (m *removal) copyHistory(ctx context.Context) error {
-	return m.eachPage(ctx, m.remaining(), querypb.RemovalRequest_HISTORY, &querypb.InventoryQuery{}, func(_ string, reply *querypb.RemovalReply) error {
+	visit := func(_ string, reply *querypb.RemovalReply) error {
 		if m.result.Histories += reply.GetCopied(); reply.GetCopied() > 0 {
 			m.count(fmt.Sprintf("%d conversations", m.result.Histories))
 		}
 		return nil
-	})
+	}
+	return m.eachPage(ctx, m.remaining(), querypb.RemovalRequest_HISTORY, &querypb.InventoryQuery{}, visit)
 }
 
 // verify fails if users could not move, or have moved to the region meanwhile.
@@ -299,7 +303,7 @@ func (m *removal) verify(ctx context.Context) error {
 // countLosses finds the conversations that lack events in a remaining region.
 func (m *removal) countLosses(ctx context.Context) error {
 	m.result.LostEvents = make(map[string]uint64)
-	return m.eachPage(ctx, m.remaining(), querypb.RemovalRequest_INVENTORY, &querypb.InventoryQuery{}, func(_ string, reply *querypb.RemovalReply) error {
+	visit := func(_ string, reply *querypb.RemovalReply) error {
 		for _, x := range reply.GetInventory().GetLost() {
 			conv, err := event.ConvFromBytes(x.GetConv())
 			if err != nil {
@@ -308,5 +312,6 @@ func (m *removal) countLosses(ctx context.Context) error {
 			m.result.LostEvents[conv.String()] = max(m.result.LostEvents[conv.String()], x.GetEvents())
 		}
 		return nil
-	})
+	}
+	return m.eachPage(ctx, m.remaining(), querypb.RemovalRequest_INVENTORY, &querypb.InventoryQuery{}, visit)
 }

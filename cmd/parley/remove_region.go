@@ -200,7 +200,8 @@ func describeRemoval(q removalRequest, r *removalResult) string {
 		if r.LostFiles > 0 {
 			list("files that were lost before", r.LostFiles, lostFiles)
 		}
-		fmt.Fprintf(&out, "Nothing depends on %s any more. Stop its nodes, and remove it from links of the other regions.\n", q.Region)
+		fmt.Fprintf(&out, "Nothing depends on %s any more. ", q.Region)
+		out.WriteString("Stop its nodes, and remove it from links of the other regions.\n")
 		return out.String()
 	}
 	convs := slices.SortedFunc(maps.Keys(r.LostEvents), func(a, b string) int {
@@ -211,7 +212,8 @@ func describeRemoval(q removalRequest, r *removalResult) string {
 	}
 	list("conversations with lost events", int64(len(convs)), convs)
 	list("lost files", r.LostFiles, lostFiles)
-	list("users without a standby, who lose conversations that had no member in another region", int64(len(r.WithoutStandby)), r.WithoutStandby)
+	list("users without a standby, who lose conversations that had no member in another region",
+		int64(len(r.WithoutStandby)), r.WithoutStandby)
 	fmt.Fprintf(&out, "Also lost: the invitations that %s stored, and messages that it had not sent to any region.\n", q.Region)
 	fmt.Fprintf(&out, "%s is removed. Remove it from links of the other regions.\n", q.Region)
 	return out.String()
