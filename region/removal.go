@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -54,12 +53,7 @@ func (r *Region) takeOver(ctx context.Context, u *logpb.UserHome) (*logpb.UserHo
 	return u, nil
 }
 
-// IsSilent reports whether another region is lost: its standby serves its users, or it has not answered this node for
-// the time minSilence.
-func (r *Region) IsSilent(name string, minSilence time.Duration) bool {
-	if r.others == nil {
-		return false
-	}
-	since := r.others.Info(name).SilentSince
-	return r.Lost()[name] != "" || !since.IsZero() && time.Since(since) >= minSilence
+// IsSilent reports whether the log of another region does not answer this node. It may take a few seconds.
+func (r *Region) IsSilent(ctx context.Context, name string) bool {
+	return r.others != nil && (!r.others.Info(name).SilentSince.IsZero() || !r.answers(ctx, name))
 }

@@ -24,7 +24,7 @@ const (
 	// lostInterval is how often a node looks for regions that are lost or removed.
 	lostInterval = time.Second
 	// heardTimeout bounds the question for another region's position.
-	heardTimeout = 3 * time.Second
+	heardTimeout = 5 * time.Second
 	// maxLostDelay is the longest delay before another attempt to reconcile.
 	maxLostDelay = time.Minute
 	// lostIdle is the pause after a reconciliation for a lost region, as a multiple of its duration.
@@ -106,6 +106,7 @@ type lostAttempt struct {
 
 func (w *lostWatcher) run(ctx context.Context) {
 	r := w.links.region
+	readAt := make(map[string]time.Time) // when the shard of each region was last being read, or first looked at
 	for retry.Sleep(ctx, clock.UntilTick(lostInterval)) {
 		b, err := r.Shards()[w.shard].Bootstrap(ctx)
 		if err != nil || b.GetInUse() < state.VersionRemoval {
@@ -114,8 +115,12 @@ func (w *lostWatcher) run(ctx context.Context) {
 		for _, x := range b.GetRemovedRegions() {
 			w.finishRemoval(ctx, x)
 		}
-		for name, p := range w.links.allPeers() {
-			if !p.isReading(w.shard) && r.IsSilent(name, w.links.cfg.AwayAfter) {
+		peers := w.links.allPeers()
+		maps.DeleteFunc(readAt, func(name string, _ time.Time) bool { return peers[name] == nil })
+		for name, p := range peers {
+			if p.isReading(w.shard) || readAt[name].IsZero() {
+				readAt[name] = time.Now()
+			} else if time.Since(readAt[name]) >= w.links.cfg.AwayAfter || r.Lost()[name] != "" {
 				w.reconcileWithAll(ctx, name, false)
 			}
 		}
@@ -181,7 +186,7 @@ func (w *lostWatcher) furtherPosition(ctx context.Context, p *peer, lost string,
 	defer stop()
 	heard, err := p.client.Heard(ctx, &linkpb.HeardRequest{
 		Region: r.Name(), Shard: uint32(w.shard), Shards: uint32(len(r.Shards())), //nolint:gosec // small counts
-		Lost: lost, SilentMs: w.links.cfg.AwayAfter.Milliseconds(),
+		Lost: lost,
 	})
 	if err != nil || heard.GetOrigin() == "" {
 		return nil
@@ -245,7 +250,7 @@ func (s *Service) Heard(ctx context.Context, q *linkpb.HeardRequest) (*logpb.Lin
 	if err != nil {
 		return nil, err
 	}
-	if !s.region.IsSilent(q.GetLost(), time.Duration(q.GetSilentMs())*time.Millisecond) {
+	if !s.region.IsSilent(ctx, q.GetLost()) { // otherwise this region would relay it, which only a detour may do
 		return &logpb.LinkPosition{}, nil
 	}
 	p, err := shard.LinkPosition(ctx, q.GetLost())

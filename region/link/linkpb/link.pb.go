@@ -31,7 +31,6 @@ type HeardRequest struct {
 	Shard         uint32                 `protobuf:"varint,2,opt,name=shard,proto3" json:"shard,omitempty"`
 	Shards        uint32                 `protobuf:"varint,3,opt,name=shards,proto3" json:"shards,omitempty"`
 	Lost          string                 `protobuf:"bytes,4,opt,name=lost,proto3" json:"lost,omitempty"`
-	SilentMs      int64                  `protobuf:"varint,5,opt,name=silent_ms,json=silentMs,proto3" json:"silent_ms,omitempty"` // without a failover, how long it must not have answered
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -92,13 +91,6 @@ func (x *HeardRequest) GetLost() string {
 		return x.Lost
 	}
 	return ""
-}
-
-func (x *HeardRequest) GetSilentMs() int64 {
-	if x != nil {
-		return x.SilentMs
-	}
-	return 0
 }
 
 type InviteRequest struct {
@@ -1776,13 +1768,12 @@ var File_region_link_linkpb_link_proto protoreflect.FileDescriptor
 
 const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\n" +
-	"\x1dregion/link/linkpb/link.proto\x12\x0eparley.link.v1\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\x1aregion/querypb/query.proto\"\x85\x01\n" +
+	"\x1dregion/link/linkpb/link.proto\x12\x0eparley.link.v1\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\x1aregion/querypb/query.proto\"h\n" +
 	"\fHeardRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
 	"\x06shards\x18\x03 \x01(\rR\x06shards\x12\x12\n" +
-	"\x04lost\x18\x04 \x01(\tR\x04lost\x12\x1b\n" +
-	"\tsilent_ms\x18\x05 \x01(\x03R\bsilentMs\"\\\n" +
+	"\x04lost\x18\x04 \x01(\tR\x04lost\"\\\n" +
 	"\rInviteRequest\x127\n" +
 	"\x06change\x18\x01 \x01(\v2\x1f.parley.log.v1.InvitationChangeR\x06change\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\fR\x04conv\"x\n" +

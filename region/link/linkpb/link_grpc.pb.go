@@ -68,7 +68,7 @@ type RegionClient interface {
 	Erase(ctx context.Context, in *EraseRequest, opts ...grpc.CallOption) (*EraseReply, error)
 	// Invite changes an invitation that the region has made, or returns those to a room.
 	Invite(ctx context.Context, in *InviteRequest, opts ...grpc.CallOption) (*InviteReply, error)
-	// Heard returns how far a shard has read the log of a third region, if that region is lost here too.
+	// Heard returns how far a shard has read the log of a third region, if that log does not answer here either.
 	Heard(ctx context.Context, in *HeardRequest, opts ...grpc.CallOption) (*logpb.LinkPosition, error)
 	// Remove does this region's part in a step of the removal of a region.
 	Remove(ctx context.Context, in *querypb.RemovalRequest, opts ...grpc.CallOption) (*querypb.RemovalReply, error)
@@ -296,7 +296,7 @@ type RegionServer interface {
 	Erase(context.Context, *EraseRequest) (*EraseReply, error)
 	// Invite changes an invitation that the region has made, or returns those to a room.
 	Invite(context.Context, *InviteRequest) (*InviteReply, error)
-	// Heard returns how far a shard has read the log of a third region, if that region is lost here too.
+	// Heard returns how far a shard has read the log of a third region, if that log does not answer here either.
 	Heard(context.Context, *HeardRequest) (*logpb.LinkPosition, error)
 	// Remove does this region's part in a step of the removal of a region.
 	Remove(context.Context, *querypb.RemovalRequest) (*querypb.RemovalReply, error)

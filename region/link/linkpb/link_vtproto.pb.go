@@ -49,11 +49,6 @@ func (m *HeardRequest) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
-	if m.SilentMs != 0 {
-		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.SilentMs))
-		i--
-		dAtA[i] = 0x28
-	}
 	if len(m.Lost) > 0 {
 		i -= len(m.Lost)
 		copy(dAtA[i:], m.Lost)
@@ -1757,9 +1752,6 @@ func (m *HeardRequest) SizeVT() (n int) {
 	if l > 0 {
 		n += 1 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
-	if m.SilentMs != 0 {
-		n += 1 + protohelpers.SizeOfVarint(uint64(m.SilentMs))
-	}
 	n += len(m.unknownFields)
 	return n
 }
@@ -2549,25 +2541,6 @@ func (m *HeardRequest) UnmarshalVT(dAtA []byte) error {
 			}
 			m.Lost = string(dAtA[iNdEx:postIndex])
 			iNdEx = postIndex
-		case 5:
-			if wireType != 0 {
-				return fmt.Errorf("proto: wrong wireType = %d for field SilentMs", wireType)
-			}
-			m.SilentMs = 0
-			for shift := uint(0); ; shift += 7 {
-				if shift >= 64 {
-					return protohelpers.ErrIntOverflow
-				}
-				if iNdEx >= l {
-					return io.ErrUnexpectedEOF
-				}
-				b := dAtA[iNdEx]
-				iNdEx++
-				m.SilentMs |= int64(b&0x7F) << shift
-				if b < 0x80 {
-					break
-				}
-			}
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
