@@ -65,7 +65,8 @@ func (f *Files) Depending(ctx context.Context, leaving string, isGone bool) (Dep
 		d.RemainingBytes += reply.GetRemainingBytes()
 		d.Lost += reply.GetLost()
 		for _, u := range reply.GetLostExamples() {
-			d.LostExamples = append(d.LostExamples, LostFile{ID: u.GetId(), Conv: convOf(u).String(), Message: u.GetMessage(), Owner: u.GetOwner()})
+			lost := LostFile{ID: u.GetId(), Conv: convOf(u).String(), Message: u.GetMessage(), Owner: u.GetOwner()}
+			d.LostExamples = append(d.LostExamples, lost)
 		}
 	}
 	d.LostExamples = d.LostExamples[:min(len(d.LostExamples), maxLostExamples)]
@@ -93,7 +94,8 @@ func (f *Files) answerDepending(ctx context.Context, q *filespb.DependingRequest
 	if err != nil {
 		return nil, err
 	}
-	c := &dependenceCount{Files: f, q: q, reply: &filespb.DependingReply{}, handoverEnd: time.Now().Add(handoverTime)}
+	c := &dependenceCount{Files: f, q: q, reply: &filespb.DependingReply{}}
+	c.handoverEnd = sync.OnceValue(func() time.Time { return time.Now().Add(handoverTime) })
 	return c.reply, f.eachFile(ctx, ids, func(x *findings) error { return c.add(ctx, x) })
 }
 
@@ -124,7 +126,7 @@ type dependenceCount struct {
 	*Files
 
 	q           *filespb.DependingRequest
-	handoverEnd time.Time
+	handoverEnd func() time.Time // counts from the first file that needs a handover
 
 	replyMu sync.Mutex
 	reply   *filespb.DependingReply
@@ -149,7 +151,7 @@ func (c *dependenceCount) isOpen(x *findings) (bool, error) {
 // add hands a file over if there is time, and counts it if it still depends on the leaving region.
 func (c *dependenceCount) add(ctx context.Context, x *findings) error {
 	isOpen, err := c.isOpen(x)
-	if isOpen && time.Now().Before(c.handoverEnd) {
+	if isOpen && time.Now().Before(c.handoverEnd()) {
 		_, _ = c.settle(ctx, x) // the file then remains, and a sweep of its holder logs the reason
 		var found []*findings
 		if found, err = c.locate(ctx, x.id); err == nil {

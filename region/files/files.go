@@ -88,8 +88,8 @@ func New(server grpc.ServiceRegistrar, cfg Config) *Files {
 	}
 	_, isInFolder := cfg.Bucket.(*Folder)
 	f := &Files{
-		isInFolder: isInFolder,
-		cfg:        cfg, metrics: newMetrics(), logger: cfg.Logger, recent: make(map[string]description), pastUsages: make(map[string]pastUsage),
+		cfg: cfg, metrics: newMetrics(), logger: cfg.Logger, recent: make(map[string]description), pastUsages: make(map[string]pastUsage),
+		isInFolder:      isInFolder,
 		uploads:         share.NewPool(maxUploads, maxUserUploads),
 		charging:        share.NewPool(maxCharging, 1),
 		decodes:         share.NewPool(1, 1),

@@ -221,7 +221,8 @@ func (f *Files) keep(ctx context.Context, x *findings) error {
 		return err
 	}
 	// A deletion before this point did not find the file here.
-	if now := f.locateUses(ctx, x.id); !now.isUsed() && !slices.ContainsFunc(d.Convs, func(c event.Conv) bool { return !now.deleted[c] }) {
+	now := f.locateUses(ctx, x.id)
+	if !now.isUsed() && !slices.ContainsFunc(d.Convs, func(c event.Conv) bool { return !now.deleted[c] }) {
 		return errors.Join(ErrNotFound, f.remove(context.WithoutCancel(ctx), x.id))
 	}
 	return f.removeFrom(ctx, copyDir, x.id)

@@ -93,7 +93,8 @@ func (s *sweeper) step(ctx context.Context) error {
 func (s *sweeper) watchRegions(ctx context.Context) {
 	names := s.regions()
 	found, answering := s.ask(ctx, names, &filespb.LocateRequest{}), make(map[string]bool)
-	isStale := time.Since(s.settledSince) > settledTime || !slices.Equal(slices.Sorted(slices.Values(names)), slices.Sorted(maps.Keys(s.answering)))
+	hasSameLinks := slices.Equal(slices.Sorted(slices.Values(names)), slices.Sorted(maps.Keys(s.answering)))
+	isStale := !hasSameLinks || time.Since(s.settledSince) > settledTime
 	for _, name := range names {
 		reply := found.replies[name]
 		if answering[name] = reply != nil && !reply.GetStorageFailed(); answering[name] {
