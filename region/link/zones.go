@@ -93,8 +93,8 @@ func (r *reader) haveZonesChanged() bool { return !slices.Equal(r.configuredZone
 // checkZone refuses an item of a pinned room that this region may not store. The log would refuse it too, but only after
 // Raft has written it to disk.
 func (r *reader) checkZone(item *logpb.ReplicationItem) error {
-	conv, snapshot := convOf(item), item.GetSnapshot()
-	if conv.IsPinned() && len(r.zones) == 0 || !mayStore(r.region.Name(), r.zones, snapshot.GetZone()) {
+	conv, zone := convOf(item), item.GetSnapshot().GetZone()
+	if conv.IsPinned() && len(r.zones) == 0 || zone != nil && !mayStore(r.region.Name(), r.zones, zone) {
 		return fmt.Errorf("%s sent data of %s, which is pinned to a zone that this region does not hold", r.peer.name, conv)
 	}
 	return nil
