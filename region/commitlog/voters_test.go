@@ -81,6 +81,52 @@ func TestLeaderIsElectedAfterAPromotionThatOneVoterLacks(t *testing.T) {
 	v.holds(v.leader().Reader)
 }
 
+// campaign asks a voter for its pre-vote and its vote, as a candidate with the longest log and a much later term would.
+func (v *voters) campaign(from, to string, isTransfer bool) (pre raft.RequestPreVoteResponse, vote raft.RequestVoteResponse) {
+	v.t.Helper()
+	t := v.logs[from].Shards()[0].transport.(*batchingTransport)
+	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(from), Addr: []byte(from)}
+	id, address := raft.ServerID(to), raft.ServerAddress(to)
+	require.Eventually(v.t, func() bool { // a busy machine can exceed the timeout of the transport
+		return t.RequestPreVote(id, address, &raft.RequestPreVoteRequest{RPCHeader: header, Term: 1000, LastLogTerm: 999}, &pre) == nil &&
+			t.RequestVote(id, address, &raft.RequestVoteRequest{RPCHeader: header, Term: 1000, LastLogTerm: 999, LeadershipTransfer: isTransfer}, &vote) == nil
+	}, time.Minute, time.Millisecond)
+	return pre, vote
+}
+
+// A node campaigns whenever it reads a request to take over. If it hangs, it may read that after its removal.
+func TestRemovedVoterCannotTakeOver(t *testing.T) {
+	t.Parallel()
+	v := newVoters(t)
+	v.lead("n1")
+	for _, name := range []string{"n1", "n2"} {
+		v.links[name].Disconnect("n3") // so that it does not learn of its removal
+	}
+	require.NoError(t, v.led(func(l *Leader) error { return l.RemoveVoter("n3") }))
+	_, vote := v.campaign("n3", v.leader().shard.name, true)
+	require.False(t, vote.Granted)
+	require.Less(t, vote.Term, uint64(1000), "the leader has stepped down")
+}
+
+func TestNodeWithoutAVoteIsNotElected(t *testing.T) {
+	t.Parallel()
+	v := newVoters(t)
+	v.say(1)
+	require.NoError(t, v.led(func(l *Leader) error { return l.AddVoter("n4") }))
+	v.start("n4")
+	require.Eventually(t, func() bool {
+		own, _ := v.logs["n4"].Shards()[0].Voters()
+		other, _ := v.logs["n1"].Shards()[0].Voters()
+		return len(own) == 4 && len(other) == 4
+	}, time.Minute, time.Millisecond)
+	v.stop("n2")
+	v.stop("n3")
+	require.Eventually(t, func() bool { return v.logs["n1"].Shards()[0].raft.State() == raft.Candidate }, time.Minute, time.Millisecond)
+	pre, vote := v.campaign("n4", "n1", false)
+	require.False(t, pre.Granted)
+	require.False(t, vote.Granted)
+}
+
 // Operators can add and remove voters, including the leader.
 func TestVotersAreAddedAndRemoved(t *testing.T) {
 	t.Parallel()

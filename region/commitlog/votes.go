@@ -13,37 +13,56 @@ import (
 // voter can have the only complete log and still get no vote, and nobody is elected.
 //
 // The library uses the ID in a request only for that check. It identifies the candidate by its address, and still grants one vote
-// for each term, none while it has a leader, and none to a shorter log. The last rule also keeps out a server that was demoted
-// or removed, which campaigns only while it lacks that entry.
+// for each term, none while it has a leader, and none to a shorter log. The last rule keeps out a server that has not received
+// its demotion or removal. One that has received it keeps its ID, and is refused.
 type votingTransport struct {
 	Transport
 	raft atomic.Pointer[raft.Raft] // nil until it has started
 }
 
+// otherVoters returns the other voters in this server's configuration, or none if this server has no vote there.
+func (t *votingTransport) otherVoters(own []byte) (others []raft.ServerID) {
+	r := t.raft.Load()
+	if r == nil {
+		return nil
+	}
+	hasVote := false
+	for _, server := range r.GetConfiguration().Configuration().Servers {
+		if string(server.ID) == string(own) {
+			hasVote = server.Suffrage == raft.Voter
+		} else if server.Suffrage == raft.Voter {
+			others = append(others, server.ID)
+		}
+	}
+	if !hasVote {
+		return nil
+	}
+	return others
+}
+
 // RequestVote implements raft.Transport. The library skips the check for a request without an ID, as its earlier versions sent.
+//
+// A transfer of the leadership keeps the ID. Voters grant it although they have a leader, and a server that hangs may read the
+// request to take over after its removal. If the transfer fails, an ordinary election follows.
 func (t *votingTransport) RequestVote(id raft.ServerID, to raft.ServerAddress, q *raft.RequestVoteRequest, r *raft.RequestVoteResponse) error {
-	withoutID := *q
-	withoutID.ID = nil
-	return t.Transport.RequestVote(id, to, &withoutID, r)
+	sent := *q
+	if !q.LeadershipTransfer && len(t.otherVoters(q.ID)) > 0 {
+		sent.ID = nil
+	}
+	return t.Transport.RequestVote(id, to, &sent, r)
 }
 
 // RequestPreVote implements raft.WithPreVote. A pre-vote needs an ID, so a refused request is repeated with those of the other
 // voters. Pre-votes change no state.
 func (t *votingTransport) RequestPreVote(id raft.ServerID, to raft.ServerAddress, q *raft.RequestPreVoteRequest, r *raft.RequestPreVoteResponse) error {
 	err := t.Transport.RequestPreVote(id, to, q, r)
-	own := t.raft.Load()
-	if own == nil {
-		return err
-	}
-	for _, server := range own.GetConfiguration().Configuration().Servers {
+	for _, other := range t.otherVoters(q.ID) {
 		if err != nil || r.Granted || r.Term > q.Term {
 			break
 		}
-		if server.Suffrage == raft.Voter && string(server.ID) != string(q.ID) {
-			again := *q
-			again.ID = []byte(server.ID)
-			err = t.Transport.RequestPreVote(id, to, &again, r)
-		}
+		again := *q
+		again.ID = []byte(other)
+		err = t.Transport.RequestPreVote(id, to, &again, r)
 	}
 	return err
 }
