@@ -214,7 +214,8 @@ func describeRemoval(q removalRequest, r *removalResult) string {
 	list("lost files", r.LostFiles, lostFiles)
 	list("users without a standby, who lose conversations that had no member in another region",
 		int64(len(r.WithoutStandby)), r.WithoutStandby)
-	fmt.Fprintf(&out, "Also lost: the invitations that %s stored, and messages that it had not sent to any region.\n", q.Region)
+	fmt.Fprintf(&out, "Also lost is what only %s knew of: its invitations, messages that it had not sent on,\n", q.Region)
+	out.WriteString("and, without a standby, users who shared no conversation with another region.\n")
 	fmt.Fprintf(&out, "%s is removed. Remove it from links of the other regions.\n", q.Region)
 	return out.String()
 }
