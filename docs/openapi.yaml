@@ -610,7 +610,7 @@ paths:
       tags: [files]
       parameters:
         - { name: Upload-Length, in: header, required: true, description: The size of the file in bytes, schema: { type: integer, minimum: 1 } }
-        - { name: Upload-Metadata, in: header, description: 'As in tus: `filename`, and `filetype` with a media type', schema: { type: string } }
+        - { name: Upload-Metadata, in: header, description: 'As in tus: `filename`, `filetype` with a media type, and `conv` with the ID of the conversation if it is a pinned room', schema: { type: string } }
       requestBody:
         description: 'Content, which may also follow in later requests'
         content: { application/offset+octet-stream: { schema: { type: string, format: binary } } }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"context"
 	"encoding/base64"
 	"encoding/json"
 	"flag"
@@ -17,6 +18,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -246,7 +248,9 @@ func newMarkedRoom(t *testing.T, owner *testUser, mark, zone string, members ...
 // post sends a text that mentions dan, and a file.
 func (m *markedRoom) post(p *testUser) *wire.Sent {
 	p.t.Helper()
-	id := p.upload(m.mark+"filename.txt", m.mark+"content")
+	content := m.mark + "content"
+	id, err := p.UploadFor(p.t.Context(), m.Conv, event.File{Name: m.mark + "filename.txt", Size: int64(len(content))}, strings.NewReader(content))
+	require.NoError(p.t, err)
 	sent, err := p.Send(p.t.Context(), wire.Send{
 		Conv: m.Conv, Kind: event.KindMessage, Text: m.mark + "text @dan", Mentions: []string{"dan"}, Files: []string{id},
 	})
@@ -328,8 +332,13 @@ func TestPinnedRoomStaysInItsZone(t *testing.T) {
 		w.west.cable.setCut(true)
 		roaming.say(open.Conv, "zqopentext from the standby") // waits for the failover
 		require.True(t, w.status(w.us).Failovers[0].Active)
-		_, err := roaming.Send(ctx, wire.Send{Conv: pinned.Conv, Kind: event.KindMessage, Text: "zqpinnedtext from the standby"})
+		brief, cancel := context.WithTimeout(ctx, 2*time.Second) // the client repeats the message until its home is back
+		defer cancel()
+		_, err := roaming.Send(brief, wire.Send{Conv: pinned.Conv, Kind: event.KindMessage, Text: "zqpinnedtext from the standby"})
 		require.Error(t, err)
+		token := tokenFor(t, w.secret, "ann")
+		require.Equal(t, http.StatusServiceUnavailable, beginUpload(t, w.us.url, token, pinned.String(), "zqpinnedcontent"))
+		require.Equal(t, http.StatusCreated, beginUpload(t, w.us.url, token, open.String(), "zqopencontent"))
 		pinned.post(ann)
 		pinned.post(cem)
 		incomplete := parley(t, "admin", "where", "--admin", w.us.admin, "--room", pinned.String())
@@ -398,7 +407,7 @@ func TestPinnedRoomStaysInItsZone(t *testing.T) {
 
 	require.Equal(t, slices.Concat(everyPlaceOf("eu-central"), everyPlaceOf("eu-west")), where(t, w.us.admin, "--room", pinned.String()))
 	require.Subset(t, where(t, w.west.admin, "--room", open.String()), everyPlaceOf("us-east"))
-	t.Log("\n" + parley(t, "admin", "where", "--admin", w.us.admin, "--user", "ann", "--all").out)
+	require.Subset(t, where(t, w.central.admin, "--user", "ann"), slices.Concat(everyPlaceOf("eu-west"), everyPlaceOf("us-east")))
 }
 
 func everyPlaceOf(region string) (all []string) {

@@ -1,7 +1,7 @@
 package main
 
 import (
-	"context"
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -119,7 +119,7 @@ export: [ { name: archive, url: %[5]q, secret_file: %[1]s/webhook.key, zone: %[6
 	require.Empty(t, findInDatabase(t, database, "zqlater"))
 	require.Empty(t, findInBackups(t, filepath.Join(dir, "late"), "zqpinned"))
 	token := tokenFor(t, secret, "ann")
-	require.Equal(t, http.StatusServiceUnavailable, beginUpload(ctx, t, n.url, token, "zqlater"))
+	require.Equal(t, http.StatusServiceUnavailable, beginUpload(t, n.url, token, pinned.String(), "zqlater"))
 	require.Empty(t, purgetest.Find(t, filepath.Join(dir, "files"), "zqlater"))
 	content, _ := ann.open(pinned.Conv, pinned.files[0])
 	require.Equal(t, "zqpinnedcontent", content)
@@ -128,7 +128,11 @@ export: [ { name: archive, url: %[5]q, secret_file: %[1]s/webhook.key, zone: %[6
 	said := n.change(config("eu-west", "early"), "need a restart")
 	require.Contains(t, said, `settings="[backup.to backup.zone]"`)
 	waitStored("zqlater")
-	require.Equal(t, http.StatusCreated, beginUpload(ctx, t, n.url, token, "zqlater"))
+	require.Equal(t, http.StatusBadRequest, beginUpload(t, n.url, token, "tea", "zqlater"))
+	elsewhere := event.PinnedRoom("ann", "", "us").String()
+	require.Equal(t, http.StatusNotFound, beginUpload(t, n.url, token, elsewhere, "zqlater"), "a room that this region does not have")
+	require.Empty(t, purgetest.Find(t, filepath.Join(dir, "files"), "zqlater"))
+	require.Equal(t, http.StatusCreated, beginUpload(t, n.url, token, pinned.String(), "zqlater"))
 }
 
 func tokenFor(t *testing.T, secret []byte, user string) string {
@@ -138,14 +142,15 @@ func tokenFor(t *testing.T, secret []byte, user string) string {
 	return token
 }
 
-// beginUpload uploads a file with one request, which it does not repeat, and returns the status.
-func beginUpload(ctx context.Context, t *testing.T, url, token, content string) int {
+// beginUpload uploads a file for a conversation with one request, which it does not repeat, and returns the status.
+func beginUpload(t *testing.T, url, token, conv, content string) int {
 	t.Helper()
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, url+"/v1/files", strings.NewReader(content))
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, url+"/v1/files", strings.NewReader(content))
 	require.NoError(t, err)
 	request.Header = http.Header{
 		"Authorization": {"Bearer " + token}, "Tus-Resumable": {"1.0.0"}, "Content-Type": {"application/offset+octet-stream"},
-		"Upload-Length": {fmt.Sprint(len(content))}, "Upload-Metadata": {"filename YS50eHQ="},
+		"Upload-Length":   {fmt.Sprint(len(content))},
+		"Upload-Metadata": {"filename YS50eHQ=,conv " + base64.StdEncoding.EncodeToString([]byte(conv))},
 	}
 	answer, err := http.DefaultClient.Do(request)
 	require.NoError(t, err)

@@ -63,7 +63,12 @@ func (h *handler) serveUpload(w http.ResponseWriter, r *http.Request) {
 			writeError(w, failure)
 			return
 		}
+		failure = s.checkUploadRoom(r)
 		h.sessions.release(s)
+		if failure != nil {
+			refuseUnread(w, r, failure)
+			return
+		}
 		r = r.WithContext(context.WithValue(r.Context(), uploaderKey{}, uploader{s.user, s.home}))
 	}
 	if r.Method == http.MethodPatch || r.Method == http.MethodPost {
@@ -82,6 +87,26 @@ func (h *handler) serveUpload(w http.ResponseWriter, r *http.Request) {
 	http.StripPrefix("/v1/files", h.uploads.Middleware(serve)).ServeHTTP(answer, r) // the rest of the path is the ID
 	answer.finish()
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(answerTimeout)) // that of package tusd may have passed
+}
+
+// checkUploadRoom refuses a new upload for a pinned room unless the region that would store it has the room. During a
+// failover, that region can be a standby outside the room's zone.
+func (s *tokenSession) checkUploadRoom(r *http.Request) *wire.Error {
+	text, isNamed := tus.ParseMetadataHeader(r.Header.Get("Upload-Metadata"))["conv"]
+	if r.Method != http.MethodPost || !isNamed {
+		return nil
+	}
+	conv, err := event.ParseConv(text)
+	if err != nil {
+		return &wire.Error{Code: wire.CodeBadRequest, Message: "Upload-Metadata: conv: " + err.Error()}
+	}
+	if !conv.IsPinned() {
+		return nil
+	}
+	fields := make(frameFields)
+	fields.set("conv", text)
+	_, failure := s.request(r.Context(), wire.TypeInfo, fields)
+	return failure
 }
 
 // tusWriter changes answers of package tusd: errors become problems, and the Location has no host, which a proxy may have

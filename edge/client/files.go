@@ -29,12 +29,21 @@ func (e *FileError) Error() string { return e.Code + ": " + e.Detail }
 // Upload uploads a file and returns its ID for Send.Files. It needs file.Name and file.Size; file.Type may be empty. After
 // an interruption it continues where the server has stopped, until ctx ends.
 func (c *Client) Upload(ctx context.Context, file event.File, content io.ReaderAt) (id string, err error) {
+	return c.UploadFor(ctx, event.Conv{}, file, content)
+}
+
+// UploadFor is Upload for a file that will be sent to a conversation. If that is a pinned room, the upload waits while a
+// region outside its zone serves the user.
+func (c *Client) UploadFor(ctx context.Context, conv event.Conv, file event.File, content io.ReaderAt) (id string, err error) {
 	web := &http.Client{Transport: httpTransport(&c.cfg)}
 	defer web.CloseIdleConnections()
 	encoded := func(s string) string { return base64.StdEncoding.EncodeToString([]byte(s)) }
 	metadata := "filename " + encoded(file.Name)
 	if file.Type != "" {
 		metadata += ",filetype " + encoded(file.Type)
+	}
+	if !conv.IsZero() {
+		metadata += ",conv " + encoded(conv.String())
 	}
 	at := ""
 	err = c.repeat(ctx, func() error {

@@ -26,9 +26,9 @@ function server(fail = () => null) {
   return at;
 }
 
-function upload(at, time, token = 't') {
+function upload(at, time, token = 't', conv = undefined) {
   const file = new File(['hello'], 'Grüße.txt', { type: 'text/plain' });
-  return new Upload(file, { base: () => 'https://parley.test', token, put: at.put, after: time.env().setTimeout, changed: () => {} });
+  return new Upload(file, { conv, base: () => 'https://parley.test', token, put: at.put, after: time.env().setTimeout, changed: () => {} });
 }
 
 test('an upload goes on where a lost connection has ended it', async () => {
@@ -74,4 +74,15 @@ test('an upload over the quota fails with the sentence of the server', async () 
   const one = upload(server(() => ({ status: 400, text: JSON.stringify({ detail }) })), new FakeTime());
   await one.ended;
   assert.deepEqual([one.state, one.problem], ['failed', detail]);
+});
+
+test('an upload that begins anew, as at a standby, names its conversation again', async () => {
+  const time = new FakeTime();
+  const at = server((method, { made }) => (method === 'PATCH' && made === 1 ? { status: 404 } : null));
+  const one = upload(at, time, 't', 'room');
+  while (one.state !== 'waiting') await new Promise(setImmediate);
+  at.metadata = '';
+  await time.pass(1000);
+  await one.ended;
+  assert.deepEqual([one.state, at.made, at.metadata.split(',').at(-1)], ['done', 2, `conv ${btoa('room')}`]);
 });

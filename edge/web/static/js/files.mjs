@@ -28,15 +28,15 @@ export class Files {
     return [...this.added.values()].flat().some(({ state }) => state !== 'done' && state !== 'failed');
   }
 
-  // add begins to upload files for a draft. It throws if they exceed a limit.
-  add(draft, files) {
+  // add begins to upload files for a draft in a conversation. It throws if they exceed a limit.
+  add(draft, files, conv) {
     const { client, limit } = this;
     const all = this.of(draft);
     if (all.length + files.length > MOST) throw new Error(`A message can have ${MOST} files.`);
     const large = files.find(({ size }) => size > limit);
     if (large) throw new Error(`“${large.name}” is too large: files can have ${megabytes(limit)}.`);
     this.added.set(draft, [...all, ...files.map((file) => new Upload(file, {
-      base: () => client.connection.places.at.url, token: client.connection.token, put: this.put, after: client.after, changed: client.on.changed,
+      conv, base: () => client.connection.places.at.url, token: client.connection.token, put: this.put, after: client.after, changed: client.on.changed,
     }))]);
     client.on.changed();
   }

@@ -10,9 +10,9 @@ const TUS = { 'Tus-Resumable': '1.0.0' };
 
 export class Upload {
   // file is a File. put({method, url, headers, body, signal, progress, credentials}) sends a request, and resolves with {status, header(name), text}.
-  // It rejects without an answer.
-  constructor(file, { base, token, put, after, changed }) {
-    Object.assign(this, { file, base, token, put, after, changed });
+  // It rejects without an answer. conv is the conversation that will get the file: that of a pinned room must not leave its zone.
+  constructor(file, { conv, base, token, put, after, changed }) {
+    Object.assign(this, { file, conv, base, token, put, after, changed });
     this.name = file.name || 'file';
     this.type = file.type;
     this.size = file.size;
@@ -65,7 +65,7 @@ export class Upload {
   // step creates the upload, asks how far it has come, or sends the next part.
   async #step() {
     if (!this.id) {
-      const said = { filename: this.name, ...(this.type && { filetype: this.type }) };
+      const said = { filename: this.name, ...(this.type && { filetype: this.type }), ...(this.conv && { conv: this.conv }) };
       const metadata = Object.entries(said).map(([key, value]) => `${key} ${base64(value)}`).join(',');
       const answer = await this.#request('POST', { 'Upload-Length': String(this.size), 'Upload-Metadata': metadata });
       this.id = answer.header('Location').split('/').at(-1);

@@ -148,7 +148,7 @@ export class ComposerView {
     this.input.value = '';
     this.problem.textContent = '';
     try {
-      this.client.files.add(this.#draft(), files);
+      this.client.files.add(this.#draft(), files, this.conv);
       for (const upload of this.client.files.of(this.#draft())) measure(upload);
     } catch (error) {
       this.problem.textContent = error.message;
