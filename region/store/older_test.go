@@ -18,6 +18,8 @@ type startOtherRegion struct {
 	said []*event.Event
 }
 
+func (*startOtherRegion) Names() []string { return []string{"eu-west"} }
+
 func (o *startOtherRegion) Page(_ context.Context, _ string, _ event.Conv, q region.Query) (region.Page, error) {
 	page := region.Page{}
 	for _, e := range o.said {
