@@ -68,7 +68,7 @@ func (x *Inventory) Find(ctx context.Context, q *inventorypb.FindRequest) (*inve
 		case p.Kind == storage.Database:
 			s.addPartitions(ctx, found, p, subject)
 		case p.Kind == storage.Backup && h.role != "" && p.MayHold(zone):
-			s.addPlace(found, p, "copies of the log")
+			s.addPlace(found, p, s.backupContent())
 		case p.Kind == storage.Backup && h.role != "":
 			s.addPlace(found, p, "paused: only backups from before it was declared outside")
 		case p.Kind == storage.Export && h.ownEvents > 0 && p.MayHold(zone):
@@ -78,6 +78,14 @@ func (x *Inventory) Find(ctx context.Context, q *inventorypb.FindRequest) (*inve
 		}
 	}
 	return found, nil
+}
+
+// backupContent describes what the region's backups have.
+func (s *Sources) backupContent() string {
+	if s.Files.IsInFolder() {
+		return "copies of the log and the files"
+	}
+	return "copies of the log"
 }
 
 func subjectOf(q *inventorypb.FindRequest) (Subject, error) {

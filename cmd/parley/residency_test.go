@@ -402,7 +402,7 @@ func TestPinnedRoomStaysInItsZone(t *testing.T) {
 	require.Subset(t, kinds(w.us, "zqopentext"), append(stored, "notifications"))
 	require.Subset(t, kinds(w.us, "zqopenname"), []string{"state", "database", "backup", "notifications"})
 	require.Subset(t, kinds(w.us, "zqopenfilename"), []string{"state", "database", "backup", "file storage"})
-	require.Contains(t, kinds(w.us, "zqopencontent"), "file storage")
+	require.Subset(t, kinds(w.us, "zqopencontent"), []string{"file storage", "backup"})
 	require.Subset(t, kinds(w.west, "zqpinnedtext"), stored)
 
 	require.Equal(t, slices.Concat(everyPlaceOf("eu-central"), everyPlaceOf("eu-west")), where(t, w.us.admin, "--room", pinned.String()))
