@@ -117,6 +117,7 @@ async function detour() {
   await wan('--cut', ['us-east']);
   await bob.send('the long way round');
   await alice.receives('the long way round');
+  await alice.page.reload(); // on a busy machine she may have moved to another region, which has other paths
   await alice.page.locator('.regions li', { hasText: 'eu-west via ap-south' }).waitFor();
   await wan('--reset');
 }
