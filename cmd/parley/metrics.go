@@ -113,7 +113,7 @@ var (
 
 	linkUp        = gauge("parley_link_up", "1 if the other region answers, else 0.", "to")
 	linkLag       = gauge("parley_link_lag_rows", "Rows of another region's log that this region has not read yet; missing if unknown.", "to")
-	linkDetour    = gauge("parley_link_detour", "1 while this node reaches a region through another one; missing otherwise.", "to", "via")
+	linkDetour    = gauge("parley_link_detour", "1 while this node reaches a region through another one, else 0.", "to", "via")
 	linkTunnels   = gauge("parley_link_tunnels", "Connections that this node carries for the detours of another region.", "from")
 	linkRoundTrip = gauge("parley_link_round_trip_seconds", "Round trip to a node of another region; missing if none answers.", "to")
 )
@@ -148,9 +148,7 @@ func (o *observer) Collect(to chan<- prometheus.Metric) {
 	tunnels := o.node.linkService.Tunnels()
 	for _, l := range o.node.links.Statuses(ctx) {
 		emit(linkTunnels, float64(tunnels[l.Region]), l.Region)
-		if l.Via != "" {
-			emit(linkDetour, 1, l.Region, l.Via)
-		}
+		emit(linkDetour, boolValue(l.Via != ""), l.Region, l.Via)
 		emit(linkUp, boolValue(l.Node != ""), l.Region)
 		if l.Node != "" {
 			emit(linkRoundTrip, l.RoundTrip.Seconds(), l.Region)
