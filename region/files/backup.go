@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -83,14 +84,15 @@ func (f *Files) checkBackup(ctx context.Context, id string, isUnsent bool, mayHo
 	if err != nil || slices.ContainsFunc(d.Convs, isOpen) || len(d.Convs) == 0 && !isUnsent {
 		return err
 	}
-	for _, uses := range f.locateUses(ctx, id).uses {
+	x := f.locateUses(ctx, id)
+	for _, uses := range x.uses {
 		for _, u := range uses {
 			if isOpen(convOf(u)) || mayHold(&logpb.Zone{Name: u.GetZone(), Regions: u.GetAllowedRegions()}) {
 				return nil
 			}
 		}
 	}
-	return ErrNotFound
+	return cmp.Or(x.failures[f.cfg.Region], ErrNotFound)
 }
 
 // InBackup returns the files that are whole in a backup, sorted.

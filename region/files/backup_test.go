@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -38,4 +39,13 @@ func TestBackupHasSentFilesThatItsPlaceMayHold(t *testing.T) {
 	w.work()
 	w.requireGone(open) // deleted after the backup
 	w.requireKept(fresh, us)
+}
+
+func TestBackupFailsIfTheLogCannotTellWhichFilesWereSent(t *testing.T) {
+	t.Parallel()
+	s := startSite(t, us, newFolder(t))
+	s.sent([]byte("hello"))
+	s.region.Store(nil)
+	_, err := s.BackUp(t.Context(), newFolder(t), func(*logpb.Zone) bool { return true })
+	require.ErrorIs(t, err, region.ErrUnavailable)
 }
