@@ -336,6 +336,42 @@ func TestUploadDoesNotCrossTheBorderOfAZone(t *testing.T) {
 	}
 }
 
+// Earlier versions cache whatever they read, and don't set is_used.
+func TestPinnedFileGoesOnlyToRegionsThatKnowItsRoom(t *testing.T) {
+	w := newWorld(t)
+	open, pinned := w.sites[us].upload([]byte("a")), w.sites[us].upload([]byte("b"))
+	read := func(file event.File) error {
+		_, content, err := w.sites[ap].readFrom(t.Context(), us, &filespb.ReadRequest{Id: file.ID})
+		if err != nil {
+			return err
+		}
+		return content.Close()
+	}
+	room := w.pinnedRoom("west", us)
+	room.send(pinned)
+	room.forward(open)
+	w.room(eu).send(open)
+	require.ErrorIs(t, read(pinned), ErrNotFound)
+	w.work()
+	require.NoError(t, read(open))
+	w.setHomes(ap, "") // after she has left the room
+	_, err := w.sites[ap].Uploaded(t.Context(), pinned.ID, "ann")
+	require.ErrorIs(t, err, ErrNotFound, "she could send it to any conversation")
+}
+
+// Earlier versions ask before each download of a cached copy whose message they lack.
+func TestDeletionsAreReportedWhileTheStoreIsAway(t *testing.T) {
+	t.Parallel()
+	s := startSite(t, us, newFolder(t))
+	kept, deleted := s.sent([]byte("a")), s.upload([]byte("b"))
+	s.execute(s.send(deleted))
+	s.store.stop()
+	q := &filespb.FileList{Ids: []string{kept.ID, deleted.ID}, OnlyDeleted: true}
+	missing, err := filespb.NewFilesClient(s.conn).Missing(t.Context(), q)
+	require.NoError(t, err)
+	require.Equal(t, []string{deleted.ID}, missing.GetIds())
+}
+
 func TestRequestsOfOtherRegionsNameOnlyFiles(t *testing.T) {
 	client := filespb.NewFilesClient(linkConn{startSite(t, us, newFolder(t)).conn})
 	_, err := client.Locate(t.Context(), &filespb.LocateRequest{Ids: []string{"../parley-files"}})

@@ -112,6 +112,11 @@ func (s *service) Read(q *filespb.ReadRequest, to grpc.ServerStreamingServer[fil
 		return toStatus(err)
 	}
 	defer content.Close() //nolint:errcheck // it was only read
+	if !q.GetIsUsed() {
+		if err := s.files.checkUnpinned(to.Context(), file); err != nil {
+			return toStatus(err)
+		}
+	}
 	if _, err := content.Seek(q.GetOffset(), io.SeekStart); err != nil {
 		return toStatus(refusalf("offset %d: %v", q.GetOffset(), err))
 	}
@@ -159,11 +164,15 @@ func (s *service) Missing(ctx context.Context, q *filespb.FileList) (*filespb.Fi
 	}
 	missing := &filespb.FileList{}
 	for some := range slices.Chunk(q.GetIds(), maxLocated) {
-		found, err := s.files.locate(ctx, some...)
-		if err != nil {
+		names := s.files.regions()
+		if q.GetOnlyDeleted() { // a download waits for the answer
+			names = names[:1]
+		}
+		found := s.files.ask(ctx, names, &filespb.LocateRequest{Ids: some, OnlyUses: q.GetOnlyDeleted()})
+		if err := found.failures[s.files.cfg.Region]; err != nil {
 			return nil, toStatus(err)
 		}
-		for _, x := range found {
+		for _, x := range found.merge(some) {
 			if x.isDeleted() {
 				missing.Ids = append(missing.Ids, x.id)
 			}

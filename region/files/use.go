@@ -80,6 +80,24 @@ func (f *Files) CheckZone(ctx context.Context, conv event.Conv, id string) error
 	return nil
 }
 
+// checkUnpinned returns ErrNotFound for a kept file that only pinned rooms have. A region that does not know their messages
+// cannot respect their zones, and an earlier version would cache the file.
+func (f *Files) checkUnpinned(ctx context.Context, d description) error {
+	isOpen := func(conv event.Conv) bool { return !conv.IsPinned() }
+	if slices.ContainsFunc(d.Convs, isOpen) {
+		return nil
+	}
+	uses, err := f.uses(ctx, d.ID) // those that the description does not have yet
+	convs := slices.Clone(d.Convs)
+	for _, u := range slices.DeleteFunc(uses, (*logpb.FileUse).GetDeleted) {
+		convs = append(convs, convOf(u))
+	}
+	if len(convs) > 0 && !slices.ContainsFunc(convs, isOpen) {
+		return ErrNotFound
+	}
+	return err
+}
+
 // CheckUse returns ErrNotFound unless a message of the conversation has the file. If this region has no such message, the
 // message may be from before this region had a replica. CheckUse then asks the other regions, first those that
 // should know: the one in the file's ID, and the history region of the conversation.
