@@ -3,11 +3,13 @@ package files
 import (
 	"context"
 	"errors"
+	"hash/maphash"
 	"maps"
 	"slices"
 	"strings"
 	"sync"
 	"time"
+	"unique"
 
 	"golang.org/x/sync/errgroup"
 
@@ -22,7 +24,7 @@ const (
 	// maxSettling is how many files a node settles at a time for one task.
 	maxSettling = 4
 	// maxSettled is how many settled files a sweeper remembers, and settledTime for how long. It examines others again.
-	maxSettled, settledTime = 500_000, 24 * time.Hour
+	maxSettled, settledTime = 4_000_000, 24 * time.Hour
 )
 
 // sweeper settles the files in the bucket: new ones when they are sent, and all of them each hour and when something
@@ -37,8 +39,9 @@ type sweeper struct {
 	generations       map[string]string // by region, from its latest answer
 
 	// settled has the files that a sweep skips while their owner has the same regions. This region's log has a message
-	// with each of them, and so reports its deletion.
-	settled      map[string]settledFile
+	// with each of them, and so reports its deletion. An entry has 16 bytes: see keyOf.
+	settled      map[uint64]unique.Handle[settledFile]
+	seed         maphash.Seed
 	settledSince time.Time
 
 	resultMu sync.Mutex // guards answering and settled while a sweep settles files in parallel
@@ -54,9 +57,13 @@ func newSweeper(f *Files) *sweeper {
 		Files:       f,
 		answering:   make(map[string]bool),
 		generations: make(map[string]string),
-		settled:     make(map[string]settledFile),
+		settled:     make(map[uint64]unique.Handle[settledFile]),
+		seed:        maphash.MakeSeed(),
 	}
 }
+
+// keyOf returns the key of a file in settled. A collision hides a file from sweeps until the next seed.
+func (s *sweeper) keyOf(id string) uint64 { return maphash.String(s.seed, id) }
 
 // pause keeps a task from taking more than a small part of the time, however large the bucket is.
 type pause struct{ until time.Time }
@@ -105,7 +112,7 @@ func (s *sweeper) watchRegions(ctx context.Context) {
 	}
 	if isStale {
 		clear(s.settled)
-		s.settledSince = time.Now()
+		s.settledSince, s.seed = time.Now(), maphash.MakeSeed()
 	}
 	s.isDue, s.answering = s.isDue || isStale || !maps.Equal(answering, s.answering), answering
 }
@@ -116,6 +123,9 @@ func (s *sweeper) settleSent(ctx context.Context) error {
 	unsent, err := listIDs(ctx, s.cfg.Bucket, unsentDir)
 	if err != nil {
 		return s.bucketError(err)
+	}
+	for _, id := range unsent { // the message by which it was settled may be deleted
+		delete(s.settled, s.keyOf(id))
 	}
 	var sent []string
 	for some := range slices.Chunk(unsent, maxLocated) {
@@ -149,16 +159,19 @@ func (s *sweeper) sweep(ctx context.Context) error {
 	var unsettled []string
 	current := make(map[string]homes) // by owner
 	for _, id := range ids {
-		known, isSettled := s.settled[id]
-		if _, ok := current[known.owner]; isSettled && !ok {
-			if current[known.owner], err = s.homesOf(ctx, known.owner); err != nil {
-				return err
+		if settled, ok := s.settled[s.keyOf(id)]; ok {
+			known := settled.Value()
+			if _, ok := current[known.owner]; !ok {
+				if current[known.owner], err = s.homesOf(ctx, known.owner); err != nil {
+					return err
+				}
 			}
+			if known.homes == current[known.owner] {
+				continue
+			}
+			delete(s.settled, s.keyOf(id))
 		}
-		if !isSettled || known.homes != current[known.owner] {
-			delete(s.settled, id)
-			unsettled = append(unsettled, id)
-		}
+		unsettled = append(unsettled, id)
 	}
 	left := s.metrics.unsettled.WithLabelValues("sweep")
 	left.Set(float64(len(unsettled)))
@@ -177,7 +190,7 @@ func (s *sweeper) sweep(ctx context.Context) error {
 			s.answering[name] = false
 		}
 		if isDone && s.staysSettled(x, owner) && len(s.settled) < maxSettled {
-			s.settled[x.id] = settledFile{x.owner(), owner}
+			s.settled[s.keyOf(x.id)] = unique.Make(settledFile{x.owner(), owner})
 		}
 		return err
 	})
