@@ -101,14 +101,19 @@ func (f *Files) removeIfUnneeded(ctx context.Context, x *findings) error {
 	}
 	self := f.cfg.Region
 	if x.holdings[self].GetIsKept() && len(x.deleted) > 0 { // its other messages may call for other keepers
-		ctx, cancel := context.WithTimeout(ctx, smallTimeout)
-		defer cancel()
-		return f.bucketError(f.cfg.Bucket.Put(ctx, unsentDir+x.id, newBytes(nil), 0))
+		return f.settleSoon(ctx, x.id)
 	}
 	if len(x.uses[self]) == 0 && x.isKeptOutside(self, f.regions()) {
 		return f.removeFrom(ctx, copyDir, x.id)
 	}
 	return nil
+}
+
+// settleSoon lists a file among those that the sweeper settles next, and again until it succeeds.
+func (f *Files) settleSoon(ctx context.Context, id string) error {
+	ctx, cancel := context.WithTimeout(ctx, smallTimeout)
+	defer cancel()
+	return f.bucketError(f.cfg.Bucket.Put(ctx, unsentDir+id, newBytes(nil), 0))
 }
 
 // remove removes a file, whether it is kept or cached.
@@ -155,7 +160,9 @@ func (f *Files) follow(ctx context.Context, shard region.Shard, prefetches *sync
 				case *state.EventAdded:
 					f.requestFiles(ctx, change.Event, prefetches)
 				case *state.UserHomeChanged:
-					f.homesChanged.Store(true)
+					if change.UserHome.GetMoves() > 0 { // a first home changes no keeper
+						f.homesChanged.Store(true)
+					}
 				}
 			}
 			err = failure
@@ -172,6 +179,10 @@ func (f *Files) requestFiles(ctx context.Context, e *event.Event, prefetches *sy
 		}
 		prefetches.Go(func() { // ends with ctx
 			defer f.prefetchQueue.Release(e.From)
+			// Its keepers must record the conversation, or they remove the file with the original while this region is away.
+			if e.Forwarded != "" && event.RegionOf(e.Origin) == f.cfg.Region {
+				_ = f.settleSoon(ctx, file.ID) // otherwise they find out within settledTime
+			}
 			if f.prefetching.Acquire(ctx, e.From) == nil {
 				defer f.prefetching.Release(e.From)
 				f.prefetch(ctx, file)
@@ -263,7 +274,8 @@ func (f *Files) cleanUnsent(ctx context.Context) error {
 		switch {
 		case errors.Is(err, ErrNotFound): // an interrupted Finish leaves content without a description
 			err = f.removeFrom(ctx, fileDir, x.id)
-		case err != nil || x.isUsed() || len(x.deleted) > 0 || d.Uploaded < founded: // sweeps decide on those that were sent
+		case err != nil || d.Uploaded < founded:
+		case x.isUsed() || len(x.deleted) > 0 || len(d.Convs) > 0: // sweeps decide on those that were sent
 		default:
 			if err = x.failure(""); err == nil { // the user may have moved, and sent it there
 				err = f.remove(ctx, x.id)

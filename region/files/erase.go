@@ -3,17 +3,19 @@ package files
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/files/filespb"
 )
 
 var _ region.Uploads = (*Files)(nil)
 
-// EraseUploads implements region.Uploads. Cached copies are removed with the messages.
+// EraseUploads implements region.Uploads.
 func (f *Files) EraseUploads(ctx context.Context, user string) error {
 	// In this order, so that an upload that finishes meanwhile is found as a file.
-	return errors.Join(f.eraseUnfinished(ctx, user), f.eraseKept(ctx, user))
+	return errors.Join(f.eraseUnfinished(ctx, user), f.eraseKept(ctx, user), f.eraseCached(ctx, user))
 }
 
 func (f *Files) eraseUnfinished(ctx context.Context, user string) error {
@@ -54,6 +56,31 @@ func (f *Files) eraseKept(ctx context.Context, user string) error {
 		}
 		if err != nil && !errors.Is(err, ErrNotFound) {
 			return err
+		}
+	}
+	return nil
+}
+
+// eraseCached removes the cached copies of a user's files whose messages this region lacks. These messages may be lost, and
+// then no deletion follows. The other copies go with their messages.
+func (f *Files) eraseCached(ctx context.Context, user string) error {
+	ids, err := listIDs(ctx, f.cfg.Bucket, copyDir)
+	if err != nil {
+		return f.bucketError(err)
+	}
+	for some := range slices.Chunk(ids, maxLocated) {
+		here := f.ask(ctx, []string{f.cfg.Region}, &filespb.LocateRequest{Ids: some, OnlyUses: true})
+		if err := here.failure(""); err != nil {
+			return err
+		}
+		for _, x := range slices.DeleteFunc(here.merge(some), (*findings).isUsed) {
+			d, err := f.describe(ctx, copyDir+x.id)
+			if err == nil && d.User == user {
+				err = f.removeFrom(ctx, copyDir, x.id)
+			}
+			if err != nil && !errors.Is(err, ErrNotFound) {
+				return err
+			}
 		}
 	}
 	return nil

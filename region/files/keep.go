@@ -93,7 +93,8 @@ func (f *Files) settle(ctx context.Context, x *findings) (isDone bool, err error
 		case name == f.cfg.Region || x.isUnsupported(name):
 		case x.failures[name] != nil:
 			isDone = false
-		case mayDrop || !x.holdings[name].GetIsKept() && (len(x.holdings) > 0 || x.isUnsupported(HomeOf(x.id))):
+		case mayDrop || x.lacksConvs(name),
+			!x.holdings[name].GetIsKept() && (len(x.holdings) > 0 || x.isUnsupported(HomeOf(x.id))):
 			errs = append(errs, f.askToKeep(ctx, name, x))
 		}
 	}

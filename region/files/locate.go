@@ -94,6 +94,13 @@ func (x *findings) convsFor(name string) (convs []event.Conv) {
 	return convs
 }
 
+// lacksConvs reports whether a region keeps the file, but has not recorded all conversations with it.
+func (x *findings) lacksConvs(name string) bool {
+	recorded := toConvs(x.holdings[name].GetConvs())
+	isNew := func(conv event.Conv) bool { return !slices.Contains(recorded, conv) }
+	return x.holdings[name].GetIsKept() && slices.ContainsFunc(x.convsFor(name), isNew)
+}
+
 // owner returns the user who has uploaded the file, or "" if no region knows.
 func (x *findings) owner() (user string) {
 	for _, h := range x.holdings {
