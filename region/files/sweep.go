@@ -66,16 +66,19 @@ func newSweeper(f *Files) *sweeper {
 func (s *sweeper) keyOf(id string) uint64 { return maphash.String(s.seed, id) }
 
 // pause keeps a task from taking more than a small part of the time, however large the bucket is.
-type pause struct{ until time.Time }
+type pause struct {
+	until time.Time
+	files int // how many the task has listed
+}
 
-// run runs a task unless it pauses.
+// run runs a task unless it pauses. With few files it never does: it was then slow because it waited for a region.
 func (p *pause) run(task func() error) error {
 	start := time.Now()
 	if start.Before(p.until) {
 		return nil
 	}
 	err := task()
-	if took := time.Since(start); took > time.Second {
+	if took := time.Since(start); took > time.Second && p.files > maxLocated {
 		p.until = time.Now().Add(min(sweepIdle*took, maxSweepPause))
 	}
 	return err
@@ -124,6 +127,7 @@ func (s *sweeper) settleSent(ctx context.Context) error {
 	if err != nil {
 		return s.bucketError(err)
 	}
+	s.sending.files = len(unsent)
 	for _, id := range unsent { // the message by which it was settled may be deleted
 		delete(s.settled, s.keyOf(id))
 	}
@@ -156,6 +160,7 @@ func (s *sweeper) sweep(ctx context.Context) error {
 	if err != nil {
 		return s.bucketError(err)
 	}
+	s.sweeping.files = len(ids)
 	var unsettled []string
 	current := make(map[string]homes) // by owner
 	for _, id := range ids {

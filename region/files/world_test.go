@@ -96,7 +96,6 @@ func (w *world) work() {
 	w.t.Helper()
 	for _, name := range slices.Sorted(maps.Keys(w.sites)) {
 		if s := w.sites[name]; !w.down[name] {
-			w.sweepers[name].sending, w.sweepers[name].sweeping = pause{}, pause{} // a busy machine makes tasks slow
 			require.NoError(w.t, s.removeDeleted(w.t.Context(), s.shard))
 			require.NoError(w.t, w.sweepers[name].step(w.t.Context()))
 		}
