@@ -2,6 +2,7 @@ package main
 
 import (
 	"net/http"
+	"strings"
 	"testing"
 	"time"
 
@@ -65,9 +66,16 @@ func testDeactivatedUserIsRefusedInAllRegions(t *testing.T, d *devProcess) {
 	status, room := d.api(1, newToken(), "POST", "conversations", `{"members":[]}`)
 	require.Equal(t, http.StatusOK, status, room)
 	_, invitation := d.api(1, newToken(), "POST", "conversations/"+room["id"].(string)+"/invitations", `{}`)
-	_, bot = d.api(1, newToken(), "POST", "bots", `{"name":"alerts"}`)
+	status, bot = d.api(1, newToken(), "POST", "bots", `{"name":"alerts"}`)
+	require.Equal(t, http.StatusOK, status, bot)
 	atHome := []string{"--admin", d.Regions[1].Nodes[0].Admin, "--user", "dan"}
-	require.Contains(t, parley(t, append([]string{"admin", "revoke"}, atHome...)...).errors, "keep their access: dan:alerts.")
+	until(t, func() string { // the note is left out if the other regions were slow to answer
+		note := parley(t, append([]string{"admin", "revoke"}, atHome...)...).errors
+		if !strings.Contains(note, "keep their access: dan:alerts.") {
+			return "the note does not name the bot: " + note
+		}
+		return ""
+	})
 	erased := parley(t, append([]string{"admin", "erase"}, atHome...)...)
 	require.Equal(t, exitDone, erased.code, erased.errors)
 	expect(bot["token"].(string), http.StatusUnauthorized)
