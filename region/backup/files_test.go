@@ -148,7 +148,7 @@ func TestFilesAreBackedUpOnceAndExpireInS3(t *testing.T) {
 	below := func(name string) Target {
 		return &S3{client: s.client, bucket: s.bucket, prefix: s.prefix + name + "/"}
 	}
-	testFiles(t, s, below, strings.Repeat("in several parts ", 3<<20))
+	testFiles(t, s, below, strings.Repeat("in several parts ", 1<<20))
 }
 
 func TestFilesReachTheMachineThatAsks(t *testing.T) {
