@@ -36,9 +36,14 @@ func (r *Region) ChangeInvitation(ctx context.Context, regionName string, x *log
 	case holder != "" && holder != regionName:
 		return r.ChangeInvitation(ctx, holder, x)
 	case len(unreachable) > 0 && !errors.Is(err, ErrUnavailable):
-		return fmt.Errorf("%w: the invitation may be in region %s, which cannot be reached", ErrUnavailable, unreachable[0])
+		return mayBeIn(unreachable[0])
 	}
 	return err
+}
+
+// mayBeIn returns the error for an invitation that was not found while a region did not answer.
+func mayBeIn(unreachable string) error {
+	return fmt.Errorf("%w: the invitation may be in region %s, which cannot be reached", ErrUnavailable, unreachable)
 }
 
 // changeOwnInvitation changes an invitation that this region stores, or passes the change to the region that has it now.
@@ -79,7 +84,11 @@ func (r *Region) passInvitationChange(ctx context.Context, id invitationID, x *l
 	}
 	var holder string
 	if own == nil { // a region of this name may have been removed
-		holder, _ = r.findInvitation(ctx, id)
+		var unreachable []string
+		holder, unreachable = r.findInvitation(ctx, id)
+		if holder == "" && len(unreachable) > 0 && x.GetWithdrawnBy() != "" { // it may go on admitting users there
+			return false, mayBeIn(unreachable[0])
+		}
 	} else {
 		c, err := r.ShardOf(id.conv).Conversation(ctx, id.conv)
 		if err != nil || own.GetMovedTo() == "" && (c == nil || c.NeedsReplica) {

@@ -81,3 +81,27 @@ func TestInvitationsMoveWithTheirCreator(t *testing.T) {
 	require.NoError(t, counted.join(bb, "b4"))
 	requireEnded(t, counted.join(cc, "c5"))
 }
+
+// A new region with the name in the token has no record that leads to the invitation.
+func TestWithdrawalNeedsTheRegionThatHasTheInvitation(t *testing.T) {
+	t.Parallel()
+	w := newTestRegions(t, "aa", "bb")
+	w.connected()
+	aa := w.sites["aa"]
+	require.NoError(t, aa.RegisterLocally(t.Context(), "ann"))
+	r := w.open("ann")
+	w.add(r, "ben")
+	link := invitation{r.id, "moved"}
+	require.NoError(t, w.sites["bb"].ChangeInvitation(t.Context(), "bb", &logpb.InvitationChange{Invitation: &logpb.Invitation{
+		Conv: r.id[:], Secret: link.secret, By: "ben", Uses: 9, Expires: time.Now().Add(time.Hour).UnixMilli(),
+	}}))
+	require.NoError(t, link.join(aa, "a1"))
+
+	w.stop("bb")
+	require.ErrorIs(t, aa.ChangeInvitation(t.Context(), "aa", &logpb.InvitationChange{
+		Invitation: &logpb.Invitation{Conv: r.id[:], Secret: link.secret}, WithdrawnBy: "ann",
+	}), region.ErrUnavailable)
+	w.start("bb")
+	require.NoError(t, link.change(aa, &logpb.InvitationChange{WithdrawnBy: "ben"}))
+	requireEnded(t, link.join(aa, "a2"))
+}
