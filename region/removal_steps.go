@@ -23,6 +23,20 @@ const removalAtOnce = 32
 
 // check finds what an operator must change first.
 func (m *removal) check(ctx context.Context) error {
+	if err := m.checkRegions(ctx); err != nil {
+		return err
+	}
+	users, pinned, err := m.findUsers(ctx)
+	m.result.Users = len(users)
+	if err != nil || m.IsLost { // the users of a lost region can move elsewhere only after unlink: see verify
+		return err
+	}
+	return m.checkPinned(pinned)
+}
+
+// checkRegions fails if the settings of a region stand in the way. Later steps repeat it, because the settings may
+// change meanwhile, for example through the removal of another region.
+func (m *removal) checkRegions(ctx context.Context) error {
 	var reasons []string
 	add := func(format string, a ...any) { reasons = append(reasons, fmt.Sprintf(format, a...)) }
 	for _, name := range m.regions() {
@@ -56,12 +70,7 @@ func (m *removal) check(ctx context.Context) error {
 	if len(reasons) > 0 {
 		return &RemovalBlockedError{reasons}
 	}
-	users, pinned, err := m.findUsers(ctx)
-	m.result.Users = len(users)
-	if err != nil || m.IsLost { // the users of a lost region can move elsewhere only after unlink: see verify
-		return err
-	}
-	return m.checkPinned(pinned)
+	return nil
 }
 
 // checkPinned fails if users would lose pinned rooms.
@@ -149,6 +158,9 @@ func (m *removal) readLogs(ctx context.Context) error {
 func (m *removal) moveUsers(ctx context.Context) error {
 	r := m.r
 	if _, err := r.SetNewUsersHome(ctx, m.To); err != nil { // before the users are read, so that none is missing
+		return err
+	}
+	if err := m.checkRegions(ctx); err != nil { // of two removals that have begun together, at least one sees the other
 		return err
 	}
 	users, _, err := m.findUsers(ctx)
@@ -286,8 +298,11 @@ func (m *removal) copyHistory(ctx context.Context) error {
 	return m.eachPage(ctx, m.remaining(), querypb.RemovalRequest_HISTORY, &querypb.InventoryQuery{}, visit)
 }
 
-// verify fails if users could not move, or have moved to the region meanwhile.
+// verify fails if users could not move, or if something has come to depend on the region meanwhile.
 func (m *removal) verify(ctx context.Context) error {
+	if err := m.checkRegions(ctx); err != nil {
+		return err
+	}
 	users, pinned, err := m.findUsers(ctx)
 	if err != nil {
 		return err

@@ -219,3 +219,24 @@ func TestRemovalWaitsForMembersOutsideTheirZone(t *testing.T) {
 	w.lose("aa")
 	require.Equal(t, []string{"top secret"}, bb.pageTexts(conv, region.Query{Limit: 50}))
 }
+
+// Another region begins to send its users to the one that is being removed, as its own removal would.
+func TestRemovalNoticesUsersWhoAreOnTheirWay(t *testing.T) {
+	t.Parallel()
+	w := newTestRegions(t, "aa", "bb", "cc")
+	w.connected()
+	for _, step := range []string{"moving users", "moving files"} {
+		q, last := removal(false), ""
+		q.OnProgress = func(p region.RemovalProgress) {
+			if last = p.Name; p.Name == step {
+				_, err := w.sites["cc"].SetNewUsersHome(t.Context(), "aa")
+				require.NoError(t, err)
+			}
+		}
+		_, err := w.sites["aa"].RemoveRegion(t.Context(), q)
+		require.ErrorContains(t, err, "new users of cc get the home aa", step)
+		require.Equal(t, step == "moving users", last == "moving users", "stopped at %s", last)
+		_, err = w.sites["cc"].SetNewUsersHome(t.Context(), "cc")
+		require.NoError(t, err)
+	}
+}
