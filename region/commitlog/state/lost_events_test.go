@@ -3,6 +3,7 @@ package state
 import (
 	"fmt"
 	"slices"
+	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/stretchr/testify/require"
@@ -50,7 +51,16 @@ func (s *testRegion) lose(n int) {
 	s.origin = fmt.Sprint(s.region, ".", s.founded)
 	s.apply(&logpb.Entry{Bootstrap: &logpb.Bootstrap{Origin: s.origin, Shards: 1}})
 	for conv, said := range rs.said {
-		rs.said[conv] = slices.DeleteFunc(slices.Clone(said), func(e *event.Event) bool {
+		// The copy may have lost events, if the region has dropped its replica since it was made.
+		said = slices.Clone(said)
+		rs.lost[conv] = slices.DeleteFunc(rs.lost[conv], func(e *event.Event) bool {
+			isBack := s.holds(e)
+			if isBack {
+				said = append(said, e)
+			}
+			return isBack
+		})
+		rs.said[conv] = slices.DeleteFunc(said, func(e *event.Event) bool {
 			gone := !slices.ContainsFunc(rs.sites, func(s *testRegion) bool { return s.holds(e) })
 			if gone {
 				rs.t.Logf("%s of %x is lost", e.ID(), conv[:2])
@@ -59,6 +69,26 @@ func (s *testRegion) lose(n int) {
 			return gone
 		})
 	}
+}
+
+// No region has the message any more: its first home has dropped the replica, and its second has lost its log.
+func TestLostEventReturnsWithABackupOfADroppedReplica(t *testing.T) {
+	interleave(t, "", func(t *testing.T, aa, bb, _, _ *testRegion) {
+		room := aa.room("a0")
+		id := aa.say(room, "a0", "one")
+		aa.save()
+		aa.w.move("a0", "aa", "bb")
+		aa.partOne(room)
+		bb.lose(0)
+		require.Empty(t, aa.w.said[room])
+		aa.w.replicateAll(true)
+		aa.lose(0)
+		aa.w.replicateAll(true)
+		e, err := bb.Event(room, id)
+		require.NoError(t, err)
+		require.NotNil(t, e)
+		require.Equal(t, "text of one", e.Text)
+	})
 }
 
 func (s *testRegion) holds(e *event.Event) bool {

@@ -36,7 +36,7 @@ func agree(t *testing.T, rooms []event.Conv, choices ...int) {
 		}
 		rs := newTestRegions(t, regions...)
 		defer rs.close()
-		rs.pause, rs.rooms = rs.interrupt(t), rooms
+		rs.pause, rs.rooms, rs.losesLogs = rs.interrupt(t), rooms, kinds > steps
 		for i, room := range rooms {
 			users := rapid.SliceOfNDistinct(rapid.SampledFrom(users), 1, 4, rapid.ID).Draw(t, "members")
 			users = slices.DeleteFunc(users, func(user string) bool { return !zones[room].Allows(member(user).Home) })
@@ -99,7 +99,7 @@ func (rs *testRegions) step(t *rapid.T, kinds int) {
 	case 3, 4, 5:
 		s.fillOne(rapid.IntRange(1, 4).Draw(t, "fill"))
 	case 6, 7:
-		if kinds <= steps { // otherwise a lost event may remain in a copy of a region that has dropped its replica
+		if !rs.losesLogs { // otherwise a region that has dropped its replica may keep the effect of a lost deletion
 			s.partOne(rs.rooms[rapid.IntRange(0, 1).Draw(t, "part")])
 		}
 	}

@@ -25,6 +25,8 @@ type testRegions struct {
 	lost  map[event.Conv][]*event.Event // those events in said that no region has any more
 	reads map[event.Conv]reads          // the valid read marks
 	pause func() (goes bool)            // runs between the steps of a reconciliation; false interrupts it
+
+	losesLogs bool // random steps include the loss of a log
 }
 
 func goOn() bool { return true }
