@@ -79,10 +79,13 @@ func TestMergeIsCommutativeAssociativeAndIdempotent(t *testing.T) {
 
 		checkMergeLaws(t, func() *logpb.Profile {
 			x := &logpb.Profile{Ts: stamp.Draw(t, "ts"), Name: text(), Picture: []byte(text())}
-			if x.GetName() != "" || rapid.Bool().Draw(t, "listed") {
-				x.Words = []string{"a0" + x.GetName()}
+			if x.GetName() == "" && rapid.Bool().Draw(t, "erased") {
+				return &logpb.Profile{Ts: x.GetTs()}
 			}
-			x.Stamps = drawStamps(t, x.GetTs(), "name", "picture", "listed")
+			x.Words = []string{"a0" + x.GetName()}
+			if x.Stamps = drawStamps(t, x.GetTs(), "name", "picture"); x.GetStamps() != nil { // each change stamps "listed"
+				x.Stamps.Ids, x.Stamps.Stamps = append(x.Stamps.Ids, fieldID("listed")), append(x.Stamps.Stamps, x.GetTs())
+			}
 			return x
 		}, profileFields, func(s *fieldSet[logpb.Profile]) *logpb.Profile { return profileOf("a0", s) })
 	})
@@ -266,6 +269,23 @@ func TestLaterPictureElsewhereDoesNotBringBackAnErasedName(t *testing.T) {
 		replicate()
 		require.False(t, aa.stores("nnabel") || bb.stores("nnabel"))
 	})
+}
+
+func TestRegionsAgreeOnAProfileThatWasChangedAfterItsErasureElsewhere(t *testing.T) {
+	rs := newTestRegions(t, "aa", "bb")
+	defer rs.close()
+	aa, bb := rs.at("aa"), rs.at("bb")
+	aa.later(&logpb.Command{PutProfile: &logpb.Profile{User: "a0", Words: []string{"a0"}}})
+	rs.replicateAll(true)
+	aa.later(&logpb.Command{PutProfile: &logpb.Profile{User: "a0"}})
+	bb.later(&logpb.Command{PutProfile: &logpb.Profile{User: "a0", Name: "Ann", Words: []string{"a0", "ann"}}})
+	bb.later(&logpb.Command{PutProfile: &logpb.Profile{User: "a0", Words: []string{"a0"}}})
+	rs.replicateAll(true)
+	for _, s := range rs.sites {
+		found, err := s.FindProfiles([]string{"a0"}, 1)
+		require.NoError(t, err)
+		require.Len(t, found, 1, s.region)
+	}
 }
 
 // A region of an earlier version keeps the stamps that it has received, although it changes the record.

@@ -82,7 +82,8 @@ func (t *txn) changeProfile(x *logpb.Profile) error {
 	if changed.SizeVT() == 0 {
 		s.erase(stamp)
 	} else {
-		s.update(profileFields(changed), stamp)
+		// A profile with a name cannot show that it is unlisted, so no erasure may remove the flag and spare the name.
+		s.update(profileFields(changed), stamp, "listed")
 	}
 	return t.mergeProfile(profileOf(x.GetUser(), s))
 }
