@@ -141,11 +141,14 @@ func (s *Sources) addPartitions(ctx context.Context, found *inventorypb.Found, p
 	ctx, cancel := context.WithTimeout(ctx, databaseTimeout)
 	defer cancel()
 	var (
-		all []store.UserData
-		err error
+		all         []store.UserData
+		withRecords []string // regions
+		err         error
 	)
 	if subject.User != "" {
-		all, err = s.Database.LocateUser(ctx, subject.User)
+		if all, err = s.Database.LocateUser(ctx, subject.User); err == nil {
+			withRecords, err = s.Database.LocateRecords(ctx, subject.User)
+		}
 	} else {
 		all, err = s.Database.LocateRoom(ctx, subject.Room)
 	}
@@ -153,8 +156,16 @@ func (s *Sources) addPartitions(ctx context.Context, found *inventorypb.Found, p
 		found.Problems = append(found.Problems, fmt.Sprintf("its database %s was not searched: %v", p.Location, err))
 		return
 	}
+	for _, name := range withRecords {
+		if !slices.ContainsFunc(all, func(data store.UserData) bool { return data.Region == name }) {
+			all = append(all, store.UserData{Region: name})
+		}
+	}
 	for _, data := range all {
 		holds := "partition " + data.Region + ": " + count(int(data.Events), "event")
+		if slices.Contains(withRecords, data.Region) {
+			holds += ", account records"
+		}
 		if len(data.Replicas) > 0 {
 			holds += ", with replicas at " + strings.Join(data.Replicas, " ")
 		}

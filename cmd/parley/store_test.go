@@ -47,6 +47,15 @@ func TestEachRegionHasItsUsersWholeHistory(t *testing.T) {
 
 	where := parley(t, "admin", "where", "--admin", d.Regions[0].Nodes[0].Admin, "--user", "ada")
 	require.Regexp(t, `(?m)^eu-west +23 +1\nus-east +23 +1$`, where.out, where.errors)
+
+	d.connect(1, "cem").Close() // in no conversation, but each region has his profile
+	until(t, func() string {
+		out := parley(t, "admin", "where", "--admin", d.Regions[0].Nodes[0].Admin, "--user", "cem", "--all").out
+		if !strings.Contains(out, "partition us-east: 0 events, account records") {
+			return "the places of cem: " + out
+		}
+		return ""
+	})
 }
 
 // history returns the result of a query in the database.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -23,6 +24,18 @@ type UserData struct {
 // LocateUser returns a user's data in the partitions of all regions, without regions that have none.
 func (s *Store) LocateUser(ctx context.Context, user string) ([]UserData, error) {
 	return s.locate(ctx, "locate_user", "latest", user)
+}
+
+// LocateRecords returns the regions whose partitions have a user's profile, settings or other records of the account.
+func (s *Store) LocateRecords(ctx context.Context, user string) (regions []string, err error) {
+	err = s.query(ctx, func(ctx context.Context, queries map[string]string) error {
+		rows, err := s.pool.Query(ctx, queries["locate_records"], state.UserRecordKeys(user))
+		if err == nil {
+			regions, err = pgx.CollectRows(rows, pgx.RowTo[string])
+		}
+		return err
+	})
+	return regions, err
 }
 
 // LocateRoom is LocateUser for the events of a conversation.

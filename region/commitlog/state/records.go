@@ -41,6 +41,14 @@ func RecordPrefixes(version uint32) (early, late [][]byte) {
 // to a log that has the conversation.
 func DirectRecordsPrefix(conv event.Conv) []byte { return readMarkKey(conv, "") }
 
+// UserRecordKeys returns the keys of the records that are named after a user.
+func UserRecordKeys(user string) [][]byte {
+	return [][]byte{
+		profileKey(user), notificationsKey(user), bindingKey(user), accountKey(user), botKey(user),
+		revocationKey(&logpb.Revocation{User: user}),
+	}
+}
+
 // RecordSource returns the key under which Records finds what a row may have changed, or nil.
 func RecordSource(row *Row) []byte {
 	switch c := row.Change.(type) {
