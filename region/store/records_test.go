@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -161,6 +162,71 @@ func testRecordsReturn(t *testing.T, url string) {
 		us.written(st)
 	}
 	require.NoError(t, st.Close())
+}
+
+// Clients are served during a restore. Here the blocked user opens the conversation again before its turn has come.
+func TestBlockIsRestoredToAConversationThatWasCreatedMeanwhile(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("needs PostgreSQL")
+	}
+	url, ctx := storetest.Database(t), t.Context()
+	migrate(t, url)
+	us := newTestRegion(t, "us-east", url)
+	st := us.open()
+	dm := us.block("ben", state.BlockUser)
+	require.NoError(t, us.Deactivate(ctx, "dan", time.Now(), time.Time{})) // so that each shard has something to restore
+	us.written(st)
+	require.NoError(t, st.Close())
+	us.dir = t.TempDir()
+	us.restart()
+
+	conn, err := pgx.Connect(ctx, url)
+	require.NoError(t, err)
+	defer func() { require.NoError(t, conn.Close(ctx)) }()
+	_, err = conn.Exec(ctx, "BEGIN; LOCK TABLE conversations")
+	require.NoError(t, err)
+	st = us.open()
+	defer func() { require.NoError(t, st.Close()) }()
+	require.Eventually(t, func() bool {
+		waiting := 0
+		err := conn.QueryRow(ctx, `SELECT count(*) FROM pg_locks WHERE relation = 'conversations'::regclass AND NOT granted
+			AND database = (SELECT oid FROM pg_database WHERE datname = current_database())`).Scan(&waiting)
+		return err == nil && waiting >= len(us.Shards())
+	}, time.Minute, 5*time.Millisecond)
+	members := []*logpb.Member{
+		{User: "ann", Home: "us-east", Role: event.RoleMember}, {User: "ben", Home: "us-east", Role: event.RoleMember},
+	}
+	us.do(dm, &logpb.Command{CreateConversation: &logpb.ConversationChange{Conv: dm[:], By: "ben", Kind: event.ConvDM, Members: members}})
+	_, err = conn.Exec(ctx, "COMMIT")
+	require.NoError(t, err)
+	us.restored(st)
+	us.requireBlocked("ben")
+}
+
+// A node that starts before the migration names the command, and catches up after it without a restart.
+func TestRecordsWaitForTheMigration(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("needs PostgreSQL")
+	}
+	url, ctx := storetest.Database(t), t.Context()
+	migrate(t, url)
+	rows(t, url, "ALTER TABLE records RENAME TO missing")
+	us := newTestRegion(t, "us-east", url)
+	st := us.open()
+	defer func() { require.NoError(t, st.Close()) }()
+	require.NoError(t, us.SetProfile(ctx, &logpb.Profile{User: "ann", Name: "Annabel"}))
+	_, err := st.LocateRecords(ctx, "ann")
+	require.ErrorContains(t, err, "run parley store migrate")
+
+	rows(t, url, "ALTER TABLE missing RENAME TO records")
+	us.written(st)
+	for user, want := range map[string][]string{"ann": {"us-east"}, "an": {}} {
+		regions, err := st.LocateRecords(ctx, user)
+		require.NoError(t, err)
+		require.Equal(t, want, regions)
+	}
 }
 
 // After an upgrade, the database has a position behind the rows of the existing records.

@@ -147,7 +147,7 @@ func (w *writer) restoreConversation(ctx context.Context, c storedConversation, 
 			return 0, err
 		}
 	}
-	if own == nil && c.kind == event.ConvDM {
+	if c.kind == event.ConvDM { // also if the log has it: a user may have opened it since the first records were restored
 		if err := w.restoreRecords(ctx, state.DirectRecordsPrefix(c.id)); err != nil {
 			return 0, err
 		}
