@@ -1252,7 +1252,7 @@ components:
         email_confirmed: { type: boolean, description: 'The user has confirmed the address. Until then, it gets no digests.' }
         favourites: { type: array, items: { $ref: '#/components/schemas/conv' } }
         marked_unread: { type: array, items: { $ref: '#/components/schemas/conv' } }
-        changed: { $ref: '#/components/schemas/ms', description: Rises with each change. The latest settings count. }
+        changed: { $ref: '#/components/schemas/ms', description: The time of the latest change. Of settings with the same time the last to arrive count. }
     server.pong:
       type: object
       required: [t, re]

@@ -75,7 +75,7 @@ type Notifications struct {
 	EmailConfirmed bool
 	Favourites     []event.Conv
 	MarkedUnread   []event.Conv // shown as unread, whatever the user has read
-	Changed        int64        // rises with each change; 0 if there was none. The latest settings count
+	Changed        int64        // of the latest change, or 0. The highest counts, and of equal ones the last to arrive
 }
 
 // ConvLevel is the level of one conversation.
