@@ -152,8 +152,8 @@ func (r *Region) moveInvitationsOf(ctx context.Context, user string) error {
 }
 
 // moveInvitation moves an invitation to the home of its creator, and returns the region to which it has moved, now or
-// earlier. It returns "" if the invitation stays: it has ended, that home is this region or removed, or the upgrade of
-// one of the two regions is not finalized.
+// earlier. It returns "" if the invitation stays: it has ended, that home is this region, removed or outside the room's
+// zone, or the upgrade of one of the two regions is not finalized.
 func (r *Region) moveInvitation(ctx context.Context, x *logpb.Invitation) (to string, err error) {
 	id := invitationID{toConv(x.GetConv()), x.GetSecret()}
 	shard := r.ShardOf(id.conv)
@@ -162,6 +162,9 @@ func (r *Region) moveInvitation(ctx context.Context, x *logpb.Invitation) (to st
 	}
 	if x.GetMovedTo() == "" || r.IsRemoved(x.GetMovedTo()) {
 		if to, err = r.invitationTarget(ctx, x.GetBy()); err != nil || to == "" {
+			return "", err
+		}
+		if mayMove, err := r.mayHoldRoom(ctx, to, id.conv); err != nil || !mayMove {
 			return "", err
 		}
 		_, err = shard.Execute(ctx, &logpb.Command{MoveInvitation: &logpb.InvitationMove{Invitation: x, To: to}})
@@ -180,6 +183,12 @@ func (r *Region) moveInvitation(ctx context.Context, x *logpb.Invitation) (to st
 	}
 	_, err = shard.Execute(ctx, &logpb.Command{MoveInvitation: &logpb.InvitationMove{Invitation: x, Done: true}})
 	return x.GetMovedTo(), err
+}
+
+// mayHoldRoom reports whether a region may store a conversation of this region.
+func (r *Region) mayHoldRoom(ctx context.Context, name string, conv event.Conv) (bool, error) {
+	zone, err := r.ZoneOf(ctx, conv)
+	return err == nil && r.mayHold(name, zone), err
 }
 
 // isOpen reports whether an invitation has uses left. Only the logs decide whether it has expired.

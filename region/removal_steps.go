@@ -271,8 +271,14 @@ func (m *removal) moveInvitations(ctx context.Context) error {
 			if state.HasEnded(x, time.Now().UnixMilli()) || m.Stays(x.GetBy()) {
 				continue
 			}
-			if _, err := m.r.Home(ctx, x.GetBy()); err != nil { // stores the home, if this region lacks it
+			home, err := m.r.Home(ctx, x.GetBy()) // stores the home, if this region lacks it
+			if err != nil {
 				return err
+			}
+			if mayMove, err := m.r.mayHoldRoom(ctx, home, toConv(x.GetConv())); err != nil {
+				return err
+			} else if !mayMove { // its creator does not have the room, so it has ended
+				continue
 			}
 			to, err := m.r.moveInvitation(ctx, x)
 			if err == nil && to == "" {

@@ -140,6 +140,21 @@ func TestRegionThatARoomDoesNotListGetsNothingOfIt(t *testing.T) {
 	w.lacks("cc", conv)
 }
 
+func TestInvitationDoesNotFollowItsCreatorOutOfTheZone(t *testing.T) {
+	t.Parallel()
+	w := newTestRegions(t)
+	aa, _, _ := w.startZones(map[string]map[string][]string{"aa": zoneAB})
+	require.NoError(t, aa.RegisterLocally(t.Context(), "ann"))
+	conv := aa.pin(map[string]string{"ann": "aa"})
+	link := w.invite(&room{id: conv}, "s", 1)
+	for _, shard := range aa.Shards() { // as if the room was created during the last step of a move
+		_, err := shard.Execute(t.Context(), &logpb.Command{MoveUser: &logpb.UserHome{User: "ann", Home: "cc", Moves: 1}})
+		require.NoError(t, err)
+	}
+	requireEnded(t, link.join(aa, "bob"))
+	w.lacks("cc", conv)
+}
+
 func TestMoveIsRevertedIfItsUserJoinsAPinnedRoomMeanwhile(t *testing.T) {
 	t.Parallel()
 	w := newTestRegions(t)
