@@ -40,7 +40,7 @@ type RegionInfo struct {
 	Standby     string            // of that region, or ""
 	Failovers   []*logpb.Failover // the regions whose standby it is
 	Version     uint32            // of the entries that its log writes, as last known; 0 if unknown
-	Zones       []string          // those whose rooms its configuration lets it hold
+	Zones       []string          // its Holdings
 	AnsweredAt  time.Time         // the time of its latest answer; before that, when the link began
 	// ReroutedAt is when the path to it last changed, or the present time while a detour remains to be tried. A request
 	// that began earlier and got no answer says nothing about the region.

@@ -21,18 +21,23 @@ import (
 // maxCachedZones is for how many rooms a node remembers the zone.
 const maxCachedZones = 10_000
 
+// storagePrefix begins the holdings that name a region in which storage may be. No zone has such a name.
+const storagePrefix = "@"
+
 // zones has what a node knows about zones. The zero value has none.
 type zones struct {
-	mu    sync.Mutex
-	held  map[string][]string        // as in SetZones; replaced as a whole
-	rooms map[event.Conv]*logpb.Zone // a cache, which is emptied when it is full; the zone of a room never changes
+	mu        sync.Mutex
+	held      map[string][]string        // as in SetZones; replaced as a whole
+	storageAt []string                   // likewise
+	rooms     map[event.Conv]*logpb.Zone // a cache, which is emptied when it is full; the zone of a room never changes
 }
 
-// SetZones sets the zones whose rooms this region may hold, each with the regions that a new room gets.
-func (r *Region) SetZones(held map[string][]string) {
+// SetZones sets the zones whose rooms this region may hold, each with the regions that a new room gets. storageAt
+// has the regions in which its database, files and backups may be.
+func (r *Region) SetZones(held map[string][]string, storageAt ...string) {
 	r.zones.mu.Lock()
 	defer r.zones.mu.Unlock()
-	r.zones.held = held
+	r.zones.held, r.zones.storageAt = held, storageAt
 }
 
 // Zones returns the names of the zones whose rooms this region may hold, sorted.
@@ -40,6 +45,38 @@ func (r *Region) Zones() []string {
 	r.zones.mu.Lock()
 	defer r.zones.mu.Unlock()
 	return slices.Sorted(maps.Keys(r.zones.held))
+}
+
+// Holdings returns what this region tells others about the rooms that it may store, sorted: the names of its zones, and
+// the other regions in which its storage may be. A zone's name is not enough: a room from before the zone was enlarged
+// allows fewer regions, and its arrival would stop storage that declares the larger zone.
+//
+// It leaves out the regions that one of the zones stored does not allow. Storage there has stopped already, and the
+// rooms of those zones still get their messages.
+func (r *Region) Holdings(stored ...*logpb.Zone) []string {
+	r.zones.mu.Lock()
+	defer r.zones.mu.Unlock()
+	if len(r.zones.held) == 0 {
+		return nil
+	}
+	holdings := slices.Collect(maps.Keys(r.zones.held))
+	for _, at := range r.zones.storageAt {
+		if at != r.name && !slices.ContainsFunc(stored, func(zone *logpb.Zone) bool { return !zone.Allows(at) }) {
+			holdings = append(holdings, storagePrefix+at)
+		}
+	}
+	slices.Sort(holdings)
+	return slices.Compact(holdings)
+}
+
+// MayStore reports whether a region with some Holdings may store a room with a zone, which is nil if it is not pinned.
+func MayStore(region string, holdings []string, zone *logpb.Zone) bool {
+	isOutside := func(holding string) bool {
+		at, isStorage := strings.CutPrefix(holding, storagePrefix)
+		return isStorage && !zone.Allows(at)
+	}
+	return zone == nil ||
+		zone.Allows(region) && slices.Contains(holdings, zone.GetName()) && !slices.ContainsFunc(holdings, isOutside)
 }
 
 // NewZone returns the zone for a new room. If this region does not hold it, the error is a Refusal.
@@ -88,17 +125,17 @@ func (r *Region) mayHold(region string, zone *logpb.Zone) bool {
 	case !zone.Allows(region):
 		return false
 	case region == r.name:
-		return slices.Contains(r.Zones(), zone.GetName())
+		return MayStore(region, r.Holdings(), zone)
 	case r.others == nil:
 		return true
 	}
 	info := r.others.Info(region)
 	isUpgraded := info.Version == 0 || info.Version >= state.VersionZones
-	return isUpgraded && (!info.IsKnown || slices.Contains(info.Zones, zone.GetName()))
+	return isUpgraded && (!info.IsKnown || MayStore(region, info.Zones, zone))
 }
 
-// Holds reports whether this region may store the rooms of a zone now.
-func (r *Region) Holds(zone *logpb.Zone) bool { return r.mayHold(r.name, zone) }
+// Holds reports whether this region may add to its log of a room with a zone now.
+func (r *Region) Holds(zone *logpb.Zone) bool { return MayStore(r.name, r.Zones(), zone) }
 
 // CheckHomes refuses new members of a room if the home of one of them may not store the rooms of its zone.
 func (r *Region) CheckHomes(zone *logpb.Zone, members ...*logpb.Member) error {

@@ -244,7 +244,7 @@ func (n *nodeStart) startRegion(ctx context.Context) (err error) {
 	n.cluster.UseRegionClocks(ctx, n.links.Clocks)
 	n.region = region.New(cfg.log.Region, n.cluster.Shards(), n.links)
 	n.region.SetStandby(cfg.standby)
-	n.region.SetZones(cfg.zones)
+	n.region.SetZones(cfg.zones, cfg.storage.regions()...)
 	if n.files != nil {
 		n.region.SetUploads(n.files)
 	}

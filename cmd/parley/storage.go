@@ -49,6 +49,20 @@ func (d *declaredStorage) place(kind storage.Kind) storage.Place {
 	return storage.Place{Kind: kind}
 }
 
+// regions returns the regions in which the database, the files and the backups may be. An export target does not count:
+// it skips the rooms that it may not hold. A nil d has no storage.
+func (d *declaredStorage) regions() (all []string) {
+	if d == nil {
+		return nil
+	}
+	for _, p := range d.places {
+		if p.Kind != storage.Export {
+			all = append(all, p.Regions...)
+		}
+	}
+	return all
+}
+
 // oneOffBackup returns the place of a backup by parley admin backup, which declares a zone, a region or nothing.
 func (d *declaredStorage) oneOffBackup(zone string) (storage.Place, error) {
 	if zone != "" && len(d.regionsAt[zone]) == 0 {

@@ -85,8 +85,9 @@ func (x *findings) convsFor(name string) (convs []event.Conv) {
 	reply := x.replies[name]
 	for _, uses := range x.uses {
 		for _, u := range uses {
-			holdsZone := reply == nil || slices.Contains(reply.GetZones(), u.GetZone())
-			if !convOf(u).IsPinned() || holdsZone && slices.Contains(u.GetAllowedRegions(), name) {
+			zone := &logpb.Zone{Name: u.GetZone(), Regions: u.GetAllowedRegions()}
+			holdsZone := reply == nil || region.MayStore(name, reply.GetZones(), zone)
+			if !convOf(u).IsPinned() || holdsZone && zone.Allows(name) {
 				convs = append(convs, convOf(u))
 			}
 		}
@@ -261,7 +262,7 @@ func (f *Files) answerLocate(ctx context.Context, q *filespb.LocateRequest) (*fi
 	if err != nil {
 		return nil, err
 	}
-	reply := &filespb.LocateReply{Zones: r.Zones()}
+	reply := &filespb.LocateReply{Zones: r.Holdings()}
 	if reply.Uses, err = f.uses(ctx, q.GetIds()...); err != nil || q.GetOnlyUses() {
 		return reply, err
 	}

@@ -181,7 +181,7 @@ func (s *Service) Greet(ctx context.Context, q *linkpb.GreetRequest) (*linkpb.Gr
 	}
 	clock := s.clockAtRequest()
 	reply := &linkpb.GreetReply{Region: s.region.Name(), Node: s.Node, Url: s.URL, Standby: s.region.Standby(), Failovers: s.region.Failovers()}
-	reply.Zones = s.region.Zones()
+	reply.Zones = s.region.Holdings()
 	for name, serves := range s.region.ReachableRegions() {
 		reply.Reachable = append(reply.Reachable, &linkpb.ReachableRegion{Region: name, Serves: serves})
 	}

@@ -14,6 +14,7 @@ import (
 // Each request for a conversation's data names the zones that the requesting region holds. The answer has a pinned room
 // only if its zone is among these, and the room lists that region. Released binaries name no zones, and neither does a
 // region whose upgrade is not finalized. A region whose zones have changed reconciles, and gets what was left out.
+// Requests that can bring a new room also name where the region's storage may be: see region.Region.Holdings.
 
 // requester is a request that names its region, and the zones that this region holds.
 type requester interface {
@@ -21,15 +22,10 @@ type requester interface {
 	GetZones() []string
 }
 
-// mayStore reports whether a region that holds some zones may store a room with a zone, which is nil if it is not pinned.
-func mayStore(region string, held []string, zone *logpb.Zone) bool {
-	return zone == nil || zone.Allows(region) && slices.Contains(held, zone.GetName())
-}
-
 // maySend reports whether the data of a conversation may be sent to a region.
 func (s *Service) maySend(ctx context.Context, to requester, conv event.Conv) (bool, error) {
 	zone, err := s.region.ZoneOf(ctx, conv)
-	return err == nil && mayStore(to.GetRegion(), to.GetZones(), zone), err
+	return err == nil && region.MayStore(to.GetRegion(), to.GetZones(), zone), err
 }
 
 // checkRequester returns a gRPC status if the data of a conversation may not be sent to a region. The caller may succeed
@@ -76,25 +72,29 @@ func convOf(item *logpb.ReplicationItem) event.Conv {
 
 // updateZones determines the zones that the reader names in its next requests.
 func (r *reader) updateZones(ctx context.Context) error {
-	r.configuredZones, r.zones = r.region.Zones(), nil
+	r.configuredZones, r.zones = r.region.Holdings(), nil
 	if len(r.configuredZones) == 0 {
 		return nil
 	}
 	bootstrap, err := r.localShard().Bootstrap(ctx)
-	if bootstrap.GetInUse() >= state.VersionZones { // an earlier log would store a room without its zone
-		r.zones = r.configuredZones
+	if err != nil || bootstrap.GetInUse() < state.VersionZones { // an earlier log would store a room without its zone
+		return err
 	}
+	stored, err := r.localShard().StoredZones(ctx)
+	r.zones = r.region.Holdings(stored...)
 	return err
 }
 
 // haveZonesChanged reports whether the configuration has other zones than at the last updateZones.
-func (r *reader) haveZonesChanged() bool { return !slices.Equal(r.configuredZones, r.region.Zones()) }
+func (r *reader) haveZonesChanged() bool {
+	return !slices.Equal(r.configuredZones, r.region.Holdings())
+}
 
 // checkZone refuses an item of a pinned room that this region may not store. The log would refuse it too, but only after
 // Raft has written it to disk.
 func (r *reader) checkZone(item *logpb.ReplicationItem) error {
 	conv, zone := convOf(item), item.GetSnapshot().GetZone()
-	if conv.IsPinned() && len(r.zones) == 0 || zone != nil && !mayStore(r.region.Name(), r.zones, zone) {
+	if conv.IsPinned() && len(r.zones) == 0 || zone != nil && !region.MayStore(r.region.Name(), r.zones, zone) {
 		return fmt.Errorf("%s sent data of %s, which is pinned to a zone that this region does not hold", r.peer.name, conv)
 	}
 	return nil

@@ -2,6 +2,7 @@ package link
 
 import (
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/purge/purgetest"
+	"github.com/parley-chat/parley/region/storage"
 )
 
 // zoneAB is a zone of the regions aa and bb.
@@ -138,6 +140,37 @@ func TestRegionThatARoomDoesNotListGetsNothingOfIt(t *testing.T) {
 	require.NoError(t, aa.MoveUser(t.Context(), "ann", "bb", func(region.Stage) {}))
 	require.True(t, bb.hasHistory(conv))
 	w.lacks("cc", conv)
+}
+
+// Such a room would stop the region's database, file storage and backups, for all rooms.
+func TestRegionTakesOnNoRoomThatItsStorageMayNotHold(t *testing.T) {
+	t.Parallel()
+	w := newTestRegions(t)
+	aa, bb, _ := w.startZones(map[string]map[string][]string{"aa": zoneAB})
+	wider := map[string][]string{"ab": {"aa", "bb", "cc"}}
+	declare := func(storageAt []string, want ...string) {
+		bb.SetZones(wider, storageAt...)
+		for _, shard := range bb.Shards() {
+			eventually(t, "a link with the new zones", func() bool {
+				p, err := shard.LinkPosition(t.Context(), "aa")
+				return err == nil && slices.Equal(p.GetZones(), want)
+			})
+		}
+	}
+	declare(wider["ab"], "@aa", "@cc", "ab")
+	conv := aa.pin(map[string]string{"ann": "aa", "ben": "bb"})
+	w.lacks("bb", conv)
+	require.NoError(t, bb.CheckStorage(t.Context(), storage.Place{Regions: wider["ab"]}))
+	bob := &logpb.Member{User: "bob", Home: "bb"}
+	eventually(t, "a known refusal", func() bool { return aa.CheckJoin(t.Context(), conv, bob) != nil })
+
+	declare([]string{"bb"}, "ab")
+	said := aa.say(conv, "ann", "inside")
+	bb.waitFor(conv, event.Cursor{{Origin: said.Origin, Seq: said.Seq}})
+
+	bb.SetZones(wider, wider["ab"]...) // a room that it has already gets its messages
+	said = aa.say(conv, "ann", "outside again")
+	bb.waitFor(conv, event.Cursor{{Origin: said.Origin, Seq: said.Seq}})
 }
 
 func TestInvitationDoesNotFollowItsCreatorOutOfTheZone(t *testing.T) {
