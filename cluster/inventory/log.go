@@ -33,10 +33,13 @@ type holdings struct {
 // holdingsOf reads what the log has of a subject.
 func holdingsOf(ctx context.Context, r *region.Region, subject Subject) (*holdings, error) {
 	h := &holdings{files: make(map[string]struct{})}
+	var err error
 	if subject.User != "" {
-		return h, h.addUser(ctx, r, subject.User)
+		err = h.addUser(ctx, r, subject.User)
+	} else {
+		err = h.addRoom(ctx, r, subject.Room)
 	}
-	return h, h.addRoom(ctx, r, subject.Room)
+	return h, err
 }
 
 func (h *holdings) addRoom(ctx context.Context, r *region.Region, conv event.Conv) (err error) {
