@@ -217,5 +217,8 @@ func describeRemoval(q removalRequest, r *removalResult) string {
 	fmt.Fprintf(&out, "Also lost is what only %s knew of: its invitations, messages that it had not sent on,\n", q.Region)
 	out.WriteString("and, without a standby, users who shared no conversation with another region.\n")
 	fmt.Fprintf(&out, "%s is removed. Remove it from links of the other regions.\n", q.Region)
+	if r.Users == 0 { // any name is accepted, because a lost region may already be gone from links
+		fmt.Fprintf(&out, "No user had the home %s. Unless an earlier run has moved them, check the name.\n", q.Region)
+	}
 	return out.String()
 }

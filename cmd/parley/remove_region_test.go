@@ -52,6 +52,7 @@ func TestRemoveRegionMovesEverything(t *testing.T) {
 	}
 	lost := remove(0, "ap-south", "--lost")
 	require.Contains(t, lost.out, "users moved to us-east: 0\nconversations with lost events: 0\nlost files: 0\n", lost.errors)
+	require.Contains(t, lost.out, "No user had the home ap-south.")
 	_, err = ada.Join(t.Context(), link.Token)
 	require.NoError(t, err)
 	ada.finds("before", "before")
