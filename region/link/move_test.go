@@ -173,3 +173,21 @@ func TestMoveThatBrokeOffEnds(t *testing.T) {
 		require.Empty(t, users)
 	}
 }
+
+// The former home drops the events of a room, but not its members. A user who returns there must not be one of them.
+func TestUserWhoWasRemovedIsNoMemberAfterMovingBack(t *testing.T) {
+	t.Parallel()
+	w := newTestRegions(t, "aa", "bb")
+	aa, bb := w.sites["aa"], w.sites["bb"]
+	require.NoError(t, aa.RegisterLocally(t.Context(), "ann"))
+	conv := event.NewRoom()
+	made := bb.do(conv, &logpb.Command{CreateConversation: members(conv, "ben", map[string]string{"ben": "bb", "ann": "aa"})})
+	aa.waitFor(conv, event.Cursor{{Origin: made.Origin, Seq: made.Seq}})
+	require.NoError(t, aa.MoveUser(t.Context(), "ann", "bb", func(region.Stage) {}))
+	bb.say(conv, "ben", "goodbye")
+	bb.do(conv, &logpb.Command{RemoveMembers: members(conv, "ben", map[string]string{"ann": "bb"})})
+	require.NoError(t, bb.MoveUser(t.Context(), "ann", "aa", func(region.Stage) {}))
+	views, err := aa.ShardOf(conv).Conversations(t.Context(), "ann", 0)
+	require.NoError(t, err)
+	require.Empty(t, views)
+}

@@ -344,6 +344,7 @@ func (s *testRegion) checkRows() {
 	away := func(in seat, _ bool) bool { return !s.w.lives(in.user, s.region) }
 	maps.DeleteFunc(held, away)
 	maps.DeleteFunc(seats, away)
+	maps.DeleteFunc(seats, func(in seat, _ bool) bool { return !held[in] && slices.Contains(s.untold[in.conv], in.user) })
 	require.Equal(t, held, seats, "who is in what, as the rows of %s tell it", s.region)
 	read := s.toldReads()
 	for in := range held {

@@ -249,12 +249,13 @@ func (t *txn) updateMemberships(c *conversation, received []*logpb.Membership) e
 	if err := t.startReplicasIn(c, t.regionsToJoin(c, later...)); err != nil {
 		return err
 	}
+	replicas := c.replicaRegions(t.s.region) // these get the event
 	for _, membership := range later {
 		if err := t.setMembership(c, membership); err != nil {
 			return err
 		}
 	}
-	return nil
+	return t.sendLeaves(c, later, replicas...)
 }
 
 // describeFormerReplica writes a row with the members and read marks of a replica that is needed again. The database

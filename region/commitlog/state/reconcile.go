@@ -26,9 +26,9 @@ const (
 // Reconcile returns what a region must compare with its own state, starting at the database key start, or at the
 // beginning if start is nil. next is the key at which to continue, or nil at the end.
 //
-// For a conversation of which the region no longer needs a replica, it returns only that region's memberships and the
-// deletions. It returns all users who have moved, all revocations, bindings, profiles, bots and accounts, and the
-// settings for notifications and the notices of the users whom the region may serve.
+// For a conversation of which the region no longer needs a replica, it returns only that region's memberships, the
+// leaves and the deletions. It returns all users who have moved, all revocations, bindings, profiles, bots and accounts,
+// and the settings for notifications and the notices of the users whom the region may serve.
 func (r Reader) Reconcile(region string, start []byte) (items []*logpb.ReplicationItem, next []byte, err error) {
 	keys, size := 0, 0
 	add := func(item *logpb.ReplicationItem) {
@@ -153,7 +153,7 @@ func (r Reader) deletionsFor(region string, add func(*logpb.ReplicationItem)) fu
 }
 
 // reconcileSnapshot returns the snapshot of c for a region that reconciles: all of it if the region needs a replica,
-// and only the memberships of its own users if it has held events before.
+// and only the ended memberships and those of its own users if it has held events before.
 func (r Reader) reconcileSnapshot(c *conversation, region string) (*logpb.ConversationSnapshot, error) {
 	if c.membersAt(region) > 0 {
 		return r.conversationSnapshot(c)
@@ -163,7 +163,7 @@ func (r Reader) reconcileSnapshot(c *conversation, region string) (*logpb.Conver
 	}
 	snapshot := &logpb.ConversationSnapshot{Conv: c.id[:], Kind: c.kind, Name: c.name, Zone: c.zone}
 	err := r.eachMembership(c.id, "", func(membership *logpb.Membership) bool {
-		if hasHomeIn(membership, region) {
+		if membership.GetLeft() || hasHomeIn(membership, region) {
 			snapshot.Memberships = append(snapshot.Memberships, membership)
 		}
 		return true
@@ -319,6 +319,9 @@ func (t *txn) mergeSnapshot(from string, c *conversation, snapshot *logpb.Conver
 	if len(later) == 0 {
 		return t.findSuccessor(c)
 	}
+	if t.hasOnlyLeaves(snapshot) {
+		return t.applyLeaves(from, c, snapshot, later, info)
+	}
 	except := from
 	if c.membersAt(from) == 0 {
 		except = "" // the sender lacks the events that were written here before this region knew of the sender's replica
@@ -332,6 +335,9 @@ func (t *txn) mergeSnapshot(from string, c *conversation, snapshot *logpb.Conver
 		return err
 	}
 	if err := t.sendSnapshotToOthers(c, except); err != nil {
+		return err
+	}
+	if err := t.sendLeaves(c, later, append([]string{from}, c.replicaRegions(t.s.region)...)...); err != nil {
 		return err
 	}
 	if len(info.Joined)+len(info.Left) == 0 {

@@ -151,6 +151,8 @@ func (p *itemPlan) planSnapshot(snapshot *logpb.ConversationSnapshot) (*Refusal,
 		return nil, err
 	case known && !p.reconciling && !have.Covers(want):
 		return p.refuseMissing(id, want)
+	case !known && p.t.hasOnlyLeaves(snapshot):
+		return nil, nil // this region has no memberships to end
 	case !known && snapshot.GetBrief():
 		return p.refuseMissing(id, nil)
 	case !known && p.reconciling && !needsReplica(snapshot, p.t.s.region):

@@ -54,6 +54,8 @@ type testRegion struct {
 	copies  []backup
 	founded int
 	parted  map[event.Conv]bool // conversations whose replica was dropped here
+
+	untold map[event.Conv][]string // users whose leaves came while there was no replica, and so have no rows
 }
 
 func newTestRegions(t tester, regions ...string) *testRegions {
@@ -110,6 +112,7 @@ func (s *testRegion) apply(e *logpb.Entry) []Result {
 	data, err := e.MarshalVT()
 	require.NoError(s.w.t, err)
 	s.log = append(s.log, data)
+	s.recordUntold(e.GetReplicated())
 	results, rows, err := s.Apply(s.entries(len(s.log)))
 	require.NoError(s.w.t, err)
 	s.live = append(s.live, rows...)

@@ -1,0 +1,148 @@
+package state
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// checkNotMember checks that no region takes a user for a member, and that all agree on the rest.
+func (rs *testRegions) checkNotMember(room event.Conv, user string) {
+	rs.t.Helper()
+	for _, s := range rs.sites {
+		require.Error(rs.t, s.CheckMember(room, user), "%s is a member in %s", user, s.region)
+	}
+	rs.check()
+}
+
+// recordUntold records the leaves that a batch brings to a former replica.
+func (s *testRegion) recordUntold(batch *logpb.ReplicationBatch) {
+	for _, item := range batch.GetItems() {
+		if x := item.GetSnapshot(); len(x.GetHeads()) == 0 {
+			for _, m := range x.GetMemberships() {
+				if s.untold == nil {
+					s.untold = make(map[event.Conv][]string)
+				}
+				if conv := event.Conv(x.GetConv()); m.GetLeft() {
+					s.untold[conv] = append(s.untold[conv], m.GetMember().GetUser())
+				}
+			}
+		}
+	}
+}
+
+// setStandby gives a user of this region another standby, or none.
+func (s *testRegion) setStandby(user, standby string) {
+	s.do(&logpb.Command{RegisterUser: &logpb.UserHome{User: user, Home: s.region}})
+	moves := s.w.person(user).GetMoves() + 1
+	s.do(&logpb.Command{MoveUser: &logpb.UserHome{User: user, Home: s.region, NextHome: standby, Moves: moves}})
+	s.w.replicateAll(true)
+}
+
+func TestUserWhoMovesBackStaysOutOfARoomTheyHaveLeft(t *testing.T) {
+	for _, room := range []event.Conv{rooms[1], pinnedRooms[1]} {
+		for _, by := range []string{"b0", "c0"} {
+			for _, isDropped := range []bool{false, true} {
+				t.Run(fmt.Sprintf("pinned: %v, by %s, dropped: %v", room.IsPinned(), by, isDropped), func(t *testing.T) {
+					rs := newTestRegions(t, regions...)
+					defer rs.close()
+					bb, cc := rs.at("bb"), rs.at("cc")
+					bb.do(creation(room, "b0", "c0"))
+					rs.replicateAll(true)
+					rs.moveTo("c0", "bb")
+					if isDropped {
+						cc.partOne(room)
+					}
+					secret := bb.say(room, "b0", "secret")
+					bb.remove(room, by, "c0")
+					rows := len(cc.live)
+					rs.replicateAll(true)
+					require.Len(t, cc.live, rows, "the database has nothing to copy")
+					rs.moveTo("c0", "cc")
+					rs.checkNotMember(room, "c0")
+					e, err := cc.Event(room, secret)
+					require.NoError(t, err)
+					require.Nil(t, e, "a former replica gets no messages")
+
+					bb.add(room, "b0", "c0")
+					rs.replicateAll(true)
+					cc.say(room, "c0", "invited again")
+					rs.replicateAll(true)
+					rs.check()
+				})
+			}
+		}
+	}
+}
+
+func TestFormerReplicaLearnsOfLeaves(t *testing.T) {
+	interleave(t, "a standby that is configured again", func(_ *testing.T, aa, _, _, _ *testRegion) {
+		room := aa.room("a0", "a1")
+		aa.setStandby("a1", "bb")
+		aa.setStandby("a1", "")
+		aa.remove(room, "a0", "a1")
+		aa.setStandby("a1", "bb")
+		aa.w.checkNotMember(room, "a1")
+	})
+	interleave(t, "a move to a third region", func(_ *testing.T, aa, bb, _, _ *testRegion) {
+		room := bb.room("b0", "a0")
+		aa.w.moveTo("a0", "bb")
+		bb.remove(room, "b0", "a0")
+		aa.w.moveTo("a0", "cc")
+		aa.w.checkNotMember(room, "a0")
+	})
+	interleave(t, "a region that no replica knows of", func(_ *testing.T, aa, _, cc, _ *testRegion) {
+		room := aa.room("a0", "a1")
+		aa.setStandby("a1", "bb")
+		aa.setStandby("a1", "")
+		aa.w.moveTo("a0", "cc")
+		aa.w.moveTo("a1", "cc")
+		cc.remove(room, "a0", "a1")
+		aa.w.moveTo("a1", "bb")
+		aa.w.checkNotMember(room, "a1")
+	})
+	interleave(t, "the home of the user gets the event first", func(t *testing.T, aa, bb, cc, _ *testRegion) {
+		room := bb.room("b0", "a0", "c0")
+		aa.w.moveTo("a0", "bb")
+		bb.remove(room, "b0", "c0")
+		aa.pull(bb, 100, true)
+		cc.pull(aa, 100, true)
+		require.Error(t, aa.CheckMember(room, "c0"))
+		require.NoError(t, cc.CheckMember(room, "c0"))
+	})
+	interleave(t, "a member who was added again", func(_ *testing.T, aa, bb, _, _ *testRegion) {
+		room := bb.room("b0", "a0")
+		aa.w.moveTo("a0", "bb")
+		bb.remove(room, "b0", "a0")
+		bb.add(room, "b0", "a0")
+		aa.w.moveTo("a0", "aa")
+		aa.say(room, "a0", "back")
+	})
+	interleave(t, "a leave from before the upgrade", func(t *testing.T, aa, bb, _, _ *testRegion) {
+		room := bb.room("b0", "a0")
+		aa.w.moveTo("a0", "bb")
+		bb.version, aa.meta.Version = 3, 3
+		rows := len(bb.live)
+		bb.remove(room, "b0", "a0")
+		require.Len(t, bb.live, rows+1, "version 3 writes only the event")
+		bb.version = Version
+		aa.apply(&logpb.Entry{Commands: []*logpb.Command{{Upgrade: true}}})
+		aa.w.moveTo("a0", "aa")
+		aa.w.checkNotMember(room, "a0")
+	})
+	interleave(t, "a region that has lost its copy", func(t *testing.T, aa, bb, _, _ *testRegion) {
+		room := bb.room("b0", "a0")
+		aa.w.moveTo("a0", "bb")
+		aa.lose(0)
+		aa.w.replicateAll(true)
+		bb.remove(room, "b0", "a0")
+		aa.w.replicateAll(true)
+		v, err := aa.Conversation(room)
+		require.NoError(t, err)
+		require.Nil(t, v, "a leave starts no replica")
+	})
+}
