@@ -1,6 +1,7 @@
 package edge
 
 import (
+	"context"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -101,6 +102,10 @@ type lostHome struct{ region.OtherRegions }
 
 func (lostHome) Names() []string               { return []string{"eu-west"} }
 func (lostHome) Info(string) region.RegionInfo { return region.RegionInfo{} }
+
+func (lostHome) Invite(context.Context, string, *logpb.InvitationChange, event.Conv) ([]*logpb.Invitation, error) {
+	return nil, region.ErrUnavailable
+}
 
 // Clients keep the room and their unsent messages, as they would not after not_found.
 func TestPinnedRoomIsUnavailableOnAStandbyOutsideItsZone(t *testing.T) {
