@@ -138,7 +138,7 @@ func TestRevokedTokenBindsNoAccount(t *testing.T) {
 	t.Parallel()
 	b, provider := startWithIssuer(t, false)
 	old := named("1", "alice")
-	old["iat"] = time.Now().Add(-time.Hour).Unix()
+	old["iat"] = time.Now().Add(-10 * time.Minute).Unix()
 	b.revoke(&logpb.Revocation{User: "alice", Upto: time.Now().Add(-time.Minute).Unix()})
 	require.Contains(t, b.asProgram(provider, issuertest.Script{IDToken: old}).refusal, "revoked")
 	require.Equal(t, outcome{user: "alice"}, b.asProgram(provider, issuertest.Script{IDToken: named("2", "alice")}))
