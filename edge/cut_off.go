@@ -117,6 +117,9 @@ func (s *Server) beginCutOff(shard int) {
 	}
 }
 
+// IsCutOff reports whether the node refuses clients because it cannot reach the leader of a shard.
+func (s *Server) IsCutOff() bool { return s.cutOff.Load() != nil }
+
 // checkCutOff returns an error while the node is cut off.
 func (s *Server) checkCutOff() error {
 	if c := s.cutOff.Load(); c != nil {

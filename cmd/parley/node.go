@@ -298,6 +298,7 @@ func (n *nodeStart) startEdge() {
 	n.presence.Start(n.cluster.Conn, n.links.Conn, n.edge)
 	n.report.SetSources(n.reportSources(*cfg))
 	n.inventory.SetSources(n.inventorySources())
+	n.linkService.IsCutOff = n.edge.IsCutOff
 	n.linkService.Open(n.region, n.edge)
 	n.linkService.CarryDetours(n.links)
 	n.links.Follow(n.region, n.cluster.WaitLeadership)

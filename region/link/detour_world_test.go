@@ -6,6 +6,7 @@ import (
 	"net"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -42,6 +43,8 @@ type detourNode struct {
 	*Links
 	service *Service
 	stop    func()
+
+	isCutOff atomic.Bool
 }
 
 func (*detourNode) ServeRoaming(c *RoamingClient) {
@@ -103,6 +106,7 @@ func (w *detourWorld) start(name string, index int, checks ...rpc.Check) *detour
 	server, r := rpc.NewServer(checks...), region.New(name, nil, links)
 	n := &detourNode{Links: links, service: Register(server)}
 	n.service.Node = w.addresses[name][index]
+	n.service.IsCutOff = n.isCutOff.Load
 	n.service.Open(r, n)
 	n.service.CarryDetours(links)
 	links.Follow(r, nil)

@@ -99,6 +99,9 @@ func (p *peer) watchURL() {
 				}
 			})
 			delays.Reset()
+			if reply.GetCutOff() {
+				route.addresses.rotate() // it answers, but every request to its log would wait and fail
+			}
 			if len(reply.GetFailovers()) > 0 || reply.GetStandby() != "" {
 				wait = standbyGreetInterval
 			}

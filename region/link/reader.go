@@ -89,7 +89,7 @@ func (r *reader) read(ctx context.Context) {
 		if unavailable++; wasUp || status.Code(err) != codes.Unavailable {
 			unavailable = 0
 		}
-		if unavailable > 1 {
+		if unavailable > 1 || errors.Is(err, errSilent) {
 			route.addresses.rotate() // another node of the region may reach the log
 			unavailable = 0
 		}

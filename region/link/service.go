@@ -33,6 +33,9 @@ type Service struct {
 	// LeaderClockAhead returns how far the clock of a shard's leader is ahead of the node's clock, and the uncertainty;
 	// nil means that they are equal. It must be set before Open.
 	LeaderClockAhead func(shard int) (ahead, uncertainty time.Duration)
+	// IsCutOff reports whether the node cannot reach the leaders of its log; nil means that it always can. It must be
+	// set before Open.
+	IsCutOff func() bool
 
 	opened       chan struct{}
 	region       *region.Region
@@ -181,7 +184,7 @@ func (s *Service) Greet(ctx context.Context, q *linkpb.GreetRequest) (*linkpb.Gr
 	}
 	clock := s.clockAtRequest()
 	reply := &linkpb.GreetReply{Region: s.region.Name(), Node: s.Node, Url: s.URL, Standby: s.region.Standby(), Failovers: s.region.Failovers()}
-	reply.Zones = s.region.Holdings()
+	reply.Zones, reply.CutOff = s.region.Holdings(), s.IsCutOff != nil && s.IsCutOff()
 	for name, serves := range s.region.ReachableRegions() {
 		reply.Reachable = append(reply.Reachable, &linkpb.ReachableRegion{Region: name, Serves: serves})
 	}

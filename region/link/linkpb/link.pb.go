@@ -755,7 +755,8 @@ type GreetReply struct {
 	Failovers     []*logpb.Failover      `protobuf:"bytes,281,rep,name=failovers,proto3" json:"failovers,omitempty"`                       // the regions whose standby it is
 	ReadRows      []uint64               `protobuf:"varint,282,rep,packed,name=read_rows,json=readRows,proto3" json:"read_rows,omitempty"` // by shard: up to which row it has read the log of the region that asks
 	Reachable     []*ReachableRegion     `protobuf:"bytes,760,rep,name=reachable,proto3" json:"reachable,omitempty"`
-	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"` // those whose rooms its configuration lets it hold
+	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`                  // those whose rooms its configuration lets it hold
+	CutOff        bool                   `protobuf:"varint,1040,opt,name=cut_off,json=cutOff,proto3" json:"cut_off,omitempty"` // this node cannot reach the leaders of its region, and another node may
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -865,6 +866,13 @@ func (x *GreetReply) GetZones() []string {
 		return x.Zones
 	}
 	return nil
+}
+
+func (x *GreetReply) GetCutOff() bool {
+	if x != nil {
+		return x.CutOff
+	}
+	return false
 }
 
 // ReachableRegion is another region that answers the one that describes itself.
@@ -1820,7 +1828,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\fGreetRequest\x12\x1b\n" +
 	"\tlast_rows\x18\x01 \x01(\bR\blastRows\x12\x18\n" +
 	"\aversion\x18Z \x01(\bR\aversion\x12\x17\n" +
-	"\x06region\x18\x98\x02 \x01(\tR\x06region\"\xfc\x02\n" +
+	"\x06region\x18\x98\x02 \x01(\tR\x06region\"\x96\x03\n" +
 	"\n" +
 	"GreetReply\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x12\n" +
@@ -1833,7 +1841,8 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\tfailovers\x18\x99\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x1c\n" +
 	"\tread_rows\x18\x9a\x02 \x03(\x04R\breadRows\x12>\n" +
 	"\treachable\x18\xf8\x05 \x03(\v2\x1f.parley.link.v1.ReachableRegionR\treachable\x12\x15\n" +
-	"\x05zones\x18\xe8\a \x03(\tR\x05zones\"A\n" +
+	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12\x18\n" +
+	"\acut_off\x18\x90\b \x01(\bR\x06cutOff\"A\n" +
 	"\x0fReachableRegion\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x16\n" +
 	"\x06serves\x18\x02 \x03(\tR\x06serves\"9\n" +
