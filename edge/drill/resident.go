@@ -35,6 +35,7 @@ func (w *world) newResident(ctx context.Context, b *belongings, at *node) (*resi
 		app.Close()
 		return nil, fmt.Errorf("%s cannot sign in: %w", b.owner, err)
 	}
+	retry.Sleep(ctx, residentPause) // it learns the addresses of the other regions after connecting
 	return &resident{app: app, room: b.room}, nil
 }
 
