@@ -113,6 +113,12 @@ func claimedSender(m any) (region, node string) {
 		return m.GetRegion(), ""
 	case *linkpb.CompareRequest:
 		return m.GetRegion(), ""
+	case *linkpb.ReachedRequest:
+		return m.GetRegion(), ""
+	case *linkpb.HeardRequest:
+		return m.GetRegion(), ""
+	case *linkpb.GreetRequest:
+		return m.GetRegion(), ""
 	case *linkpb.ProbeRequest:
 		return m.GetRegion(), ""
 	case *linkpb.TunnelRequest:
