@@ -18,7 +18,8 @@ import (
 // One rule, keepers, says which regions keep a file. Moves, standbys, recoveries and removed regions only change its
 // result. A region applies the rule to its own bucket, by its own findings, and asks the others to do the same. It gives
 // a file up only after each keeper has confirmed that it has the file and counts itself as a keeper. So regions that
-// disagree keep a file too often, and never lose it.
+// disagree keep a file too often rather than lose it. The last check and the removal are not atomic, however: if the
+// owner's homes change between them, two regions can both give the file up.
 
 const (
 	// versionHandover is the version of entries from which regions look for a file beyond the region in its ID.
