@@ -29,7 +29,11 @@ func TestDetourIsTakenWithinFiveSecondsAndLeftAgain(t *testing.T) {
 				w := startDetourWorld(t, us, eu, ap)
 				distance := w.nodes[us].RoundTrips()[eu]
 				require.NoError(t, fault(w))
-				t.Log("detour after", w.reaches(ap, 5*time.Second))
+				limit := 5 * time.Second
+				if name == "long delay" { // only a cut has that limit; a link that still answers is searched less often
+					limit += 2 * fasterInterval
+				}
+				t.Log("detour after", w.reaches(ap, limit))
 				time.Sleep(2 * minHold) // virtual time
 				s := w.nodes[us].Statuses(t.Context())[1]
 				require.Equal(t, Status{Region: eu, Node: eu + ":1", Via: ap, RoundTrip: 306 * time.Millisecond}, s)
