@@ -3,6 +3,7 @@ package edge
 import (
 	"errors"
 	"maps"
+	"net"
 	"net/http"
 	"net/netip"
 	"slices"
@@ -20,6 +21,10 @@ import (
 // so that not all clients are pinged at once. With the default heartbeat, a part is due every 500 ms, together with the
 // node's other periodic work.
 const heartbeatParts = 60
+
+// BelowTLS returns the listener to pass to tls.NewListener in place of l. Without it, writing to a client through TLS
+// takes a goroutine.
+func BelowTLS(l net.Listener) net.Listener { return connection.BelowTLS(l) }
 
 // connectionSet has the open connections of a node. It is guarded by Server.mu.
 type connectionSet struct {

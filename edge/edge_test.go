@@ -50,7 +50,7 @@ func startTLS(t testing.TB, change func(*Config)) *node {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
-	return startOn(t, secure{l}, &websocket.Dialer{}, change)
+	return startOn(t, secure{BelowTLS(l)}, &websocket.Dialer{}, change)
 }
 
 // secure marks a listener for TLS.

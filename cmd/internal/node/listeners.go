@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/cmd/internal/admin"
+	"github.com/parley-chat/parley/edge"
 	"github.com/parley-chat/parley/region/transport"
 )
 
@@ -64,7 +65,7 @@ func (n *Node) listen(ctx context.Context) error {
 		return settingError("edge.proxies", err)
 	}
 	if l.Edge = proxied; n.loaded.hasEdgeTLS() {
-		l.Edge = tls.NewListener(l.Edge, n.loaded.edgeTLS())
+		l.Edge = tls.NewListener(edge.BelowTLS(l.Edge), n.loaded.edgeTLS())
 	}
 	return nil
 }

@@ -1,8 +1,6 @@
 package connection
 
 import (
-	"encoding/binary"
-	"math"
 	"net"
 	"sync"
 	"sync/atomic"
@@ -11,14 +9,20 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// writeChunk is the number of bytes after which the write deadline is extended.
-const writeChunk = 64 << 10
+const (
+	// writeChunk is the number of bytes after which the write deadline is extended.
+	writeChunk = 64 << 10
+	// writePiece is the number of bytes after which a writer waits for the client. It is the size of a TLS record, and
+	// bounds what an outlet copies.
+	writePiece = 16 << 10
+)
 
-// bufferedConn is a connection that can hold writes, to send them in a single system call. The client has
-// chunkTimeout to read each writeChunk, and up to a sixteenth more: extending the deadline with every write would make
-// a small write a fifth slower.
+// bufferedConn is the connection below a WebSocket. The client has chunkTimeout to read each writeChunk, and up to a
+// sixteenth more, so that the deadline is not extended with every write.
 type bufferedConn struct {
 	net.Conn
+	outlet       *outlet  // nil if each write may wait
+	out          net.Conn // where to write: Conn, or outlet
 	chunkTimeout time.Duration
 	metrics      *Metrics
 	firstByte    [1]byte // read by waitReadable, for the next Read
@@ -27,53 +31,66 @@ type bufferedConn struct {
 	writeTurn    sync.Mutex  // serializes writes; taken before mu
 
 	mu               sync.Mutex
-	isHolding        bool
 	hasEnded         bool      // no message may follow
 	hasFinalDeadline bool      // deadline is not extended any more
-	heldBytes        *[]byte   // from heldBuffers, while isHolding is set
 	deadline         time.Time // the write deadline
 	writeErr         error     // the error after which nothing is written, because a frame may be incomplete
 }
 
-// Write writes p, or stores it while the connection is holding.
+func newBufferedConn(conn net.Conn, u *Upgrader) *bufferedConn {
+	c := &bufferedConn{Conn: conn, chunkTimeout: u.StalledTimeout, metrics: u.Metrics}
+	c.outlet, c.out = openOutlet(conn)
+	return c
+}
+
+// Write implements net.Conn. The WebSocket library calls it for the handshake and for control frames.
 func (c *bufferedConn) Write(p []byte) (int, error) {
-	c.mu.Lock()
-	if c.isHolding {
-		*c.heldBytes = append(*c.heldBytes, p...)
-		c.mu.Unlock()
-		return len(p), nil
-	}
-	c.mu.Unlock()
+	c.writeTurn.Lock()
+	defer c.writeTurn.Unlock()
 	if err := c.flush(p); err != nil {
 		return 0, err
 	}
 	return len(p), nil
 }
 
-// writeMessage stores a message as a WebSocket frame, neither compressed nor masked, in the bytes that the connection
-// holds. The WebSocket library would copy it once more, through a buffer of its own.
-func (c *bufferedConn) writeMessage(kind int, data []byte) error {
-	const final, length16, length64 = 0x80, 126, 127
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.hasEnded {
+// writeFrames writes messages, and the rest of what tryWriteFrames has accepted.
+func (c *bufferedConn) writeFrames(frames []byte) error {
+	c.writeTurn.Lock()
+	defer c.writeTurn.Unlock()
+	if hasEnded, _ := c.state(); hasEnded && len(frames) > 0 {
 		return websocket.ErrCloseSent
 	}
-	held := append(*c.heldBytes, final|byte(kind)) //nolint:gocritic,gosec // assigned below; kind is 1 or 2
-	switch n := len(data); {
-	case n < length16:
-		held = append(held, byte(n))
-	case n <= math.MaxUint16:
-		held = binary.BigEndian.AppendUint16(append(held, length16), uint16(n))
-	default:
-		held = binary.BigEndian.AppendUint64(append(held, length64), uint64(n))
-	}
-	held = append(held, data...)
-	*c.heldBytes = held
-	return nil
+	return c.flush(frames)
 }
 
-// endMessages makes later calls of writeMessage fail. A close frame follows.
+// tryWriteFrames passes messages to the outlet, unless that would mean waiting. It reports whether it did.
+func (c *bufferedConn) tryWriteFrames(frames []byte) bool {
+	if len(frames) > writeChunk || !c.writeTurn.TryLock() {
+		return false
+	}
+	defer c.writeTurn.Unlock()
+	hasEnded, err := c.state()
+	return !hasEnded && err == nil && c.writeOut(frames) == nil
+}
+
+// state reports whether messages have ended, and the error of an earlier write.
+func (c *bufferedConn) state() (hasEnded bool, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.hasEnded, c.writeErr
+}
+
+// fail records the result of a write, and returns it.
+func (c *bufferedConn) fail(err error) error {
+	if err != nil {
+		c.mu.Lock()
+		c.writeErr = err
+		c.mu.Unlock()
+	}
+	return err
+}
+
+// endMessages makes later writes of messages fail. A close frame follows.
 func (c *bufferedConn) endMessages() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -83,68 +100,64 @@ func (c *bufferedConn) endMessages() {
 // SetWriteDeadline does nothing: extendDeadline sets a deadline for each chunk.
 func (*bufferedConn) SetWriteDeadline(time.Time) error { return nil }
 
-func (c *bufferedConn) hold() {
-	held, _ := heldBuffers.Get().(*[]byte)
-	if held == nil {
-		held = new([]byte)
-	}
-	*held = (*held)[:0]
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.isHolding, c.heldBytes = true, held
-}
-
-// release writes the held bytes.
-func (c *bufferedConn) release() error {
-	c.mu.Lock()
-	held := c.heldBytes
-	c.isHolding, c.heldBytes = false, nil
-	c.mu.Unlock()
-	err := c.flush(*held)
-	if cap(*held) <= maxPooledBytes {
-		heldBuffers.Put(held)
-	}
-	return err
-}
-
-var heldBuffers sync.Pool
-
-// flush writes p in chunks. After an error, all later calls return that error and write nothing.
+// flush writes p after the outlet's backlog, and waits for the client. After an error, all later calls return that
+// error and write nothing. The caller holds writeTurn.
 func (c *bufferedConn) flush(p []byte) error {
-	c.writeTurn.Lock()
-	defer c.writeTurn.Unlock()
+	if _, err := c.state(); err != nil {
+		return err
+	}
 	c.isWriting.Store(true)
 	defer c.isWriting.Store(false)
-	for len(p) > 0 {
-		if err := c.extendDeadline(); err != nil {
-			return err
+	hasDeadline := false // for the present chunk; an outlet needs none while the client keeps up
+	prepareToWait := func() {
+		if !hasDeadline {
+			hasDeadline = true
+			c.extendDeadline()
 		}
-		n, err := c.Conn.Write(p[:min(len(p), writeChunk)])
-		if err != nil {
-			c.mu.Lock()
-			c.writeErr = err
-			c.mu.Unlock()
-			return err
-		}
-		p = p[n:]
-		c.metrics.BytesWritten.Add(float64(n))
 	}
-	return nil
+	for written := 0; ; {
+		if c.outlet.hasBacklog() {
+			prepareToWait()
+			if err := c.fail(c.outlet.drain()); err != nil {
+				return err
+			}
+		}
+		if written == len(p) {
+			return nil
+		}
+		if written%writeChunk == 0 {
+			hasDeadline = false
+		}
+		size := writePiece
+		if c.outlet == nil {
+			size = writeChunk
+			prepareToWait()
+		}
+		piece := p[written:min(written+size, len(p))]
+		if err := c.writeOut(piece); err != nil {
+			return err
+		}
+		written += len(piece)
+	}
+}
+
+// writeOut makes one write. The caller holds writeTurn.
+func (c *bufferedConn) writeOut(p []byte) error {
+	n, err := c.out.Write(p)
+	c.metrics.BytesWritten.Add(float64(n))
+	return c.fail(err)
 }
 
 // extendDeadline sets the deadline for the next chunk.
-func (c *bufferedConn) extendDeadline() error {
+func (c *bufferedConn) extendDeadline() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.writeErr != nil {
-		return c.writeErr
-	}
 	now := time.Now()
 	if c.hasFinalDeadline || c.deadline.Sub(now) >= c.chunkTimeout {
-		return nil
+		return
 	}
 	c.deadline = now.Add(c.chunkTimeout + c.chunkTimeout/16)
-	return c.Conn.SetWriteDeadline(c.deadline)
+	_ = c.Conn.SetWriteDeadline(c.deadline) // fails only with the connection, as the next write does
 }
 
 // limitWriting sets a final deadline for all writes, including one in progress.

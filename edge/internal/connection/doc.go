@@ -7,13 +7,13 @@
 // # Guarantees
 //
 //   - Sessions see all frames as JSON, whatever the client sends.
-//   - A Socket writes a batch of messages with as few system calls as possible.
+//   - A Socket writes a batch of messages with as few system calls as possible. On Linux, TryWrite does so
+//     without ever waiting, also with compression, and with TLS if the listener is from BelowTLS.
 //   - An idle Socket needs one blocked goroutine and no buffer.
 //   - The kernel buffers little for a client that does not read, and the Socket closes after Upgrader.StalledTimeout.
 //
 // # Ownership
 //
-// One goroutine at a time reads from a Conn. CloseWith and GoAway may be called from any. Socket.writeTurn and
-// bufferedConn.writeTurn serialize writes, and are the only locks held during I/O. They are taken in this order, before
-// bufferedConn.mu.
+// One goroutine at a time reads from a Conn. CloseWith and GoAway may be called from any. bufferedConn.writeTurn
+// serializes writes, and is the only lock held while one waits. It is taken before bufferedConn.mu and outlet.mu.
 package connection

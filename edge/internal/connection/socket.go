@@ -39,7 +39,6 @@ type Socket struct {
 	limit          int64         // maximum size of a message, in bytes
 	now            func() time.Time
 	lastReceivedAt clock.AtomicTime // when the client last sent anything
-	writeTurn      sync.Mutex       // serializes batches
 	once           sync.Once
 	done           chan struct{} // closed with the connection
 	workers        *workers.Pool
@@ -60,12 +59,16 @@ type Upgrader struct {
 // client. If Upgrade fails, it has responded to the request.
 func (u *Upgrader) Upgrade(w http.ResponseWriter, r *http.Request, frameBytes int) (*Socket, error) {
 	h := &hijacker{ResponseWriter: w, upgrader: u}
+	compress := u.Compression && offersCompression(r.Header)
+	if compress { // the library ignores the parameters, and must come to the same result
+		r.Header.Set(extensionsHeader, deflateExtension)
+	}
 	upgrader := websocket.Upgrader{
 		HandshakeTimeout:  sendqueue.CloseTimeout,
 		WriteBufferSize:   bufferBytes,
 		WriteBufferPool:   &writeBuffers,
 		Subprotocols:      []string{wire.SubprotocolJSON, wire.SubprotocolProto},
-		EnableCompression: u.Compression,
+		EnableCompression: compress,
 		CheckOrigin:       func(*http.Request) bool { return true },
 	}
 	ws, err := upgrader.Upgrade(h, r, nil)
@@ -73,13 +76,12 @@ func (u *Upgrader) Upgrade(w http.ResponseWriter, r *http.Request, frameBytes in
 		return nil, err
 	}
 	ws.SetReadLimit(int64(frameBytes))
-	extensions := strings.Join(r.Header.Values("Sec-WebSocket-Extensions"), ",")
 	k := &Socket{
 		ws:       ws,
 		conn:     h.conn,
 		reader:   h.reader,
 		binary:   ws.Subprotocol() == wire.SubprotocolProto,
-		compress: u.Compression && strings.Contains(extensions, "permessage-deflate"),
+		compress: compress,
 		limit:    int64(frameBytes),
 		now:      u.Now,
 		done:     make(chan struct{}),
@@ -103,6 +105,18 @@ func (u *Upgrader) Upgrade(w http.ResponseWriter, r *http.Request, frameBytes in
 	return k, nil
 }
 
+const extensionsHeader, deflateExtension = "Sec-WebSocket-Extensions", "permessage-deflate"
+
+// offersCompression reports whether a client's handshake offers the extension of RFC 7692.
+func offersCompression(h http.Header) bool {
+	for offer := range strings.SplitSeq(strings.Join(h.Values(extensionsHeader), ","), ",") {
+		if name, _, _ := strings.Cut(offer, ";"); strings.TrimSpace(name) == deflateExtension {
+			return true
+		}
+	}
+	return false
+}
+
 func (s *Socket) recordReceipt() { s.lastReceivedAt.Store(s.now()) }
 
 // Heartbeat pings the client, or closes the connection if the client has been silent for two intervals. It does not
@@ -123,7 +137,7 @@ func (s *Socket) ping() {
 	}
 }
 
-// writeBuffers are shared: a connection has one only while it writes.
+// writeBuffers keeps the WebSocket library from allocating a buffer for each connection.
 var writeBuffers sync.Pool
 
 // hijacker puts a bufferedConn below the WebSocket.
@@ -141,7 +155,7 @@ func (h *hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 		return nil, nil, err
 	}
 	limitSendBuffer(conn)
-	h.conn = &bufferedConn{Conn: conn, chunkTimeout: h.upgrader.StalledTimeout, metrics: h.upgrader.Metrics}
+	h.conn = newBufferedConn(conn, h.upgrader)
 	if rw.Reader.Buffered() > 0 {
 		return h.conn, rw, nil // the client sent data before the response: the upgrader refuses that
 	}
@@ -162,42 +176,6 @@ func limitSendBuffer(conn net.Conn) {
 			return
 		}
 	}
-}
-
-// Write writes messages with as few system calls as possible.
-func (s *Socket) Write(batch []*sendqueue.Message) error {
-	s.writeTurn.Lock()
-	defer s.writeTurn.Unlock()
-	s.conn.hold()
-	var err error
-	for _, m := range batch {
-		if err = s.writeMessage(m); err != nil {
-			break
-		}
-	}
-	if err = errors.Join(err, s.conn.release()); IsTimeout(err) {
-		s.CloseWith(wire.CloseSlowReader, "the client stopped reading for "+s.conn.chunkTimeout.String())
-	} else if err != nil {
-		s.CloseWith(0, "")
-	}
-	return err
-}
-
-// writeMessage writes one message as text or binary, as the client has chosen.
-func (s *Socket) writeMessage(m *sendqueue.Message) error {
-	kind, data := websocket.TextMessage, m.Text()
-	if s.binary {
-		kind, data = websocket.BinaryMessage, m.Binary()
-	}
-	switch {
-	case data == nil:
-		return nil
-	case !s.compress || len(data) < minCompressedBytes:
-		return s.conn.writeMessage(kind, data)
-	case m.Event != nil:
-		return s.ws.WritePreparedMessage(m.Compressed(kind, data))
-	}
-	return s.ws.WriteMessage(kind, data)
 }
 
 // CloseWith ends the connection. Unless code is 0, it sends a close frame first.

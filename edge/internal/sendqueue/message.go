@@ -1,11 +1,11 @@
 package sendqueue
 
 import (
+	"bytes"
+	"compress/flate"
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/gorilla/websocket"
 
 	"github.com/parley-chat/parley/cluster/latency"
 	"github.com/parley-chat/parley/edge/internal/limits"
@@ -47,10 +47,10 @@ type closing struct {
 	reason string
 }
 
-// compressedForm is the form of an event for clients that use compression.
+// compressedForm is the form of a message for clients that use compression.
 type compressedForm struct {
-	once     sync.Once
-	prepared *websocket.PreparedMessage
+	once sync.Once
+	data []byte
 }
 
 // Encoded returns the message for a frame that is JSON already.
@@ -65,11 +65,14 @@ func newResponse(f wire.ServerFrame) *Message {
 	return m
 }
 
+// smallFrameBytes is enough for the text of the most frequent frames, such as sent.
+const smallFrameBytes = 160
+
 // Text returns the message as JSON.
 func (m *Message) Text() []byte {
 	m.onceText.Do(func() {
 		if m.Frame != nil {
-			m.text = wire.AppendServer(nil, m.Frame)
+			m.text = wire.AppendServer(make([]byte, 0, smallFrameBytes), m.Frame)
 		}
 		if m.Event != nil {
 			m.text = wire.AppendEvent(make([]byte, 0, m.Event.Size()), m.Event)
@@ -86,12 +89,31 @@ func (m *Message) Binary() []byte {
 	return m.binary
 }
 
-// Compressed returns the compressed form of an event, which has many readers. kind is the type of the WebSocket
-// message, and data the result of Text or Binary.
-func (m *Message) Compressed(kind int, data []byte) *websocket.PreparedMessage {
-	c := &m.compressed[kind-websocket.TextMessage]
-	c.once.Do(func() { c.prepared, _ = websocket.NewPreparedMessage(kind, data) }) // kind is valid
-	return c.prepared
+// Compressed returns the result of Text or Binary as a payload of RFC 7692, without context takeover.
+func (m *Message) Compressed(isBinary bool) []byte {
+	c, plain := &m.compressed[0], m.Text()
+	if isBinary {
+		c, plain = &m.compressed[1], m.Binary()
+	}
+	c.once.Do(func() { c.data = deflate(plain) })
+	return c.data
+}
+
+// deflaters are reused, as each has large tables.
+var deflaters = sync.Pool{New: func() any {
+	w, _ := flate.NewWriter(nil, flate.BestSpeed) // the level is valid
+	return w
+}}
+
+func deflate(plain []byte) []byte {
+	const emptyBlock = 4 // bytes that end a flush, and that the receiver adds again
+	var out bytes.Buffer
+	w, _ := deflaters.Get().(*flate.Writer)
+	defer deflaters.Put(w)
+	w.Reset(&out)
+	_, _ = w.Write(plain) // a bytes.Buffer does not fail
+	_ = w.Flush()
+	return out.Bytes()[:out.Len()-emptyBlock]
 }
 
 // size returns the approximate memory of the message in a queue, in bytes.
