@@ -10,7 +10,8 @@
 //     cursor on.
 //   - The announcement of a conversation precedes its first event. After a removal, no later event follows.
 //   - The hub changes its view of members only by rows, in their order.
-//   - A delivery never waits for a client.
+//   - A delivery never waits for a client. The events of a batch reach each client in one write, unless queueing
+//     them takes longer than maxHubTurn.
 //   - A lost shard delays nothing of the other shards.
 //
 // # Left to others
@@ -21,7 +22,8 @@
 // # Ownership
 //
 // Hub.mu guards the members of conversations, and what a delivery reads of a session: its replay positions and its
-// hidden users. No other package can take it. The lock order is WatchList.changing, Hub.mu, user.mu, and then the locks
-// of packages sendqueue and limits. shardReader.mu is not held with any of them. None is held during I/O. The
-// batches of a shard are applied one at a time, but not always by the goroutine of Run: see shard.RemoteFeed.
+// hidden users. No other package can take it. The lock order is WatchList.changing, Hub.mu, user.mu or
+// localConversation.mu, and then the locks of packages sendqueue and limits. shardReader.mu is not held with any of
+// them. None is held during I/O. The batches of a shard are applied one at a time, but not always by the goroutine of
+// Run: see shard.RemoteFeed.
 package hub

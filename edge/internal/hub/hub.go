@@ -65,8 +65,10 @@ type user struct {
 type localConversation struct {
 	id    event.Conv
 	shard int
-	head  event.Cursor
 	users map[*user]struct{}
+	// mu lets Acknowledge read head without Hub.mu. Changes of head need both locks, and reads either.
+	mu   sync.Mutex
+	head event.Cursor
 	// receipts are the read marks that members have yet to receive; nil if there were none so far.
 	receipts *pendingReadReceipts
 	// departed are former members whose watches are yet to be reviewed; nil while no goroutine does that.
@@ -112,14 +114,17 @@ func (h *Hub) Run(ctx context.Context, shard int) {
 // maxHubTurn is how long a batch keeps Hub.mu before other shards and sessions get their turn.
 const maxHubTurn = time.Millisecond
 
-// Apply delivers a batch of a shard to the sessions. Run calls it for each batch.
+// Apply delivers a batch of a shard to the sessions. Run calls it for each batch. It queues the events under Hub.mu,
+// and then writes them without it.
 func (h *Hub) Apply(shard int, b commitlog.Batch) {
+	defer h.cfg.Queues.Flush()
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	since := time.Now()
 	for _, row := range b.Rows {
 		if time.Since(since) > maxHubTurn {
 			h.mu.Unlock()
+			h.cfg.Queues.Flush()
 			runtime.Gosched()
 			h.mu.Lock()
 			since = time.Now()
@@ -149,7 +154,6 @@ func (h *Hub) applyRowLocked(shard int, row *state.Row) {
 	case *state.ReadMarksRaised:
 		h.applyReadMarksLocked(c.Marks)
 	}
-	h.cfg.Queues.StartPacer()
 }
 
 // deliverEventLocked passes a new event to the sessions of the conversation's members.
@@ -160,7 +164,9 @@ func (h *Hub) deliverEventLocked(shard int, row uint64, e *event.Event) {
 		return
 	}
 	previousHead := lc.head
+	lc.mu.Lock()
 	lc.head = previousHead.With(e.Origin, e.Seq)
+	lc.mu.Unlock()
 	lc.receipts.resetIntervalLocked()
 	m := &sendqueue.Message{
 		Event:      e,

@@ -73,6 +73,7 @@ func (h *Hub) sendReceiptsLocked() {
 			lc.sendReceiptsLocked()
 		} else if r.timer == nil {
 			r.timer = time.AfterFunc(wait, func() {
+				defer h.cfg.Queues.Flush()
 				h.mu.Lock()
 				defer h.mu.Unlock()
 				lc.sendReceiptsLocked()

@@ -57,13 +57,22 @@ func send(ctx context.Context, s *Session, f *wire.Send) (wire.ServerFrame, erro
 			return
 		}
 		s.Latency.Succeeded(slo.Send, receivedAt)
-		s.Queue.Send(&wire.Sent{Re: f.ID, Conv: f.Conv, ID: r.ID, Stamp: r.Stamp, Dup: r.Dup})
+		s.acknowledge(&wire.Sent{Re: f.ID, Conv: f.Conv, ID: r.ID, Stamp: r.Stamp, Dup: r.Dup})
 	})
 	if err != nil {
 		pending.Done()
 		return refuseMessage(s, f, receivedAt, err), nil
 	}
 	return nil, nil //nolint:nilnil // the response follows
+}
+
+// acknowledge sends the response to an accepted message.
+func (s *Session) acknowledge(f *wire.Sent) {
+	if s.Subscriber == nil {
+		s.Queue.Send(f)
+		return
+	}
+	s.Subscriber.Acknowledge(f)
 }
 
 // refuseMessage returns the response to a message that was not accepted. If the server is the cause, the latency

@@ -3,6 +3,13 @@
 // Each session has a Queue. The queues of a node form a Group, which has their memory budget and the pacer that writes
 // the events of large rooms. A Message is shared by all queues that it is in, and is encoded once.
 //
+// A message is written in one of three ways:
+//
+//   - Events and read marks wait for Group.Flush, which writes to ready sockets inline. A sent frame waits for its
+//     event, for maxSentDelay at most.
+//   - The pacer writes the events of large rooms.
+//   - A worker writes all else, and takes over if a client is not ready or is no InlineClient.
+//
 // # Guarantees
 //
 //   - Messages are written in the order in which they were queued, by at most one goroutine. An idle queue has no
@@ -15,6 +22,6 @@
 //
 // # Ownership
 //
-// Queue.mu is taken before pacer.mu. Neither is held during a write or the function of OnSpace, so callers may hold the
-// locks of packages hub and presence.
+// Queue.mu is taken before pacer.mu and deferred.mu. None is held during a write or the function of OnSpace. Only Flush
+// writes on the caller's goroutine, so callers of all else may hold the locks of packages hub and presence.
 package sendqueue

@@ -34,8 +34,9 @@ type Group struct {
 	// OnWrite is called with each batch before it is written.
 	OnWrite func([]*Message)
 
-	charged atomic.Int64
-	pacer   pacer
+	charged  atomic.Int64
+	pacer    pacer
+	deferred deferred
 }
 
 // charge is what a queue costs the budget, in bytes. It is guarded by Queue.mu.
@@ -45,10 +46,6 @@ type charge struct {
 	excess     int  // the queue's part of Group.charged
 	isDetached bool // the client is being disconnected, and the queue is no longer charged
 }
-
-// StartPacer has the paced messages written that were queued so far. The caller calls it once it has queued a message
-// for all members of a room.
-func (g *Group) StartPacer() { g.pacer.start() }
 
 // Charged returns the bytes that all queues hold beyond their shares.
 func (g *Group) Charged() int64 { return g.charged.Load() }

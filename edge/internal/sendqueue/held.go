@@ -97,8 +97,8 @@ func presenceMessage(status presence.Status) *Message {
 	return &Message{Frame: f}
 }
 
-// PushReceipt sends a receipt to the client. If the queue is full, or the session has no welcome yet, the receipt
-// waits.
+// PushReceipt queues a receipt for the next Group.Flush. If the queue is full, or the session has no welcome yet, the
+// receipt is held back.
 func (q *Queue) PushReceipt(r *Receipt, welcomed bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -110,7 +110,7 @@ func (q *Queue) PushReceipt(r *Receipt, welcomed bool) {
 			delete(q.held.dmSettings, r.conv)
 		}
 		for _, m := range r.messages(q.mergesMarks) {
-			q.pushLocked(m)
+			q.deferLocked(m)
 		}
 		return
 	}

@@ -54,14 +54,17 @@ type Queue struct {
 	cancel      context.CancelFunc // ends the session after a write has failed
 	mergesMarks bool
 
-	mu          sync.Mutex
-	messages    []*Message
-	bytes       int           // size of messages
-	isWriting   bool          // a goroutine is in write
-	isScheduled bool          // the pacer will call flush
-	wantsReplay bool          // the writer has to call startReplay
-	startReplay func()        // see OnSpace
-	drained     chan struct{} // closed when the queue is empty, if a goroutine waits for that
+	mu             sync.Mutex
+	messages       []*Message
+	buffer         *buffer       // holds the first messages and batch; nil while the queue is idle
+	bytes          int           // size of messages
+	isWriting      bool          // a goroutine is in write or writeInline
+	isDue          bool          // Group.Flush will call writeInline
+	hasWaitingSent bool          // a sent frame in messages waits for its event
+	isScheduled    bool          // the pacer will call flush
+	wantsReplay    bool          // the writer has to call startReplay
+	startReplay    func()        // see OnSpace
+	drained        chan struct{} // closed when the queue is empty, if a goroutine waits for that
 
 	batch        []*Message // the messages that are being written
 	writeStarted time.Time  // of batch
@@ -72,6 +75,11 @@ type Queue struct {
 	charge charge
 	held   held
 }
+
+// buffer is the memory for a short queue.
+type buffer [16]*Message
+
+var buffers = sync.Pool{New: func() any { return new(buffer) }}
 
 // NewQueue returns the queue of a session. It calls cancel when a write fails. mergesMarks means that the client
 // accepts frames with the read marks of several members.
@@ -115,8 +123,8 @@ func (q *Queue) Offer(m *Message) bool {
 	return !q.isFullLocked() && q.pushLocked(m)
 }
 
-// PushEvent is Offer for a message that a replay sends otherwise. If the queue is full, the function of OnSpace is
-// called later.
+// PushEvent is Offer for a message that a replay sends otherwise. Group.Flush must follow. If the queue is full, the
+// function of OnSpace is called later.
 func (q *Queue) PushEvent(m *Message) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -124,7 +132,7 @@ func (q *Queue) PushEvent(m *Message) bool {
 		q.wantsReplay = true
 		return false
 	}
-	return q.pushLocked(m)
+	return q.deferLocked(m)
 }
 
 // HasSpaceForReplay reports whether a replay may read another page. If not, the function of OnSpace is called later.
@@ -147,13 +155,8 @@ func (q *Queue) pushLocked(m *Message) bool {
 	if q.to.Context.Err() != nil {
 		return false
 	}
-	switch {
-	case !q.appendLocked(m):
-	case !m.IsPaced:
+	if q.appendLocked(m) {
 		q.startWritingLocked()
-	case !q.isWriting && !q.isScheduled:
-		q.isScheduled = true
-		q.group.pacer.add(q)
 	}
 	return true
 }
@@ -163,8 +166,15 @@ func (q *Queue) appendLocked(m *Message) bool {
 	if !m.isPermitted(q.to.Scope) {
 		return false
 	}
-	size := m.size()
-	q.messages, q.bytes = append(q.messages, m), q.bytes+size
+	if q.buffer == nil {
+		q.buffer, _ = buffers.Get().(*buffer)
+		q.messages = q.buffer[:0]
+	}
+	size, former := m.size(), q.messages
+	q.messages, q.bytes = append(former, m), q.bytes+size
+	if len(former) == cap(former) {
+		clear(former) // they were copied, and buffer or batch keeps the array
+	}
 	switch {
 	case !m.IsPaced:
 		q.chargeLocked(size)
@@ -212,27 +222,37 @@ func (q *Queue) next() (batch []*Message, startsReplay bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.to.Context.Err() != nil { // nothing more is written
-		q.batch, q.messages, q.wantsReplay = append(q.batch, q.messages...), nil, false
+		q.batch, q.messages, q.wantsReplay, q.held = append(q.batch, q.messages...), nil, false, held{}
 		q.bytes, q.charge.batch = 0, q.charge.own
 	}
 	q.finishBatchLocked()
-	if len(q.messages) == 0 {
-		q.appendHeldLocked()
-	}
-	if len(q.messages) > 0 {
+	switch {
+	case len(q.messages) > 0:
 		return q.takeBatchLocked(), false
+	case q.wantsReplay:
+		q.becomeIdleLocked()
+		q.isWriting, q.wantsReplay = true, false
+		return nil, true
 	}
+	q.becomeIdleLocked()
+	return nil, false
+}
+
+// becomeIdleLocked releases the memory and the writer of an empty queue.
+func (q *Queue) becomeIdleLocked() {
 	if q.drained != nil {
 		close(q.drained)
 	}
-	startsReplay = q.wantsReplay
-	q.messages, q.batch, q.drained, q.isWriting, q.wantsReplay = nil, nil, nil, startsReplay, false
-	return nil, startsReplay
+	if q.buffer != nil {
+		clear(q.buffer[:])
+		buffers.Put(q.buffer)
+	}
+	q.messages, q.buffer, q.drained, q.isWriting = nil, nil, nil, false
 }
 
 // takeBatchLocked moves the first messages to batch.
 func (q *Queue) takeBatchLocked() []*Message {
-	n, size, shared := 0, 0, 0
+	n, size, shared, now, isMeasured := 0, 0, 0, time.Now(), false
 	for _, m := range q.messages[:min(len(q.messages), batchMessages)] {
 		if n > 0 && size+m.size() > batchBytes {
 			break
@@ -240,21 +260,22 @@ func (q *Queue) takeBatchLocked() []*Message {
 		if n, size = n+1, size+m.size(); m.IsPaced {
 			shared += m.size()
 		}
+		if m.Waits != nil && !isMeasured {
+			m.Waits.Add(now.Sub(m.QueuedAt))
+			isMeasured = true
+		}
 		if m.closeAfter != nil {
 			break
 		}
 	}
-	q.batch, q.charge.batch, q.writeStarted = append(q.batch[:0], q.messages[:n]...), size, time.Now()
-	clear(q.messages[:n])
-	q.messages, q.bytes = q.messages[n:], q.bytes-size
+	q.batch, q.charge.batch, q.writeStarted = q.messages[:n:n], size, now
+	q.messages, q.bytes, q.hasWaitingSent = q.messages[n:], q.bytes-size, false
 	q.chargeLocked(shared) // the connection copies them
-	if first := q.batch[0]; first.Waits != nil {
-		first.Waits.Add(q.writeStarted.Sub(first.QueuedAt))
-	}
 	return q.batch
 }
 
-// finishBatchLocked removes the batch and records that it is written.
+// finishBatchLocked removes the batch and records that it is written. If that empties the queue, it queues what was
+// held back.
 func (q *Queue) finishBatchLocked() {
 	for _, m := range q.batch[min(q.excludedMessages, len(q.batch)):] {
 		m.countWritten()
@@ -262,7 +283,10 @@ func (q *Queue) finishBatchLocked() {
 	q.excludedMessages = max(0, q.excludedMessages-len(q.batch))
 	q.chargeLocked(-q.charge.batch)
 	clear(q.batch)
-	q.batch, q.charge.batch = q.batch[:0], 0
+	q.batch, q.charge.batch = nil, 0
+	if len(q.messages) == 0 {
+		q.appendHeldLocked()
+	}
 }
 
 func (q *Queue) writeBatch(batch []*Message) {
@@ -271,11 +295,15 @@ func (q *Queue) writeBatch(batch []*Message) {
 		batch = batch[:len(batch)-1]
 	}
 	q.group.OnWrite(batch)
-	if err := q.client.Write(batch); err != nil {
-		q.cancel()
-	}
+	q.writeToClient(batch)
 	if closeAfter != nil {
 		q.client.CloseWith(closeAfter.code, closeAfter.reason)
+	}
+}
+
+func (q *Queue) writeToClient(batch []*Message) {
+	if err := q.client.Write(batch); err != nil {
+		q.cancel()
 	}
 }
 

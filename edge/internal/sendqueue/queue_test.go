@@ -83,6 +83,7 @@ func TestQueueHasOneWriter(t *testing.T) {
 		m := &Message{Event: &event.Event{}}
 		for range 100 {
 			require.True(t, q.PushEvent(m))
+			q.group.Flush()
 			synctest.Wait()
 		}
 		require.Zero(t, replays.Load())
