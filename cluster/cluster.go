@@ -330,6 +330,6 @@ func (p raftPeers) Transport(shard int, bootstrappedAt func() int64) commitlog.T
 	p.cluster.port.mu.Unlock()
 	pace := func(to string, snapshot io.Reader) io.Reader { return p.cluster.paceCopy(shard, to, snapshot) }
 	return newRaftTransport(pace, raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-		Stream: l, MaxPool: 3, MaxRPCsInFlight: 2, Timeout: 5 * time.Second, Logger: commitlog.Logger(p.cluster.cfg.Logger.With("shard", shard)),
+		Stream: l, MaxPool: 3, Timeout: 5 * time.Second, Logger: commitlog.Logger(p.cluster.cfg.Logger.With("shard", shard)),
 	}))
 }

@@ -5,6 +5,8 @@
 //
 //   - Append returns a result once a majority of the voters has the command on disk. Commands of one caller keep their
 //     order. An acknowledged command survives any crash, is applied once, and its event keeps its sequence number.
+//   - A commit waits for one sync: the leader writes its log while the followers write theirs. An entry counts only
+//     once the leader has synced it too. A leader whose write fails steps down.
 //   - A Feed returns all rows after a position, in order, and reports its progress at least once a second. Feeds and
 //     writers do not wait for each other.
 //   - Every command that Append accepts gets a result, also when the log is closed.
@@ -25,5 +27,6 @@
 // # Ownership
 //
 // A Log owns its folder. Each shard has a goroutine that proposes entries, one that returns results, some that watch
-// the leadership and the voters, and those of Raft, one of which applies entries. Close ends them all.
+// the leadership and the voters, one that writes the leader's entries, and those of Raft, one of which applies entries.
+// Close ends them all.
 package commitlog

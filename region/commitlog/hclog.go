@@ -46,14 +46,12 @@ var routineMessages = map[string]bool{
 	"failed to get previous log":                 true,
 	"clearing log suffix":                        true,
 	// A voter that is away.
-	"failed to contact":                       true,
-	"failed to heartbeat to":                  true,
-	"failed to appendEntries to":              true,
-	"failed to pipeline appendEntries":        true,
-	"failed to start pipeline replication to": true,
-	"failed to make requestVote RPC":          true,
-	"failed to decode incoming command":       true, // the connection has ended
-	"failed to flush response":                true,
+	"failed to contact":                 true,
+	"failed to heartbeat to":            true,
+	"failed to appendEntries to":        true,
+	"failed to make requestVote RPC":    true,
+	"failed to decode incoming command": true, // the connection has ended
+	"failed to flush response":          true,
 }
 
 // Log logs a message at the level that it has in this program.

@@ -108,11 +108,7 @@ func (s *lazyLog) StoreLogs(logs []*raft.Log) error {
 	if err := s.logStore.StoreLogs(logs); err != nil {
 		return err
 	}
-	size := 0
-	for _, l := range logs {
-		size += len(l.Data)
-	}
-	s.addWritten(size)
+	s.addWritten(dataBytes(logs))
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, l := range logs {
@@ -185,36 +181,6 @@ func (t *batchingTransport) AppendEntries(id raft.ServerID, to raft.ServerAddres
 		}
 		if sent += len(part.Entries); sent == len(q.Entries) {
 			return nil
-		}
-	}
-}
-
-// AppendEntriesPipeline implements raft.Transport.
-func (t *batchingTransport) AppendEntriesPipeline(id raft.ServerID, to raft.ServerAddress) (raft.AppendPipeline, error) {
-	p, err := t.Transport.AppendEntriesPipeline(id, to)
-	if err != nil {
-		return nil, err
-	}
-	return &batchingPipeline{p, t}, nil
-}
-
-// batchingPipeline is a batchingTransport that does not wait for replies. A request that was split gets several
-// replies. Raft handles each like the reply to a request that it has sent itself.
-type batchingPipeline struct {
-	raft.AppendPipeline
-	t *batchingTransport
-}
-
-// AppendEntries implements raft.AppendPipeline.
-func (p *batchingPipeline) AppendEntries(q *raft.AppendEntriesRequest, _ *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
-	for sent := 0; ; {
-		part, err := p.t.next(q, sent)
-		if err != nil {
-			return nil, err
-		}
-		f, err := p.AppendPipeline.AppendEntries(part, &raft.AppendEntriesResponse{})
-		if sent += len(part.Entries); err != nil || sent == len(q.Entries) {
-			return f, err
 		}
 	}
 }

@@ -36,11 +36,6 @@ func (u silentTransport) AppendEntries(id raft.ServerID, to raft.ServerAddress, 
 	return u.InmemTransport.AppendEntries(id, to, &told, answer)
 }
 
-// AppendEntriesPipeline makes Raft send one request at a time.
-func (silentTransport) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress) (raft.AppendPipeline, error) {
-	return nil, raft.ErrPipelineReplicationNotSupported
-}
-
 // If a leader stops between a commit and the feed, the next leader's feed has the acknowledged events, also without a
 // later command.
 func TestLeaderStopsBeforeItFeeds(t *testing.T) {

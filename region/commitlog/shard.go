@@ -44,11 +44,13 @@ type Shard struct {
 	lastID            atomic.Pointer[LogID] // see logID
 	state             *state.State
 	raft              *raft.Raft
-	admittedAt        uint64     // see AdmittedAt
-	raftConfig        sync.Mutex // serializes changes of the configuration of raft
+	started           atomic.Pointer[raft.Raft] // raft, for Raft's own callbacks; nil until it has started
+	admittedAt        uint64                    // see AdmittedAt
+	raftConfig        sync.Mutex                // serializes changes of the configuration of raft
 	wal               *raftlog.ReopeningLog
+	behind            *writeBehindLog // on top of wal
 	snapshots         *snapshots
-	store             *lazyLog // the log store that Raft uses
+	store             *lazyLog // the log store that Raft uses, on top of behind
 	transport         Transport
 	log               *slog.Logger
 	now               func() time.Time
@@ -120,10 +122,12 @@ func openShard(ctx context.Context, cfg Config, number, shards int) (*Shard, err
 		return nil, errors.Join(err, st.Close())
 	}
 	s := &Shard{
-		region: cfg.Region, number: number, shards: shards, name: cfg.Node, dir: dir, mustRebootstrap: cfg.rebootstrap, sharedVersion: cfg.SharedVersion, state: st, wal: wal, store: &lazyLog{logStore: wal, maxWritten: cfg.TruncateBytes, large: make(chan struct{}, 1)},
+		region: cfg.Region, number: number, shards: shards, name: cfg.Node, dir: dir, mustRebootstrap: cfg.rebootstrap, sharedVersion: cfg.SharedVersion, state: st, wal: wal,
 		log: cfg.Logger, now: cfg.Now, stamps: cfg.StampClock, checkFitness: cfg.CheckFitness, observeCommit: cfg.ObserveCommit, observeLeaderless: cfg.ObserveLeaderless, isBacklogFull: cfg.IsBacklogFull, disk: cfg.disk, isSolo: cfg.Peers == nil, leadershipChanged: make(chan struct{}),
 		recheck: make(chan struct{}, 1), queue: make(chan request, maxQueued), pendingSpace: semaphore.NewWeighted(maxPendingBytes), inflight: make(chan inflightEntry, maxInflight),
 	}
+	s.behind = newWriteBehindLog(wal, s.leadsOthers, s.stepDownAfterFailedWrite)
+	s.store = &lazyLog{logStore: s.behind, maxWritten: cfg.TruncateBytes, large: make(chan struct{}, 1)}
 	s.formerID = cfg.formerID
 	s.stopped, s.stop = context.WithCancel(context.Background())
 	meta, err := st.Meta()
@@ -138,6 +142,7 @@ func openShard(ctx context.Context, cfg Config, number, shards int) (*Shard, err
 	}
 	if err != nil {
 		s.stop()
+		s.behind.close()
 		s.closing.Lock() // another voter may be calling already
 		defer s.closing.Unlock()
 		return nil, errors.Join(err, st.Close(), wal.Close())
@@ -216,10 +221,9 @@ func (s *Shard) startRaft(ctx context.Context, cfg Config, number int, dir strin
 			return err
 		}
 	}
-	var votes votingTransport
 	if cfg.Peers != nil {
-		votes.Transport = cfg.Peers.Transport(number, s.bootstrappedAt)
-		s.transport = &batchingTransport{&votes, store}
+		votes := &votingTransport{cfg.Peers.Transport(number, s.bootstrappedAt), &s.started}
+		s.transport = &batchingTransport{withholdingTransport{votes, s.behind}, store}
 	}
 	if !hasState && len(plan.Voters) > 0 {
 		var all raft.Configuration
@@ -233,11 +237,11 @@ func (s *Shard) startRaft(ctx context.Context, cfg Config, number int, dir strin
 	if s.admittedAt, err = store.GetUint64(admittedAt); err != nil {
 		return err
 	}
-	stable := joiningStore{StableStore: store, admittedAt: s.admittedAt, raft: &votes.raft}
+	stable := joiningStore{StableStore: store, admittedAt: s.admittedAt, raft: &s.started}
 	if s.raft, err = raft.NewRaft(c, fsm{s, snapshots}, store, stable, snapshots, s.transport); err != nil {
 		return err
 	}
-	if votes.raft.Store(s.raft); cfg.isOwnerKnown {
+	if s.started.Store(s.raft); cfg.isOwnerKnown {
 		return nil
 	}
 	if err := checkVoter(cfg, s.raft.GetConfiguration().Configuration()); err != nil {
@@ -257,6 +261,7 @@ func (s *Shard) close() error {
 	ended := s.raft.Shutdown()
 	err := s.transport.Close() // otherwise the shutdown might wait for another voter
 	err = errors.Join(err, ended.Error())
+	s.behind.close()
 	s.closing.Lock()
 	defer s.closing.Unlock()
 	return errors.Join(err, s.state.Close(), s.wal.Close())

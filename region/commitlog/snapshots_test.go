@@ -28,7 +28,7 @@ import (
 type voters struct {
 	admittedAt uint64 // BootstrapPlan.Committed for voters that are admitted
 
-	t    *testing.T
+	t    testing.TB
 	ctx  context.Context //nolint:containedctx // ends when the test has taken so long that it would never end
 	dir  string
 	conv event.Conv
@@ -83,7 +83,7 @@ func (v voter) Transport(int, func() int64) Transport {
 // newVoters starts three voters and creates a room.
 func newVoters(t *testing.T) *voters { return newVotersWith(t, nil) }
 
-func newVotersWith(t *testing.T, change func(name string, cfg *Config)) *voters {
+func newVotersWith(t testing.TB, change func(name string, cfg *Config)) *voters {
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	v := &voters{t: t, ctx: ctx, change: change, dir: t.TempDir(), conv: event.NewRoom(), links: make(map[string]*raft.InmemTransport), logs: make(map[string]*Log)}
 	t.Cleanup(func() {

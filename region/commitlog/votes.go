@@ -19,7 +19,7 @@ import (
 // its demotion or removal. One that has received it keeps its ID, and is refused.
 type votingTransport struct {
 	Transport
-	raft atomic.Pointer[raft.Raft] // nil until it has started
+	raft *atomic.Pointer[raft.Raft] // nil until it has started
 }
 
 // otherVoters returns the other voters in this server's configuration, or none if this server has no vote there.
