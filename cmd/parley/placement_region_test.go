@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cmd/internal/admin"
-	"github.com/parley-chat/parley/cmd/internal/localnode"
+	"github.com/parley-chat/parley/cmd/internal/localnode/spread"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
@@ -133,8 +133,8 @@ func (r *placedRegion) awaitBalance(voters ...int) (shards admin.Voters) {
 		var err error
 		shards, err = adminAt(r.admin(voters[0])).Voters(r.t.Context(), admin.VotersChange{})
 		require.NoError(t, err)
-		require.NoError(t, localnode.CheckReplicas(shards, nodeNames(voters), placedReplicas))
-		require.NoError(t, localnode.CheckLeaders(shards, nodeNames(voters)))
+		require.NoError(t, spread.CheckReplicas(shards, nodeNames(voters), placedReplicas))
+		require.NoError(t, spread.CheckLeaders(shards, nodeNames(voters)))
 	}, 3*patience, 200*time.Millisecond)
 	return shards
 }

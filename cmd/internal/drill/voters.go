@@ -11,7 +11,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster"
 	"github.com/parley-chat/parley/cmd/internal/admin"
-	"github.com/parley-chat/parley/cmd/internal/localnode"
+	"github.com/parley-chat/parley/cmd/internal/localnode/spread"
 	"github.com/parley-chat/parley/region/retry"
 )
 
@@ -87,7 +87,7 @@ func (r *region) moveShards(ctx context.Context, change admin.VotersChange, vote
 		}
 	}
 	return r.awaitVoters(ctx, admin.VotersChange{}, func(shards admin.Voters) error {
-		return localnode.CheckReplicas(shards, names, len(r.nodes))
+		return spread.CheckReplicas(shards, names, len(r.nodes))
 	})
 }
 

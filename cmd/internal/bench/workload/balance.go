@@ -10,7 +10,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/cmd/internal/admin"
-	"github.com/parley-chat/parley/cmd/internal/localnode"
+	"github.com/parley-chat/parley/cmd/internal/localnode/spread"
 	"github.com/parley-chat/parley/region/retry"
 )
 
@@ -47,7 +47,7 @@ func waitForPlacement(ctx context.Context, node *admin.Client, voters []string, 
 	var last admin.Voters
 	for since := time.Now(); ; {
 		shards, err := node.Voters(ctx, admin.VotersChange{})
-		err = cmp.Or(err, localnode.CheckReplicas(shards, voters, cfg.Replicas), localnode.CheckLeaders(shards, voters))
+		err = cmp.Or(err, spread.CheckReplicas(shards, voters, cfg.Replicas), spread.CheckLeaders(shards, voters))
 		if err != nil || !reflect.DeepEqual(shards, last) {
 			last, since = shards, time.Now()
 		} else if time.Since(since) >= settleTime {

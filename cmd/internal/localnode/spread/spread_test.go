@@ -1,4 +1,4 @@
-package localnode_test
+package spread_test
 
 import (
 	"errors"
@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cluster"
-	"github.com/parley-chat/parley/cmd/internal/localnode"
+	"github.com/parley-chat/parley/cmd/internal/localnode/spread"
 	"github.com/parley-chat/parley/region/commitlog"
 )
 
@@ -32,7 +32,7 @@ func TestOnlyAnEvenSpreadIsBalanced(t *testing.T) {
 			shards = append(shards, shard)
 		}
 		voters := []string{"a", "b", "c", "d"}
-		err := errors.Join(localnode.CheckReplicas(shards, voters, 3), localnode.CheckLeaders(shards, voters))
+		err := errors.Join(spread.CheckReplicas(shards, voters, 3), spread.CheckLeaders(shards, voters))
 		if want == "" {
 			require.NoError(t, err, layout)
 		} else {
