@@ -11,6 +11,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/region/clock/clocktest"
+	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -71,6 +72,20 @@ func TestOnlyTheCopyOfAMoveIsPaced(t *testing.T) {
 		require.InDelta(t, time.Second/4, send(1, "d"), float64(2*paceSlack))
 		require.EqualValues(t, len(snapshot), c.copied.Load())
 	})
+}
+
+func TestShardKeepsItsVotesWhileItShrinks(t *testing.T) {
+	for letters, want := range map[string]bool{ // a capital letter votes
+		"ABCDE": true, "ABCDe": true, "ABCde": false, "ABCd": false, "ABC": false,
+		"aBCde": true, "aBCD": true, "aBC": false,
+	} {
+		var members []commitlog.Voter
+		for letter := range strings.SplitSeq(letters, "") {
+			name := strings.ToLower(letter)
+			members = append(members, commitlog.Voter{Name: name, Votes: letter != name})
+		}
+		require.Equal(t, want, isSurplus("a", members, 3), letters)
+	}
 }
 
 // tableOf returns a table without shards, whose voters have the letters as their names.

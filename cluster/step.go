@@ -78,10 +78,23 @@ func (s *service) step(ctx context.Context, local *commitlog.Shard, l *commitlog
 		return l.AddVoter(to)
 	case from == "" || move.GetStage() != logpb.ReplicaMove_REMOVE:
 		return nil
-	case to == "" && len(voters) <= int(table.GetReplicas()):
+	case to == "" && !isSurplus(from, voters, int(table.GetReplicas())):
 		return nil
 	}
 	return s.remove(ctx, local.Number(), local, l, from)
+}
+
+// isSurplus reports whether a shard has enough replicas without one of its members. One that is still rebuilding its
+// copy cannot stand in for one that votes.
+func isSurplus(name string, members []commitlog.Voter, replicas int) bool {
+	votes := slices.Contains(members, commitlog.Voter{Name: name, Votes: true})
+	others := 0
+	for _, m := range members {
+		if m.Name != name && (m.Votes || !votes) {
+			others++
+		}
+	}
+	return others >= replicas
 }
 
 // checkVersion returns an error unless a node is up and can read entries of a version.
