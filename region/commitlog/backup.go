@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -49,12 +50,26 @@ type Backup struct {
 // closes the copy.
 type CopyOf func(shard int) (content io.ReadCloser, size int64, err error)
 
+// maxCopyAttempts is how many copies of a shard may break off before a backup fails.
+const maxCopyAttempts = 3
+
+// brokenCopyError is a failure of a copy's source, not of the backup's storage.
+type brokenCopyError struct{ error }
+
+// Unwrap returns the failure.
+func (e brokenCopyError) Unwrap() error { return e.error }
+
 // PutBackup calls put for each file of a backup, with the file's size in bytes or -1 if that is unknown. BackupFile
 // comes last, after put has stored all other files. put must return an error unless it has stored the whole file.
+//
+// If a copy breaks off, as when its shard moves to another voter, PutBackup gets a new one and calls put again.
 func PutBackup(region string, shards int, copyOf CopyOf, put func(name string, content io.Reader, size int64) error) (Backup, error) {
 	b := Backup{Region: region, Taken: time.Now().UTC()}
 	for i := range shards {
 		size, err := putShard(i, copyOf, put)
+		for attempt := 1; attempt < maxCopyAttempts && errors.As(err, new(brokenCopyError)); attempt++ {
+			size, err = putShard(i, copyOf, put)
+		}
 		if err != nil {
 			return b, fmt.Errorf("shard %d: %w", i, err)
 		}
@@ -75,25 +90,31 @@ func putShard(shard int, copyOf CopyOf, put func(name string, content io.Reader,
 	}
 	defer func() { _ = content.Close() }() // it was only read
 	read := &countingReader{Reader: content}
-	if err := put(shardDir(shard), read, want); err != nil {
+	switch err := put(shardDir(shard), read, want); {
+	case err != nil && read.hasFailed.Load():
+		return 0, brokenCopyError{err}
+	case err != nil:
 		return 0, err
-	}
-	if want >= 0 && read.n != want {
-		return 0, fmt.Errorf("incomplete copy: got %d bytes, want %d", read.n, want)
+	case want >= 0 && read.n != want:
+		return 0, brokenCopyError{fmt.Errorf("incomplete copy: got %d bytes, want %d", read.n, want)}
 	}
 	return read.n, nil
 }
 
-// countingReader counts the bytes read.
+// countingReader counts the bytes read, and records a failure.
 type countingReader struct {
 	io.Reader
-	n int64
+	n         int64
+	hasFailed atomic.Bool // an HTTP client may still read after its request has failed
 }
 
 // Read implements io.Reader.
 func (c *countingReader) Read(p []byte) (int, error) {
 	n, err := c.Reader.Read(p)
 	c.n += int64(n)
+	if err != nil && !errors.Is(err, io.EOF) {
+		c.hasFailed.Store(true)
+	}
 	return n, err
 }
 
