@@ -13,6 +13,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
@@ -28,11 +30,36 @@ func (l *Leader) Copy() (*Copy, error) {
 	}
 	defer l.shard.release()
 	dir := filepath.Join(l.shard.dir, "snapshots", workPrefix+"copy-"+strconv.FormatInt(l.shard.copyCount.Add(1), 10)) // a start removes what a crash leaves
+	// The term is read first, so that the copy has an entry of it.
+	term := l.shard.appliedTerm()
 	a, err := l.shard.state.Archive(dir)
 	if err != nil {
 		return nil, fmt.Errorf("copy shard %d: %w", l.shard.number, err)
 	}
+	a.AddTerm(term)
 	return &Copy{a}, nil
+}
+
+// appliedTerm returns the term of the last entry in the state, or 0 if it is unknown. The shard must be acquired.
+func (s *Shard) appliedTerm() uint64 {
+	var entry raft.Log
+	if meta, err := s.state.Meta(); err == nil && s.store.GetLog(meta.GetApplied(), &entry) == nil {
+		return entry.Term
+	}
+	if marks, err := s.snapshots.List(); err == nil && len(marks) > 0 { // the log was truncated
+		return marks[0].Term
+	}
+	return 0
+}
+
+// backupTerm returns the term of the last entry of a shard in a backup, or 0 if the backup doesn't record it.
+func backupTerm(backup fs.FS, shard int) (uint64, error) {
+	f, err := backup.Open(shardDir(shard))
+	if err != nil {
+		return 0, err
+	}
+	defer func() { _ = f.Close() }() // it was only read
+	return state.ReadTerm(f)
 }
 
 // BackupFile is the name of the file that describes a backup. It is written last: a folder without it is not a

@@ -36,7 +36,7 @@ type candidate struct {
 	id       LogID // of the shard
 	shards   int
 	applied  uint64   // the state includes the entries up to this one, which are all committed
-	last     Position // of the last entry, committed or not; a backup has none
+	last     Position // of the last entry, committed or not; an old backup has no term
 	term     uint64   // Raft's current term
 }
 
@@ -160,6 +160,12 @@ func (cfg Config) findCandidates(backup fs.FS) (found [maxShards][]*candidate, e
 			}
 			if err := cfg.inspect(c, number); err != nil {
 				return found, fmt.Errorf("%s: %w: copy it again, or remove it to recover without it", dir, err)
+			}
+			if c.isBackup {
+				c.last.Index = c.applied
+				if c.last.Term, err = backupTerm(backup, number); err != nil {
+					return found, fmt.Errorf("read the backup: %w", err)
+				}
 			}
 			if c.id.FirstOrigin != "" { // otherwise the voter had not received any of the shard
 				found[number] = append(found[number], c)

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/hashicorp/raft"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -164,4 +165,42 @@ func TestRecoveryStartsAShardEmptyOnlyIfAllowed(t *testing.T) {
 	require.ErrorIs(t, Recover(t.Context(), s.cfg, nil, func() error { return errOther }), errOther)
 	require.NoError(t, Recover(t.Context(), s.cfg, nil, nil))
 	s.requireRecovered(t, 0, 3, 2, 3)
+}
+
+// A deposed leader may have a longer log than the backup, with entries that were never committed.
+func TestRecoveryPrefersABackupToADeposedLeader(t *testing.T) {
+	t.Parallel()
+	cfg := configWith(filepath.Join(t.TempDir(), "deposed"), nil)
+	cfg.setDefaults()
+	source, backup := t.TempDir(), filepath.Join(t.TempDir(), "backup")
+	l := open(t, source, 1)
+	conv := room(t, l)
+	require.NoError(t, l.Close())
+	require.NoError(t, os.CopyFS(cfg.Dir, os.DirFS(source)))
+	require.NoError(t, makeDir(filepath.Join(cfg.Dir, survivorsDir)))
+
+	log, err := cfg.openRaft(filepath.Join(cfg.Dir, shardDir(0)))
+	require.NoError(t, err)
+	last, err := log.LastIndex()
+	require.NoError(t, err)
+	var entry raft.Log
+	require.NoError(t, log.GetLog(last, &entry))
+	var uncommitted []*raft.Log
+	for i := range uint64(20) {
+		uncommitted = append(uncommitted, &raft.Log{Index: last + 1 + i, Term: entry.Term, Type: raft.LogNoop})
+	}
+	require.NoError(t, errors.Join(log.StoreLogs(uncommitted), log.Close()))
+
+	next := shardOf(t, open(t, source, 1), conv)
+	_, err = next.AppendSync(t.Context(), say(conv, "ann", "1", "in the next term"))
+	require.NoError(t, err)
+	_, err = WriteBackup(backup, "us-east", 1, func(int) (io.ReadCloser, int64, error) {
+		made, err := next.Copy()
+		require.NoError(t, err)
+		return made, made.Size, nil
+	})
+	require.NoError(t, err)
+	r, err := cfg.planRecovery(os.DirFS(backup))
+	require.NoError(t, err)
+	require.Equal(t, []string{filepath.Join(restoreFolder, shardDir(0))}, r.Sources)
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"sync"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -54,8 +55,7 @@ func (s *State) Archive(dir string) (*Archive, error) {
 		if info.IsDir() {
 			continue
 		}
-		head := append([]byte{byte(len(name))}, name...)                //nolint:gosec // Pebble's names are short
-		head = binary.BigEndian.AppendUint64(head, uint64(info.Size())) //nolint:gosec // a size
+		head := fileHead(name, info.Size())
 		a.parts = append(a.parts, part{head: head, name: name, size: info.Size()})
 		a.Size += int64(len(head)) + info.Size()
 	}
@@ -63,6 +63,32 @@ func (s *State) Archive(dir string) (*Archive, error) {
 		return nil, errors.Join(fmt.Errorf("list the state's checkpoint: %w", err), a.Close())
 	}
 	return a, nil
+}
+
+// fileHead returns what precedes the content of a file in an archive.
+func fileHead(name string, size int64) []byte {
+	head := append([]byte{byte(len(name))}, name...)         //nolint:gosec // the names are short
+	return binary.BigEndian.AppendUint64(head, uint64(size)) //nolint:gosec // a size
+}
+
+// termFile is the optional first file of an archive, with a Raft term in 8 bytes. Restore ignores it.
+const termFile = "term"
+
+// AddTerm records a Raft term in the archive, for ReadTerm. It must be called before the first Read.
+func (a *Archive) AddTerm(term uint64) {
+	file := binary.BigEndian.AppendUint64(fileHead(termFile, 8), term)
+	a.parts = slices.Insert(a.parts, 1, part{head: file})
+	a.Size += int64(len(file))
+}
+
+// ReadTerm returns the term that AddTerm has recorded in an archive, or 0 if there is none.
+func ReadTerm(archive io.Reader) (uint64, error) {
+	head := append([]byte{archiveVersion}, fileHead(termFile, 8)...)
+	start := make([]byte, len(head)+8)
+	if _, err := io.ReadFull(archive, start); err != nil || !bytes.HasPrefix(start, head) {
+		return 0, err
+	}
+	return binary.BigEndian.Uint64(start[len(head):]), nil
 }
 
 // Read implements io.Reader.
