@@ -38,6 +38,13 @@ func (c *Cluster) isRegionPlaced() bool {
 	return c.IsPlaced() || slices.ContainsFunc(c.cfg.Members.Nodes(), hasPlacedLog)
 }
 
+// awaitsFirstShard reports whether this node is a configured voter that is no founder and has no log. It checks the
+// disk, because the log may not be open yet.
+func (c *Cluster) awaitsFirstShard() bool {
+	return slices.Contains(c.cfg.Voters, c.cfg.Node) &&
+		!slices.Contains(Founders(c.cfg.Voters, c.cfg.Replicas), c.cfg.Node) && !commitlog.Exists(c.cfg.Log.Dir)
+}
+
 // shardBootstrap is a shard for which this voter has no log yet.
 type shardBootstrap struct {
 	markFile string        // a file that records that this voter took part in the bootstrap
@@ -47,7 +54,8 @@ type shardBootstrap struct {
 
 // Bootstrap implements commitlog.Peers. Voters without a log wait for each other. When all are ready, the first by
 // name bootstraps the log, and the others join it. A voter that has lost its log could vote twice in a term, so the
-// others must admit it again.
+// others must admit it again. The founders also wait for the other configured voters, to which the shards of an
+// existing log may have moved.
 func (p raftPeers) Bootstrap(ctx context.Context, shardNum int) (_ commitlog.BootstrapPlan, err error) {
 	if p.cluster.currentLog() != nil { // the shard is added to an open log, see addReplica
 		r, err := p.cluster.admit(ctx, shardNum, true, 0)
@@ -70,7 +78,7 @@ func (p raftPeers) Bootstrap(ctx context.Context, shardNum int) (_ commitlog.Boo
 		}
 	}()
 	for {
-		othersHaveLog, missing := p.poll(ctx, shardNum, voters, false)
+		othersHaveLog, missing := p.poll(ctx, shardNum, p.cluster.cfg.Voters, false)
 		reason := "all voters must be running to bootstrap the commit log"
 		if len(missing) > 0 {
 			reason += "; still waiting for " + strings.Join(missing, ", ")
@@ -186,8 +194,11 @@ func (s *service) Found(_ context.Context, q *clusterpb.FoundRequest) (*clusterp
 	s.cluster.mu.Lock()
 	f := s.cluster.bootstrapping[number]
 	s.cluster.mu.Unlock()
-	if f == nil || s.cluster.IsPlaced() {
-		return &clusterpb.FoundReply{}, nil // this node has not started to open the shard, or others have it
+	if s.cluster.IsPlaced() {
+		return &clusterpb.FoundReply{}, nil // others have the shard
+	}
+	if f == nil { // this node is no founder, or has not started to open the shard
+		return &clusterpb.FoundReply{Ready: !q.GetBegin() && s.cluster.awaitsFirstShard()}, nil
 	}
 	if q.GetBegin() {
 		if err := f.start(); err != nil {

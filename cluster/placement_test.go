@@ -418,6 +418,31 @@ func TestFounderOfAPlacedRegionDoesNotBootstrapAgain(t *testing.T) {
 	require.False(t, isReady(), "the shard has moved to others")
 }
 
+func TestFoundersWaitForVotersThatMayHaveTheShards(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	members := gossip.NewFixed(gossip.Node{Name: "a"})
+	founder := &Cluster{bootstrapping: make(map[int]*shardBootstrap), cfg: Config{
+		Node: "a", Voters: []string{"a", "b", "c", "d"}, Replicas: 3,
+		Members: members, Logger: slog.New(slog.DiscardHandler),
+	}}
+	founder.cfg.Log.Dir = t.TempDir()
+	_, err := raftPeers{founder}.Bootstrap(ctx, 0)
+	require.ErrorContains(t, err, "still waiting for b, c, d")
+
+	other := &Cluster{cfg: founder.cfg}
+	other.cfg.Node = "d"
+	isReady := func() bool {
+		reply, err := (&service{cluster: other}).Found(t.Context(), &clusterpb.FoundRequest{})
+		require.NoError(t, err)
+		return reply.GetReady()
+	}
+	require.True(t, isReady())
+	require.NoError(t, os.MkdirAll(filepath.Join(other.cfg.Log.Dir, "shard-0", "raft"), 0o750))
+	require.False(t, isReady(), "it has yet to open its log")
+}
+
 func TestOlderBinaryGetsNoShard(t *testing.T) {
 	c := &Cluster{cfg: Config{Members: gossip.NewFixed(
 		gossip.Node{Name: "new", MaxEntryVersion: state.VersionPlacement},
