@@ -32,7 +32,9 @@ type world struct {
 }
 
 // elsewhere moves the regions away from those that somebody may have on this machine.
-var elsewhere = strings.NewReplacer("= 1\n", "= 101\n", "= 2\n", "= 102\n", "= 3\n", "= 103\n", `= 4\n`, `= 104\n`, "127.1.", "127.101.")
+var elsewhere = strings.NewReplacer(
+	"= 1\n", "= 101\n", "= 2\n", "= 102\n", "= 3\n", "= 103\n", "= 4\n", "= 104\n", "127.1.", "127.101.",
+)
 
 func newWorld(t *testing.T) *world {
 	t.Helper()
@@ -59,14 +61,22 @@ func (w *world) shell(commands string) {
 	require.NoError(w.t, err, "%s\n%s", commands, out)
 }
 
-// follow runs the commands that stand first behind a text of the manual.
+// follow performs the step of the manual that has a text: it runs its commands, and saves its lists of regions.
 func (w *world) follow(text string) {
 	w.t.Helper()
-	block := regexp.MustCompile("(?s)```sh\n(.*?)```")
+	block := regexp.MustCompile("(?s)```(sh|hcl)\n(.*?)```")
 	_, behind, found := strings.Cut(w.manual, text)
 	require.True(w.t, found, "the manual has no %q", text)
 	start := time.Now()
-	w.shell(`cd "$0"` + "\n" + block.FindStringSubmatch(w.manual)[1] + block.FindStringSubmatch(behind)[1])
+	step := regexp.MustCompile(`\n\d+\. `).Split(behind, 2)[0]
+	commands := []string{`cd "$0"`, block.FindStringSubmatch(w.manual)[2]}
+	for _, b := range block.FindAllStringSubmatch(step, -1) {
+		if b[1] == "hcl" {
+			b[2] = "cat >world.auto.tfvars <<'END'\n" + b[2] + "\nEND"
+		}
+		commands = append(commands, b[2])
+	}
+	w.shell(strings.Join(commands, "\n"))
 	w.t.Logf("%s %v", text, time.Since(start).Round(time.Millisecond))
 }
 
