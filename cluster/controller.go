@@ -173,7 +173,8 @@ func (p *controller) plan(ctx context.Context, before *logpb.Placement) error {
 	for number, leader := range placement.Leaders(table, observed) {
 		table.GetShards()[number].Leader = leader
 	}
-	if p.chooseMove(ctx, table, observed); table.GetMove() != nil {
+	blocked := p.chooseMove(ctx, table, observed)
+	if table.GetMove() != nil {
 		table.Move.Start = c.Time().UnixMilli()
 		if table.GetMove().GetTo() == "" {
 			table.Move.Stage = logpb.ReplicaMove_REMOVE
@@ -184,25 +185,34 @@ func (p *controller) plan(ctx context.Context, before *logpb.Placement) error {
 	}
 	if move := table.GetMove(); move != nil {
 		p.logger(move).Info("moving a replica")
-	} else if len(observed.Stalled) == 0 {
+	} else if len(observed.Stalled) == 0 && blocked == nil {
 		p.surveyedAt, p.surveyedRevision, p.surveyedNodes = time.Now(), table.GetRevision(), nodes
 	}
-	return nil
+	return blocked
 }
 
-// chooseMove sets the table's next move, if there is one. Gossip does not say who is low on disk, so it asks the
-// target, and plans again if that is unfit. A target that does not answer fails its move instead.
-func (p *controller) chooseMove(ctx context.Context, table *logpb.Placement, observed placement.Observed) {
+// chooseMove sets the table's next move, if there is one. Gossip does not say who has space for a shard, so it asks the
+// target, and plans again if that is unfit. A target that does not answer fails its move instead. chooseMove returns an
+// error if there is no move only because of an unfit target.
+func (p *controller) chooseMove(ctx context.Context, table *logpb.Placement, observed placement.Observed) error {
 	ctx, cancel := context.WithTimeout(ctx, p.cluster.cfg.Log.ElectionTime())
 	defer cancel()
+	var blocked error
 	for {
-		if table.Move = placement.Next(table, observed); table.GetMove().GetTo() == "" {
-			return
+		if table.Move = placement.Next(table, observed); table.GetMove() == nil {
+			return blocked
 		}
-		if _, err := p.askTarget(ctx, table); !errors.Is(err, errTargetUnfit) {
-			return
+		number, to := int(table.GetMove().GetShard()), table.GetMove().GetTo()
+		if to == "" {
+			return nil
 		}
-		observed.Voters[table.GetMove().GetTo()] = placement.LowDisk
+		source, _ := p.cluster.askLeaderForVoters(ctx, number, false) // without a leader, the move fails anyway
+		bytes := source.GetBytes()
+		if _, err := p.askTarget(ctx, table, &bytes); !errors.Is(err, errTargetUnfit) {
+			return nil
+		}
+		blocked = fmt.Errorf("shard %d (%d MiB) cannot move to %s: %w", number, bytes>>20, to, errTargetUnfit)
+		observed.Voters[to] = placement.LowDisk
 	}
 }
 

@@ -123,7 +123,7 @@ func (p *controller) advance(ctx context.Context, table *logpb.Placement) (_ mov
 	}
 	if to != "" {
 		// Even after the target has its vote, it must be well for the old voter to go.
-		progress, err := p.askTarget(ctx, table)
+		progress, err := p.askTarget(ctx, table, nil)
 		if err == nil && memberOf(members, to) == nil {
 			if members, err = p.step(ctx, table, number); err != nil && !isLeaderLost(err) {
 				err = fmt.Errorf("%w: %w", errTarget, err)
@@ -143,13 +143,17 @@ func (p *controller) advance(ctx context.Context, table *logpb.Placement) (_ mov
 	return progress, err == nil && memberOf(members, move.GetFrom()) == nil, err
 }
 
-// askTarget returns the progress of a move's target.
-func (p *controller) askTarget(ctx context.Context, table *logpb.Placement) (moveProgress, error) {
+// askTarget returns the progress of a move's target. Unless bytes is nil, it needs space for a shard of that size.
+func (p *controller) askTarget(ctx context.Context, table *logpb.Placement, bytes *uint64) (moveProgress, error) {
 	client, err := p.cluster.client(table.GetMove().GetTo())
 	if err != nil {
 		return moveProgress{}, fmt.Errorf("%w: %w", errTarget, err)
 	}
-	request := &clusterpb.ProgressRequest{Shard: table.GetMove().GetShard(), Revision: table.GetRevision()}
+	request := &clusterpb.ProgressRequest{
+		Shard:    table.GetMove().GetShard(),
+		Revision: table.GetRevision(),
+		Bytes:    bytes,
+	}
 	r, err := client.Progress(ctx, request)
 	switch {
 	case err != nil:

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net"
@@ -12,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cluster/gossip"
@@ -383,10 +385,38 @@ func TestPlacementPlansNoMoveToAVoterThatIsLowOnDisk(t *testing.T) {
 	var observed placement.Observed
 	r.await("a move to c, although b is first by name", func() bool {
 		observed.Voters = map[string]placement.Health{"a": placement.Up, "b": placement.Up, "c": placement.Up}
-		(&controller{cluster: r.all["a"]}).chooseMove(r.ctx, table, observed)
-		return table.GetMove().GetTo() == "c"
+		err := (&controller{cluster: r.all["a"]}).chooseMove(r.ctx, table, observed)
+		return err == nil && table.GetMove().GetTo() == "c"
 	})
 	require.Equal(t, placement.LowDisk, observed.Voters["b"])
+}
+
+func TestPlacementPlansNoMoveThatDoesNotFit(t *testing.T) {
+	slowtest.Mark(t, "check-placement")
+	t.Parallel()
+	const reserve = 1 << 30
+	drive := &fakeDisk{FS: vfs.Default}
+	drive.free.Store(2*reserve + 1) // not low, but too small for any shard
+	r := newPlacedNodes(t, "a", "b", "c")
+	r.change = func(name string, cfg *commitlog.Config) {
+		if name == "d" {
+			cfg.FS, cfg.ReserveBytes = drive, reserve
+		}
+	}
+	r.bootstrap()
+	r.start("d") // has no log yet
+	r.await("the table", r.all["a"].IsPlaced)
+	table := tableOf("ad")
+	table.Shards = []*logpb.PlacedShard{{Voters: []string{"a"}}}
+	choose := func() error {
+		observed := placement.Observed{Voters: map[string]placement.Health{"a": placement.Up, "d": placement.Up}}
+		return (&controller{cluster: r.all["a"]}).chooseMove(r.ctx, table, observed)
+	}
+	r.await("the shard not to fit", func() bool { return errors.Is(choose(), errTargetUnfit) })
+	require.Nil(t, table.GetMove())
+	drive.free.Store(3 * reserve)
+	require.NoError(t, choose())
+	require.Equal(t, "d", table.GetMove().GetTo())
 }
 
 func TestPlacementKeepsADamagedShardWhileItHasNoMajority(t *testing.T) {

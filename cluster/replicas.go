@@ -190,5 +190,12 @@ func (s *service) Progress(ctx context.Context, q *clusterpb.ProgressRequest) (*
 		p = c.progressOf(local)
 	}
 	p.IsUnfit = c.CheckHealth() != nil || slices.ContainsFunc(c.LocalShards(), (*commitlog.Shard).IsDiskLow)
+	if q.Bytes != nil && !p.GetIsUnfit() {
+		hasSpace, err := c.cfg.Log.HasSpaceFor(q.GetBytes())
+		if err != nil {
+			return nil, toStatus(err)
+		}
+		p.IsUnfit = !hasSpace
+	}
 	return p, nil
 }

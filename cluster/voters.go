@@ -248,6 +248,7 @@ func (s *service) describe(local *commitlog.Shard, l *commitlog.Leader, committe
 		Possible: format.Possible,
 		Placed:   s.cluster.IsPlaced(),
 		Copied:   s.cluster.copied.Load(),
+		Bytes:    local.StateBytes(),
 	}
 	for _, v := range voters {
 		r.Voters = append(r.Voters, &clusterpb.Voter{Node: v.Name, Votes: v.Votes})

@@ -1,11 +1,13 @@
 package commitlog
 
 import (
+	"log/slog"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/region/internal/disk"
 )
 
 const (
@@ -33,6 +35,28 @@ func (s *Shard) IsDiskLow() bool { return s.disk.IsLow() }
 
 // DiskSpace returns the free space of this voter's disk and the reserve, in bytes.
 func (s *Shard) DiskSpace() (free, reserve uint64) { return s.disk.Space() }
+
+// StateBytes returns the size of the shard's state on this voter's disk, or 0 if the shard is closed.
+func (s *Shard) StateBytes() uint64 {
+	if !s.acquire() {
+		return 0
+	}
+	defer s.release()
+	return s.state.Bytes()
+}
+
+// HasSpaceFor reports whether the log's disk can receive a shard whose state has a size. While a snapshot is restored,
+// it is on disk three times: as received, unpacked and sorted. The search index needs twice the reserve to stay free.
+func (cfg Config) HasSpaceFor(stateBytes uint64) (bool, error) {
+	d, err := disk.Watch(disk.Config{
+		Dir: cfg.Dir, FS: cfg.FS, Reserve: cfg.ReserveBytes, Logger: slog.New(slog.DiscardHandler),
+	})
+	if err != nil {
+		return false, err
+	}
+	free, reserve := d.Space()
+	return free >= 3*stateBytes+2*reserve, d.Close()
+}
 
 // SetOnlyCandidate records whether this voter leads despite a low disk because no other voter can lead. If so, the
 // shard refuses new messages and leaves the space to other commands.

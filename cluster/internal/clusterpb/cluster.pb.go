@@ -1089,6 +1089,7 @@ type VotersReply struct {
 	Possible      uint32                 `protobuf:"varint,4,opt,name=possible,proto3" json:"possible,omitempty"`        // highest version that all voters can read
 	Copied        uint64                 `protobuf:"varint,5,opt,name=copied,proto3" json:"copied,omitempty"`            // bytes of the snapshot that the leader has sent to the target of a move
 	Placed        bool                   `protobuf:"varint,6,opt,name=placed,proto3" json:"placed,omitempty"`            // the leader knows a placement table
+	Bytes         uint64                 `protobuf:"varint,7,opt,name=bytes,proto3" json:"bytes,omitempty"`              // size of the shard's state on the leader's disk
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1163,6 +1164,13 @@ func (x *VotersReply) GetPlaced() bool {
 		return x.Placed
 	}
 	return false
+}
+
+func (x *VotersReply) GetBytes() uint64 {
+	if x != nil {
+		return x.Bytes
+	}
+	return 0
 }
 
 type Voter struct {
@@ -1545,6 +1553,7 @@ type ProgressRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Shard         uint32                 `protobuf:"varint,1,opt,name=shard,proto3" json:"shard,omitempty"`
 	Revision      uint64                 `protobuf:"varint,2,opt,name=revision,proto3" json:"revision,omitempty"` // of the table with the move
+	Bytes         *uint64                `protobuf:"varint,3,opt,name=bytes,proto3,oneof" json:"bytes,omitempty"` // before the move starts: the size of the shard's state, which must fit
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1589,6 +1598,13 @@ func (x *ProgressRequest) GetShard() uint32 {
 func (x *ProgressRequest) GetRevision() uint64 {
 	if x != nil {
 		return x.Revision
+	}
+	return 0
+}
+
+func (x *ProgressRequest) GetBytes() uint64 {
+	if x != nil && x.Bytes != nil {
+		return *x.Bytes
 	}
 	return 0
 }
@@ -1745,14 +1761,15 @@ const file_cluster_internal_clusterpb_cluster_proto_rawDesc = "" +
 	"\x03add\x18\x02 \x01(\tR\x03add\x12\x16\n" +
 	"\x06remove\x18\x03 \x01(\tR\x06remove\x12\x18\n" +
 	"\aupgrade\x18\x04 \x01(\bR\aupgrade\x12\x1c\n" +
-	"\tcommitted\x18\x05 \x01(\bR\tcommitted\"\xba\x01\n" +
+	"\tcommitted\x18\x05 \x01(\bR\tcommitted\"\xd0\x01\n" +
 	"\vVotersReply\x12\x16\n" +
 	"\x06leader\x18\x01 \x01(\tR\x06leader\x120\n" +
 	"\x06voters\x18\x02 \x03(\v2\x18.parley.cluster.v1.VoterR\x06voters\x12\x15\n" +
 	"\x06in_use\x18\x03 \x01(\rR\x05inUse\x12\x1a\n" +
 	"\bpossible\x18\x04 \x01(\rR\bpossible\x12\x16\n" +
 	"\x06copied\x18\x05 \x01(\x04R\x06copied\x12\x16\n" +
-	"\x06placed\x18\x06 \x01(\bR\x06placed\"1\n" +
+	"\x06placed\x18\x06 \x01(\bR\x06placed\x12\x14\n" +
+	"\x05bytes\x18\a \x01(\x04R\x05bytes\"1\n" +
 	"\x05Voter\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
 	"\x05votes\x18\x02 \x01(\bR\x05votes\"#\n" +
@@ -1772,10 +1789,12 @@ const file_cluster_internal_clusterpb_cluster_proto_rawDesc = "" +
 	"\x0fbootstrapped_at\x18\x02 \x01(\x03R\x0ebootstrappedAt\"?\n" +
 	"\vStepRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1a\n" +
-	"\brevision\x18\x02 \x01(\x04R\brevision\"C\n" +
+	"\brevision\x18\x02 \x01(\x04R\brevision\"h\n" +
 	"\x0fProgressRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1a\n" +
-	"\brevision\x18\x02 \x01(\x04R\brevision\"y\n" +
+	"\brevision\x18\x02 \x01(\x04R\brevision\x12\x19\n" +
+	"\x05bytes\x18\x03 \x01(\x04H\x00R\x05bytes\x88\x01\x01B\b\n" +
+	"\x06_bytes\"y\n" +
 	"\rProgressReply\x12\x18\n" +
 	"\aapplied\x18\x01 \x01(\x04R\aapplied\x12\x19\n" +
 	"\bhas_copy\x18\x02 \x01(\bR\ahasCopy\x12\x18\n" +
@@ -1899,6 +1918,7 @@ func file_cluster_internal_clusterpb_cluster_proto_init() {
 	if File_cluster_internal_clusterpb_cluster_proto != nil {
 		return
 	}
+	file_cluster_internal_clusterpb_cluster_proto_msgTypes[25].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

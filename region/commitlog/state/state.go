@@ -155,6 +155,9 @@ func (s *State) Flush() error {
 // Close flushes and closes the state. No reader may be active.
 func (s *State) Close() error { return errors.Join(s.Flush(), s.db.Close()) }
 
+// Bytes returns the size of the state's tables on disk.
+func (s *State) Bytes() uint64 { return s.db.Metrics().Table.Local.LiveSize }
+
 // Checkpoint writes a copy of the current state into the new folder dir.
 func (s *State) Checkpoint(dir string) error {
 	if err := s.Flush(); err != nil {
