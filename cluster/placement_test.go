@@ -350,6 +350,8 @@ func TestPlacementBeginsAgainAfterARecovery(t *testing.T) {
 	for _, name := range []string{"a", "b", "c"} {
 		r.crash(name)
 	}
+	require.ErrorContains(t, commitlog.Recover(r.ctx, cfg, nil, nil), "no data from b, c")
+	cfg.LostVoters = []string{"b", "c"}
 	require.NoError(t, commitlog.Recover(r.ctx, cfg, nil, nil))
 	r.start("a")
 	r.start("b", "c") // with their old logs and tables

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,9 +18,6 @@ import (
 	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
 )
-
-// tableFile is a file in the log's directory with the last placement table that this node knew.
-const tableFile = "placement"
 
 // Placement returns the last placement table that this node knows, or nil if the region is not placed. The caller must
 // not change it.
@@ -146,9 +142,9 @@ func (c *Cluster) learnTable(table *logpb.Placement, bootstrappedAt int64) error
 	return nil
 }
 
-// saveTable replaces tableFile, or removes it if table is nil. After a crash, the file may have an earlier table.
+// saveTable replaces the saved table, or removes it if table is nil. After a crash, it may be an earlier one.
 func saveTable(dir string, table *logpb.Placement) error {
-	name := filepath.Join(dir, tableFile)
+	name := filepath.Join(dir, commitlog.PlacementFile)
 	if table == nil {
 		return os.RemoveAll(name)
 	}
@@ -170,20 +166,13 @@ func saveTable(dir string, table *logpb.Placement) error {
 	return os.Rename(f.Name(), name)
 }
 
-// loadTable reads tableFile, if there is one. Other nodes have the table too, so a damaged file is only logged.
+// loadTable reads the saved table, if there is one. Other nodes have the table too, so a damaged file is only logged.
 func (c *Cluster) loadTable() {
-	table := &logpb.Placement{}
-	data, err := os.ReadFile(filepath.Join(c.cfg.Log.Dir, tableFile))
-	if err == nil {
-		err = table.UnmarshalVT(data)
-	}
-	if err == nil {
-		err = table.Check(len(table.GetShards()))
-	}
-	if err == nil {
-		c.table.Store(table)
-	} else if !errors.Is(err, fs.ErrNotExist) {
+	table, err := commitlog.ReadPlacement(c.cfg.Log.Dir)
+	if err != nil {
 		c.cfg.Logger.Warn("cannot read the saved placement table: asking other nodes", "err", err)
+	} else if table != nil {
+		c.table.Store(table)
 	}
 }
 

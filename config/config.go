@@ -176,6 +176,8 @@ type Recover struct {
 	Backup string `yaml:"backup"` // a folder, or s3://bucket/prefix; "" for the data of the node
 	// AllowEmptyShards starts shards empty if neither a surviving voter nor the backup has them.
 	AllowEmptyShards bool `yaml:"allow_empty_shards"`
+	// LostVoters are the voters of a region with log.replicas whose data is gone.
+	LostVoters []string `yaml:"lost_voters"`
 }
 
 // Files has the settings for the files that users send.

@@ -63,7 +63,7 @@ peer:   { listen: ":7946", advertise: "10.0.0.1:7946", tls: { ca_file: ca.pem, c
 gossip: { listen: ":7947", advertise: "10.0.0.1:7947", join: ["10.0.0.2:7947"], key_file: gossip.key }
 log:    { voters: [us-east-1, us-east-2, us-east-3], shards: 8, replicas: 3, replace_after: 1h, election_timeout: 2s, keep: 336h, purge_within: 72h, finalize_after: 1h, format: json, level: warn }
 store:  { url: "postgres://parley@db.example.net/parley", unflushed_bytes: 5000000 }
-recover: { node: us-east-2, backup: old, allow_empty_shards: true }
+recover: { node: us-east-2, backup: old, allow_empty_shards: true, lost_voters: [us-east-3] }
 files: { to: files, file_bytes: 1000, user_bytes: 3000000, types: ["image/*", application/pdf], copy_bytes: 2000000, cdn_url: "https://files.example.net" }
 backup: { to: "s3://backups/us-east", every: 6h, keep: 48h, endpoint: "https://s3.example.net", credentials_file: s3 }
 export: [ { name: data, url: "kafkas://parley@a.example.net:9093,b.example.net:9093", topic: chat, secret_file: kafka, ca_file: kafka.pem } ]
@@ -109,8 +109,10 @@ func TestEveryKey(t *testing.T) {
 			SMTP:    SMTP{URL: "smtps://parley@mail.example.net", SecretFile: at("mail"), From: "chat@example.net", After: time.Hour},
 			Webhook: Webhook{URL: "https://example.net/notify", SecretFile: at("hook")},
 		},
-		Recover: Recover{Node: "us-east-2", Backup: at("old"), AllowEmptyShards: true},
-		Links:   map[string][]string{"eu-west": {"203.0.113.7:7946"}, "ap-south": {"198.51.100.9:7946", "[2001:db8::9]:7946"}},
+		Recover: Recover{
+			Node: "us-east-2", Backup: at("old"), AllowEmptyShards: true, LostVoters: []string{"us-east-3"},
+		},
+		Links: map[string][]string{"eu-west": {"203.0.113.7:7946"}, "ap-south": {"198.51.100.9:7946", "[2001:db8::9]:7946"}},
 		Auth: Auth{Keys: []Key{{ID: "k1", Alg: "HS256", SecretFile: "/secret"}}, Leeway: time.Minute, OIDC: OIDC{
 			Issuer: "https://accounts.example.net", ClientID: "parley", SecretFile: at("client"), Scopes: []string{"email"}, UserClaim: "email", Audiences: []string{"chat"}, SessionLife: 24 * time.Hour,
 			SubjectClaim: "oid", RequireVerifiedEmail: true, Domains: []string{"example.net"}, Groups: []string{"staff"}, GroupsClaim: "roles",

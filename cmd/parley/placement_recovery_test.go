@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -49,7 +50,12 @@ func TestPlacementRecoversFromSurvivorsAndFromABackup(t *testing.T) {
 	first, second := survivors[0], survivors[1]
 	copied := filepath.Join(r.dataDir(first), "survivors", placedName(second))
 	require.NoError(t, os.CopyFS(copied, os.DirFS(r.dataDir(second))))
-	refusal, err := run(t, build(t), "serve", "--config", r.config(first), "--recover").CombinedOutput()
+	refusal, err := run(t, build(t), "serve", "--config", r.config(first), "--recover",
+		"--backup", manual).CombinedOutput()
+	require.Error(t, err)
+	require.Contains(t, string(refusal), "no data from "+strings.Join(nodeNames(lost), ", "))
+	refusal, err = run(t, build(t), "serve", "--config", r.config(first), "--recover",
+		"--lost-voters", strings.Join(nodeNames(lost), ",")).CombinedOutput()
 	require.Error(t, err)
 	require.Contains(t, string(refusal), "no copy of shards [0")
 
@@ -60,7 +66,7 @@ func TestPlacementRecoversFromSurvivorsAndFromABackup(t *testing.T) {
 			want[n] = append(want[n], "after the backup")
 		}
 	}
-	r.recover(first, manual, all)
+	r.recover(first, manual, all, lost)
 	r.requireMessages(c, want)
 	require.NoDirExists(t, filepath.Dir(copied))
 	void, err := filepath.Glob(filepath.Join(r.dataDir(second), "void-*"))
@@ -80,7 +86,7 @@ func TestPlacementRecoversFromSurvivorsAndFromABackup(t *testing.T) {
 	})
 	r.stop(all...)
 	r.erase(all...)
-	r.recover(4, scheduled, all)
+	r.recover(4, scheduled, all, nil)
 	r.requireMessages(c, want)
 }
 
@@ -120,10 +126,11 @@ func (r *placedRegion) addSettings(line string, nodes ...int) {
 }
 
 // recover recovers the region on one node, starts the other voters, and waits until the shards are spread again.
-func (r *placedRegion) recover(node int, backup string, voters []int) {
+func (r *placedRegion) recover(node int, backup string, voters, lost []int) {
 	r.t.Helper()
 	r.configure(build(r.t), voters, placedReplicas)
-	r.addSettings(fmt.Sprintf("recover: { node: %s, backup: %s }", placedName(node), backup), node)
+	r.addSettings(fmt.Sprintf("recover: { node: %s, backup: %s, lost_voters: [%s] }",
+		placedName(node), backup, strings.Join(nodeNames(lost), ", ")), node)
 	r.start(node)
 	r.start(slices.DeleteFunc(slices.Clone(voters), func(i int) bool { return i == node })...)
 	r.awaitBalance(voters...)

@@ -37,6 +37,9 @@ The node logs to standard error. On Ctrl-C or SIGTERM, it sends its clients to o
 			if opts.Recovery.AllowEmptyShards && !opts.Recovery.Requested {
 				return usagef("--allow-empty-shards requires --recover")
 			}
+			if len(opts.Recovery.LostVoters) > 0 && !opts.Recovery.Requested {
+				return usagef("--lost-voters requires --recover")
+			}
 			opts.Load = func() (*config.Config, error) { return config.Load(file, os.Environ()) }
 			opts.Stdout, opts.Stderr = cmd.OutOrStdout(), cmd.ErrOrStderr()
 			if clockSteps {
@@ -62,6 +65,8 @@ The node logs to standard error. On Ctrl-C or SIGTERM, it sends its clients to o
 		"with --recover: restore the backup at `ADDRESS` (a directory or s3://bucket/prefix), or the latest one there")
 	f.BoolVar(&opts.Recovery.AllowEmptyShards, "allow-empty-shards", false,
 		"with --recover: start a shard empty if no surviving voter has it and there is no backup")
+	f.StringSliceVar(&opts.Recovery.LostVoters, "lost-voters", nil,
+		"with --recover and log.replicas: the `NODES` whose data is gone, separated by commas")
 	f.BoolVar(&clockSteps, "clock-steps", false, "step the node's clock by each duration on standard input, for drills")
 	requireFlags(c, "config")
 	if err := f.MarkHidden("clock-steps"); err != nil {

@@ -75,6 +75,8 @@ type Config struct {
 	MaxOpenFiles int
 	// AllowEmptyShards lets Recover start shards empty if it finds no copy of them.
 	AllowEmptyShards bool
+	// LostVoters are the voters of a placed region without whose data Recover may continue.
+	LostVoters []string
 	// SharedVersion returns the highest version of entries that all voters can read; nil means the version of this
 	// program.
 	SharedVersion func() uint32

@@ -44,6 +44,15 @@ func checkOwner(cfg Config) (known bool, err error) {
 	return true, nil
 }
 
+// ownerOf returns the node to which the log in a directory belongs, or "" if that is unknown.
+func ownerOf(dir string) string {
+	data, _ := os.ReadFile(filepath.Join(dir, ownerFile)) //nolint:gosec // the configuration names the directory
+	if fields := strings.Fields(string(data)); len(fields) > 1 {
+		return fields[1]
+	}
+	return ""
+}
+
 func writeOwner(cfg Config, isSparse bool) error {
 	owner := cfg.Region + " " + cfg.Node
 	if isSparse {

@@ -136,6 +136,9 @@ func (cfg Config) findCandidates(backup fs.FS) (found [maxShards][]*candidate, e
 		return found, err
 	}
 	logs = slices.Insert(logs, 0, ".")
+	if err := cfg.checkOmitted(logs); err != nil {
+		return found, err
+	}
 	if backup != nil {
 		if _, err := restoreAll(cfg, backup); err != nil {
 			return found, fmt.Errorf("restore the backup: %w", err)

@@ -204,3 +204,28 @@ func TestRecoveryPrefersABackupToADeposedLeader(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, []string{filepath.Join(restoreFolder, shardDir(0))}, r.Sources)
 }
+
+func TestRecoveryNamesOmittedVoters(t *testing.T) {
+	t.Parallel()
+	cfg := Config{Region: "us-east", Node: "a", Dir: t.TempDir()}
+	survivor := Config{Region: "us-east", Node: "b", Dir: filepath.Join(cfg.Dir, survivorsDir, "disk")}
+	for revision, log := range []Config{cfg, survivor} { // only the survivor knows that the shard has moved to d
+		table := &logpb.Placement{
+			Revision: uint64(revision), Replicas: 3,
+			Voters: []*logpb.PoolVoter{{Name: "a"}, {Name: "b"}, {Name: "c"}, {Name: "d"}, {Name: "e"}},
+			Shards: []*logpb.PlacedShard{{Voters: []string{"a", "b", "c", "d"}[revision : revision+3]}},
+		}
+		data, err := table.MarshalVT()
+		require.NoError(t, err)
+		require.NoError(t, makeDir(filepath.Join(log.Dir, shardDir(0), "raft")))
+		require.NoError(t, errors.Join(writeOwner(log, true), writeFile(filepath.Join(log.Dir, PlacementFile), data)))
+	}
+	backup := os.DirFS(t.TempDir())
+	var omitted *OmittedVotersError
+	require.ErrorAs(t, Recover(t.Context(), cfg, backup, nil), &omitted)
+	require.Equal(t, []string{"c", "d"}, omitted.Voters)
+	cfg.LostVoters = []string{"c"}
+	require.ErrorContains(t, Recover(t.Context(), cfg, backup, nil), "no data from d,")
+	cfg.LostVoters = []string{"c", "d"}
+	require.ErrorContains(t, Recover(t.Context(), cfg, backup, nil), "not a backup", "it gets to the next step")
+}

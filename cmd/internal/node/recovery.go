@@ -23,6 +23,8 @@ type Recovery struct {
 	Backup    string // the address of a backup, or of a directory with backups; "" for the node's own data
 	// AllowEmptyShards starts shards empty if neither a surviving voter nor the backup has them.
 	AllowEmptyShards bool
+	// LostVoters are the voters of a placed region whose data is gone.
+	LostVoters []string
 }
 
 // recovery is the Recovery that a start performs.
@@ -53,7 +55,12 @@ func planRecovery(flags Recovery, c *config.Config, log *slog.Logger) (recovery,
 		log.Info("recover.node: this node has already recovered the region: remove the setting")
 		return r, err
 	}
-	configured := Recovery{Requested: true, Backup: c.Recover.Backup, AllowEmptyShards: c.Recover.AllowEmptyShards}
+	configured := Recovery{
+		Requested:        true,
+		Backup:           c.Recover.Backup,
+		AllowEmptyShards: c.Recover.AllowEmptyShards,
+		LostVoters:       c.Recover.LostVoters,
+	}
 	return recovery{configured, doneFile}, nil
 }
 
@@ -67,8 +74,10 @@ func recoveryPart(n *Node) part {
 
 func (n *Node) recoverRegion(ctx context.Context) error {
 	r, setting, backupSetting, emptySetting := n.recovery, "--recover", "--backup", "--allow-empty-shards"
+	lostSetting := "--lost-voters"
 	if r.doneFile != "" {
 		setting, backupSetting, emptySetting = "recover.node", "recover.backup", "recover.allow_empty_shards"
+		lostSetting = "recover.lost_voters"
 	}
 	other, err := n.searchOtherNode(ctx)
 	if err != nil {
@@ -95,8 +104,11 @@ func (n *Node) recoverRegion(ctx context.Context) error {
 		return nil
 	}
 	cfg := n.commitLog
-	cfg.Node, cfg.AllowEmptyShards = n.cfg.Node, r.AllowEmptyShards
+	cfg.Node, cfg.AllowEmptyShards, cfg.LostVoters = n.cfg.Node, r.AllowEmptyShards, r.LostVoters
 	err = commitlog.Recover(ctx, cfg, content, confirm)
+	if errors.As(err, new(*commitlog.OmittedVotersError)) {
+		err = fmt.Errorf("%w. List those whose data is gone in %s", err, lostSetting)
+	}
 	if errors.As(err, new(*commitlog.MissingShardsError)) {
 		err = fmt.Errorf("%w. If no voter has them, use %s or, without a backup, %s", err, backupSetting, emptySetting)
 	}
