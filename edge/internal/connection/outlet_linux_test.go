@@ -27,12 +27,11 @@ type writeSetup struct {
 	stalledTimeout     time.Duration
 }
 
-// forEachWriteSetup runs a test with each kind of connection.
+// forEachWriteSetup runs a test with and without TLS.
 func forEachWriteSetup(t *testing.T, test func(*testing.T, writeSetup)) {
 	for name, setup := range map[string]writeSetup{
-		"plain":      {stalledTimeout: time.Minute},
-		"TLS":        {stalledTimeout: time.Minute, hasTLS: true},
-		"compressed": {stalledTimeout: time.Minute, compresses: true},
+		"plain": {stalledTimeout: time.Minute},
+		"TLS":   {stalledTimeout: time.Minute, hasTLS: true},
 	} {
 		t.Run(name, func(t *testing.T) { test(t, setup) })
 	}
@@ -102,7 +101,7 @@ func expectMessages(t *testing.T, client *websocket.Conn, want []*sendqueue.Mess
 // What follows a partial write, be it a ping or a message of any length, arrives intact and in order.
 func TestPartialWriteIsCompleted(t *testing.T) {
 	t.Parallel()
-	forEachWriteSetup(t, func(t *testing.T, setup writeSetup) {
+	test := func(t *testing.T, setup writeSetup) {
 		s, client := setup.connect(t)
 		written := fillSocket(t, s)
 		later := []*sendqueue.Message{randomMessage(1, 124), randomMessage(2, 126), randomMessage(3, 140_000)}
@@ -111,7 +110,26 @@ func TestPartialWriteIsCompleted(t *testing.T) {
 		go func() { failed <- s.Write(later) }()
 		expectMessages(t, client, append(written, later...))
 		require.NoError(t, <-failed)
-	})
+	}
+	forEachWriteSetup(t, test)
+	t.Run("compressed", func(t *testing.T) { test(t, writeSetup{stalledTimeout: time.Minute, compresses: true}) })
+}
+
+// A shared message is compressed in the form that each client has chosen.
+func TestFramesAreCompressedByForm(t *testing.T) {
+	t.Parallel()
+	m := &sendqueue.Message{Frame: &wire.Error{Re: 1, Code: wire.CodeInternal, Message: strings.Repeat("x", 1000)}}
+	s, client := writeSetup{stalledTimeout: time.Minute, compresses: true}.connect(t)
+	for wantKind, want := range map[int][]byte{websocket.TextMessage: m.Text(), websocket.BinaryMessage: m.Binary()} {
+		s.binary = wantKind == websocket.BinaryMessage
+		require.Less(t, len(s.appendFrame(nil, m)), len(want)/2)
+		_, isDone := s.TryWrite([]*sendqueue.Message{m})
+		require.True(t, isDone)
+		kind, got, err := client.ReadMessage()
+		require.NoError(t, err)
+		require.Equal(t, wantKind, kind)
+		require.Equal(t, want, got)
+	}
 }
 
 func TestInlineWriteDoesNotWaitForAnotherWriter(t *testing.T) {

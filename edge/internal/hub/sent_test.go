@@ -27,7 +27,9 @@ func TestSentWaitsOnlyForAnEventThatIsAboutToCome(t *testing.T) {
 						u.sessions, sender.local = []*Subscriber{sender}, u
 					}
 				}
-				sent := func(seq uint64) *wire.Sent { return &wire.Sent{Conv: conv, ID: event.ID{Origin: "x.1", Seq: seq}} }
+				sent := func(seq uint64) *wire.Sent {
+					return &wire.Sent{Conv: conv, ID: event.ID{Origin: "x.1", Seq: seq}}
+				}
 				deliver := func(seqs ...uint64) {
 					var b commitlog.Batch
 					for _, seq := range seqs {
