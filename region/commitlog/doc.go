@@ -26,7 +26,10 @@
 //
 // # Ownership
 //
-// A Log owns its folder. Each shard has a goroutine that proposes entries, one that returns results, some that watch
-// the leadership and the voters, one that writes the leader's entries, and those of Raft, one of which applies entries.
-// Close ends them all.
+// A Log owns its folder. Each shard has goroutines that watch the leadership and the voters, one that writes the
+// leader's entries, and those of Raft. The caller of Append proposes its command, and Raft's goroutine that applies the
+// entry returns the result. Each Leader has a goroutine that fails its remaining requests when it ends. Close ends
+// them all.
+//
+// Lock order: proposals.answering, proposals.mu. Neither is held during I/O.
 package commitlog

@@ -19,61 +19,55 @@ type fsm struct {
 
 var _ raft.BatchingFSM = fsm{}
 
-// ApplyBatch applies committed entries. The response to each entry is its []state.Result.
+// ApplyBatch applies committed entries. Raft gets no responses: results go straight to the Leader's requests.
 func (f fsm) ApplyBatch(logs []*raft.Log) []any {
-	responses := make([]any, 0, len(logs))
-	for len(responses) < len(logs) && f.s.tail.failure() == nil {
-		batch, err := f.s.store.loadBatch(logs[len(responses):])
+	for rest := logs; len(rest) > 0 && f.s.tail.failure() == nil; {
+		batch, err := f.s.store.loadBatch(rest)
+		if err == nil {
+			err = f.apply(batch)
+		}
 		if err != nil {
 			f.fail(err)
-			break
 		}
-		responses = append(responses, f.apply(batch)...)
+		rest = rest[len(batch):]
 	}
-	return append(responses, make([]any, len(logs)-len(responses))...)
+	return make([]any, len(logs))
 }
 
 // apply applies entries with their data, in one write.
-func (f fsm) apply(logs []*raft.Log) []any {
-	responses := make([]any, len(logs))
+func (f fsm) apply(logs []*raft.Log) error {
 	entries := make([]state.Entry, len(logs))
 	hasBootstrap, version := false, f.s.state.Version()
-	var err error
 	for i, l := range logs {
 		entries[i].Index = l.Index
 		if l.Type != raft.LogCommand {
 			continue
 		}
 		e := &logpb.Entry{}
-		if err = e.UnmarshalVT(l.Data); err != nil {
-			err = fmt.Errorf("read entry %d: %w", l.Index, err)
-			break
+		if err := e.UnmarshalVT(l.Data); err != nil {
+			return fmt.Errorf("read entry %d: %w", l.Index, err)
 		}
 		entries[i].Decoded = e
 		hasBootstrap = hasBootstrap || e.GetBootstrap() != nil
 	}
-	var (
-		results [][]state.Result
-		rows    []*state.Row
-	)
-	if err == nil {
-		results, rows, err = f.s.state.Apply(entries)
-	}
+	results, rows, err := f.s.state.Apply(entries)
 	if err == nil && (hasBootstrap || f.s.state.Version() > version) {
 		err = f.s.state.Flush() // so that the next start knows both before it replays entries, which needs a majority
 	}
 	if err != nil {
-		f.fail(err)
-		return responses
+		return err
 	}
 	if f.s.currentLeader() != nil { // other voters learn of a commit later, so their times would be wrong
 		f.s.recordWriteTimes(rows)
 	}
 	f.s.tail.add(rows)
-	for i := range results {
-		responses[i] = results[i]
+	if l := f.s.leader.Load(); l != nil { // also one that has ended
+		l.answerApplied(logs, results)
 	}
-	return responses
+	if len(rows) > 0 {
+		f.s.tail.wake() // after the results, so that a sender's response can share a write with its event
+	}
+	return nil
 }
 
 // fail stops the state after an error. The log still has the entries that were not applied, and the next start

@@ -42,7 +42,8 @@ type Leader struct {
 	ctx    context.Context //nolint:containedctx // ends with the leadership
 	cancel context.CancelFunc
 
-	hasProposedUpgrade bool // owned by the goroutine of propose; see entryVersion
+	transfersEnded uint64 // Shard.transfersEnded before the Leader began
+	proposals      proposals
 }
 
 // LeaderView is the read-only part of a Leader: nothing that it exposes can change the shard.
@@ -164,9 +165,20 @@ func (s *Shard) transferLeadership() {
 	}
 	next := 1 + int(s.transfers.Add(1)-1)%(len(voters)-1)
 	to := voters[(own+next)%len(voters)]
-	if err := s.raft.LeadershipTransferToServer(to.ID, to.Address).Error(); err != nil {
+	if err := s.transfer(to.ID, to.Address); err != nil {
 		s.log.Info("leadership transfer failed", "voter", to.ID, "err", err)
 	}
+}
+
+// transfer hands the leadership to a voter. Raft refuses entries meanwhile, even if the transfer fails, so a Leader
+// that began before its end proposes nothing more.
+func (s *Shard) transfer(id raft.ServerID, address raft.ServerAddress) error {
+	s.transfersBegun.Add(1)
+	err := s.raft.LeadershipTransferToServer(id, address).Error()
+	s.transfersEnded.Add(1)
+	s.cancelLeader()
+	s.recheckLeadership()
+	return err
 }
 
 // cancelLeader ends the current Leader, if there is one.
@@ -193,7 +205,7 @@ func (s *Shard) recheckLeadership() {
 // becomeLeader creates the Leader after all earlier entries are applied. The first leader of a log also writes its
 // bootstrap.
 func (s *Shard) becomeLeader() error {
-	term := s.raft.CurrentTerm()
+	term, transfersEnded := s.raft.CurrentTerm(), s.transfersEnded.Load()
 	if err := s.raft.Barrier(0).Error(); err != nil {
 		return err
 	}
@@ -218,9 +230,14 @@ func (s *Shard) becomeLeader() error {
 	if err := s.tail.failure(); err != nil {
 		return errors.Join(ErrUnavailable, err)
 	}
-	l := &Leader{LeaderView: LeaderView{Reader: s.state.Reader, shard: s}, term: term}
+	if previous := s.leader.Load(); previous != nil {
+		<-previous.proposals.drained // its callers learn of failures before their next requests can succeed
+	}
+	l := &Leader{LeaderView: LeaderView{Reader: s.state.Reader, shard: s}, term: term, transfersEnded: transfersEnded}
+	l.proposals.drained = make(chan struct{})
 	l.ctx, l.cancel = context.WithCancel(s.stopped)
 	s.leader.Store(l)
+	s.running.Go(l.failUnanswered)
 	s.notifyLeading()
 	return nil
 }

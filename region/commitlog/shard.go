@@ -61,9 +61,11 @@ type Shard struct {
 	checkFitness      func() error                          // see Config
 	tail              *tail
 	disk              *disk.Disk
-	isSolo            bool                  // there are no other voters
-	onlyCandidate     atomic.Bool           // see SetOnlyCandidate
-	transfers         atomic.Uint32         // see transferLeadership
+	isSolo            bool          // there are no other voters
+	onlyCandidate     atomic.Bool   // see SetOnlyCandidate
+	transfers         atomic.Uint32 // see transferLeadership
+	transfersBegun    atomic.Uint64 // see transfer
+	transfersEnded    atomic.Uint64
 	index             atomic.Pointer[Index] // see SetIndex
 
 	leader            atomic.Pointer[Leader] // nil unless this voter leads or has led
@@ -71,13 +73,11 @@ type Shard struct {
 	leadershipChanged chan struct{} // closed when this voter starts to lead; guarded by mu
 	recheck           chan struct{} // has a signal when watchLeadership must check who leads
 
-	queue        chan request
 	pendingSpace *semaphore.Weighted // counts the bytes of unanswered requests
-	inflight     chan inflightEntry
 	running      sync.WaitGroup
 	stop         context.CancelFunc
 	stopped      context.Context //nolint:containedctx // ends with the shard, whatever the caller's context
-	closing      sync.RWMutex    // read-locked while the queue or the state is in use, see acquire
+	closing      sync.RWMutex    // read-locked while the state is in use, see acquire
 }
 
 // Number returns the number of the shard in its region.
@@ -124,7 +124,7 @@ func openShard(ctx context.Context, cfg Config, number, shards int) (*Shard, err
 	s := &Shard{
 		region: cfg.Region, number: number, shards: shards, name: cfg.Node, dir: dir, mustRebootstrap: cfg.rebootstrap, sharedVersion: cfg.SharedVersion, state: st, wal: wal,
 		log: cfg.Logger, now: cfg.Now, stamps: cfg.StampClock, checkFitness: cfg.CheckFitness, observeCommit: cfg.ObserveCommit, observeLeaderless: cfg.ObserveLeaderless, isBacklogFull: cfg.IsBacklogFull, disk: cfg.disk, isSolo: cfg.Peers == nil, leadershipChanged: make(chan struct{}),
-		recheck: make(chan struct{}, 1), queue: make(chan request, maxQueued), pendingSpace: semaphore.NewWeighted(maxPendingBytes), inflight: make(chan inflightEntry, maxInflight),
+		recheck: make(chan struct{}, 1), pendingSpace: semaphore.NewWeighted(maxPendingBytes),
 	}
 	s.behind = newWriteBehindLog(wal, s.leadsOthers, s.stepDownAfterFailedWrite)
 	s.store = &lazyLog{logStore: s.behind, maxWritten: cfg.TruncateBytes, large: make(chan struct{}, 1)}
@@ -154,8 +154,6 @@ func openShard(ctx context.Context, cfg Config, number, shards int) (*Shard, err
 	s.running.Go(s.stepDownWhileUnfit)
 	s.running.Go(func() { s.watchVoters(cfg.LeaderTimeout()) })
 	s.running.Go(func() { s.truncateBySize(cfg.TrailingEntries) })
-	s.running.Go(s.propose)
-	s.running.Go(s.answerInflight)
 	return s, nil
 }
 

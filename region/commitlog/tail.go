@@ -34,6 +34,7 @@ func (t *tail) reset(last uint64) {
 	t.wakeLocked()
 }
 
+// add caches rows. The caller wakes the feeds afterward.
 func (t *tail) add(rows []*state.Row) {
 	if len(rows) == 0 {
 		return
@@ -52,6 +53,12 @@ func (t *tail) add(rows []*state.Row) {
 		drop++
 	}
 	t.rows = t.rows[drop:]
+}
+
+// wake makes all feeds look for rows.
+func (t *tail) wake() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
 	t.wakeLocked()
 }
 

@@ -24,11 +24,12 @@ func (s *Shard) version() uint32 {
 
 // entryVersion returns the version of the entry for some requests. The entry with an upgrade is the first of the newest
 // version, so an upgrade that does not reach the log has no effect. The later entries of the same Leader have that
-// version too, also before the upgrade is applied. Only the goroutine of propose calls it.
+// version too, also before the upgrade is applied. The caller holds proposals.mu.
 func (l *Leader) entryVersion(requests []request) uint32 {
 	isUpgrade := func(r request) bool { return r.command.GetUpgrade() }
-	if l.hasProposedUpgrade || slices.ContainsFunc(requests, isUpgrade) && l.shard.sharedVersion() >= state.Version {
-		l.hasProposedUpgrade = true
+	p := &l.proposals
+	if p.hasProposedUpgrade || slices.ContainsFunc(requests, isUpgrade) && l.shard.sharedVersion() >= state.Version {
+		p.hasProposedUpgrade = true
 		return state.Version
 	}
 	return l.shard.version()

@@ -182,8 +182,7 @@ func (l *Leader) RemoveVoter(name string) error {
 // TransferTo hands the leadership to another voter. If that fails, this voter continues to lead.
 func (l *Leader) TransferTo(to string) error {
 	l.cancel() // proposed requests get their results, and all others go to the next leader
-	defer l.invalidate()
-	return l.shard.raft.LeadershipTransferToServer(raft.ServerID(to), raft.ServerAddress(to)).Error()
+	return l.shard.transfer(raft.ServerID(to), raft.ServerAddress(to))
 }
 
 // LastEntry returns the index of the last entry that this voter has.

@@ -1,0 +1,213 @@
+package commitlog
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+)
+
+const (
+	// maxInflight is how many entries may be proposed and not yet applied. Raft's queue has room for more, so that a
+	// proposal never blocks.
+	maxInflight = 32
+	// maxEntryCommands and maxEntryBytes bound an entry.
+	maxEntryCommands = 256
+	maxEntryBytes    = 512 << 10
+)
+
+// proposals has the unanswered requests of a Leader. The caller of Append proposes its request, and the state machine
+// answers it. Nobody waits for Raft's futures meanwhile: Raft fails an entry only when the leadership ends or is being
+// transferred, which ends the Leader, and failUnanswered then takes over.
+type proposals struct {
+	answering sync.Mutex    // held while requests are answered, which keeps them in order; taken before mu
+	drained   chan struct{} // closed when the Leader has ended and all requests have their results
+
+	mu                 sync.Mutex
+	waiting            []request       // not proposed yet
+	inflight           []inflightEntry // in the order of the log
+	hasProposedUpgrade bool            // see entryVersion
+}
+
+// inflightEntry is an entry that was handed to Raft and has no result yet.
+type inflightEntry struct {
+	data       []byte
+	future     raft.ApplyFuture
+	requests   []request
+	proposedAt time.Time
+}
+
+// is reports whether Raft made an entry of the log from e. Raft passes the data on without copying it.
+func (e *inflightEntry) is(entry *raft.Log) bool {
+	return len(entry.Data) > 0 && &entry.Data[0] == &e.data[0]
+}
+
+// propose hands a request to Raft, or queues it. It returns false if the Leader has ended.
+func (l *Leader) propose(r request) bool {
+	p := &l.proposals
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if l.ctx.Err() != nil {
+		return false
+	}
+	p.waiting = append(p.waiting, r)
+	l.proposeWaitingLocked()
+	return true
+}
+
+// proposeWaitingLocked combines waiting requests into entries, and hands these to Raft.
+func (l *Leader) proposeWaitingLocked() {
+	s, p := l.shard, &l.proposals
+	for len(p.waiting) > 0 && len(p.inflight) < maxInflight && l.ctx.Err() == nil {
+		if l.term != s.raft.CurrentTerm() || l.transfersEnded != s.transfersBegun.Load() {
+			l.invalidate() // Raft may have refused an earlier entry, which this one must not overtake
+			return
+		}
+		n := entryLength(p.waiting)
+		requests := p.waiting[:n:n]
+		data, err := l.encodeEntry(requests)
+		if err != nil {
+			s.log.Error("cannot encode an entry of the commit log", "err", err)
+			l.invalidate()
+			return
+		}
+		if p.waiting = p.waiting[n:]; len(p.waiting) == 0 {
+			p.waiting = nil // the array must not keep answered requests in memory
+		}
+		e := inflightEntry{data: data, requests: requests, proposedAt: time.Now()}
+		e.future = s.raft.Apply(data, 0)
+		p.inflight = append(p.inflight, e)
+	}
+}
+
+// entryLength returns how many of the first requests fit into one entry. A replication batch has an entry to itself.
+func entryLength(requests []request) int {
+	n, size := 1, requests[0].size
+	for ; n < min(len(requests), maxEntryCommands) && requests[0].replicated == nil; n++ {
+		if size += requests[n].size; size > maxEntryBytes || requests[n].replicated != nil {
+			break
+		}
+	}
+	return n
+}
+
+func (l *Leader) encodeEntry(requests []request) ([]byte, error) {
+	e := logpb.Entry{
+		Version:    l.entryVersion(requests),
+		Now:        l.shard.stamps.Now().UnixMilli(),
+		Replicated: requests[0].replicated,
+	}
+	if e.Version >= versionMeasurements {
+		e.ReceivedAt = requests[0].receivedAt.UnixMicro()
+	}
+	if e.Replicated == nil {
+		e.Commands = make([]*logpb.Command, len(requests))
+		for i := range requests {
+			e.Commands[i] = requests[i].command
+		}
+	}
+	return e.MarshalVT()
+}
+
+// answerApplied returns the results of those applied entries that this Leader has proposed.
+func (l *Leader) answerApplied(entries []*raft.Log, results [][]state.Result) {
+	l.proposals.answering.Lock()
+	defer l.proposals.answering.Unlock()
+	for i, entry := range entries {
+		e, ok := l.takeApplied(entry, len(results[i]))
+		if !ok {
+			continue
+		}
+		l.shard.observeCommit(time.Since(e.proposedAt))
+		for j := range e.requests {
+			l.shard.finish(&e.requests[j], results[i][j], nil)
+		}
+	}
+}
+
+// takeApplied removes the oldest inflight entry if it is the applied one, and proposes what waited for its place.
+func (l *Leader) takeApplied(entry *raft.Log, results int) (inflightEntry, bool) {
+	p := &l.proposals
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if len(p.inflight) == 0 || !p.inflight[0].is(entry) {
+		return inflightEntry{}, false
+	}
+	e := p.inflight[0]
+	if results != len(e.requests) { // the state has skipped the entry
+		l.invalidate()
+		return inflightEntry{}, false
+	}
+	wasFull := len(p.inflight) == maxInflight
+	p.inflight = slices.Delete(p.inflight, 0, 1)
+	if wasFull {
+		l.proposeWaitingLocked()
+	}
+	return e, true
+}
+
+// failUnanswered waits until the Leader ends, and Raft has applied or failed its entries. It then fails the requests
+// that are left. It does not wait for a disk that fails, because that may last.
+func (l *Leader) failUnanswered() {
+	s, p := l.shard, &l.proposals
+	defer close(p.drained)
+	if s.waitUnlessBroken(l.ctx.Done()) != nil {
+		l.invalidate()
+	}
+	p.mu.Lock()
+	proposed := slices.Clone(p.inflight)
+	p.mu.Unlock()
+	var err error = &NotLeader{}
+	if cause := s.waitApplied(proposed); cause != nil {
+		err = fmt.Errorf("%w: %w", err, cause)
+	}
+
+	p.answering.Lock()
+	defer p.answering.Unlock()
+	p.mu.Lock()
+	var left []request
+	for _, e := range p.inflight { // their outcome is unknown
+		left = append(left, e.requests...)
+	}
+	left = append(left, p.waiting...)
+	p.inflight, p.waiting = nil, nil
+	p.mu.Unlock()
+	for i := range left {
+		s.finish(&left[i], state.Result{}, err)
+	}
+}
+
+// waitApplied waits until all entries are applied, one of them fails, or the disk does.
+func (s *Shard) waitApplied(entries []inflightEntry) error {
+	var failure error
+	done := make(chan struct{})
+	go func() { // ends when the entries are applied or Raft shuts down
+		defer close(done)
+		for i := 0; i < len(entries) && failure == nil; i++ {
+			failure = entries[i].future.Error()
+		}
+	}()
+	if err := s.waitUnlessBroken(done); err != nil {
+		return err
+	}
+	return failure
+}
+
+// waitUnlessBroken waits until done is closed. It returns the disk's error if that fails first.
+func (s *Shard) waitUnlessBroken(done <-chan struct{}) error {
+	for {
+		select {
+		case <-done:
+			return nil
+		case <-s.disk.Broken():
+			if err := s.disk.Err(); err != nil {
+				return err
+			}
+		}
+	}
+}
