@@ -15,20 +15,37 @@ import (
 
 // appendQueue sends the commands of this node to the leader of a shard, in order. When the leader is lost, it sends
 // all unanswered commands to the next leader, in the same order. Idempotency keys prevent duplicates.
+//
+// While the leader keeps up, callers send their own commands. A goroutine runs only for what may have to wait: finding
+// a leader, the first commands to it, and a backlog.
 type appendQueue struct {
-	findLeader   func(ctx context.Context) (shard.Client, error) // waits for a leader, for a limited time
-	onLeaderLost func(shard.Client)                              // called when a leader is lost
+	leaders  leaderFinder
+	onResult commitlog.ResultFunc // handleResult, allocated once
 
-	space *semaphore.Weighted // counts the bytes of unanswered commands
+	space      *semaphore.Weighted // counts the bytes of unanswered commands
+	unanswered sync.WaitGroup      // counts the results that the leader owes; only the sender adds and waits
 
 	mu            sync.Mutex
-	changed       *sync.Cond       // signals changes of the fields below
-	commands      []*queuedCommand // unanswered commands, in order
-	sentCount     int              // number of commands that the leader has received
-	hasLostLeader bool             // the leader was lost or does not answer
-	isRunning     bool
+	commands      []queuedCommand    // unanswered commands, in order
+	bytes         int64              // their size
+	sentCount     int                // number of commands that the leader has received
+	hasSender     bool               // run or a caller of append is sending
+	leader        shard.Client       // nil while it has to be found
+	hasAnswered   bool               // the leader has answered a command
+	hasLostLeader bool               // the leader was lost or does not answer
+	sendErr       error              // the leader did not accept the last command that was sent
 	leaderCtx     context.Context    //nolint:containedctx // ends when the leader is lost
 	endLeaderCtx  context.CancelFunc // cancels leaderCtx
+}
+
+// leaderFinder finds the leader of a shard.
+type leaderFinder interface {
+	// knownLeader returns the leader without waiting, or nil.
+	knownLeader() shard.Client
+	// findInTime waits for a leader, for a limited time.
+	findInTime(ctx context.Context) (shard.Client, error)
+	// forgetLeader records that a leader is lost.
+	forgetLeader(lost shard.Client)
 }
 
 // queuedCommand is an unanswered command.
@@ -41,6 +58,9 @@ type queuedCommand struct {
 const (
 	// maxQueueBytes bounds the unanswered commands of a node for one shard.
 	maxQueueBytes = 32 << 20
+	// maxDirectBytes bounds the unanswered commands up to which a caller sends its own. A gRPC stream buffers that
+	// much, so a leader that hangs blocks no caller.
+	maxDirectBytes = 64 << 10
 	// commandOverhead is the approximate memory of a command besides its content.
 	commandOverhead = 1 << 10
 )
@@ -49,9 +69,9 @@ const (
 var errQueueFull = fmt.Errorf("%w: the shard has no leader and its %d MiB queue is full",
 	shard.ErrUnavailable, maxQueueBytes>>20)
 
-func newAppendQueue(find func(context.Context) (shard.Client, error), lost func(shard.Client)) *appendQueue {
-	q := &appendQueue{findLeader: find, onLeaderLost: lost, space: semaphore.NewWeighted(maxQueueBytes)}
-	q.changed = sync.NewCond(&q.mu)
+func newAppendQueue(leaders leaderFinder) *appendQueue {
+	q := &appendQueue{leaders: leaders, space: semaphore.NewWeighted(maxQueueBytes)}
+	q.onResult = q.handleResult
 	q.leaderCtx, q.endLeaderCtx = context.WithCancel(context.Background())
 	q.endLeaderCtx()
 	return q
@@ -70,14 +90,19 @@ func (q *appendQueue) append(ctx context.Context, cmd *logpb.Command, onResult c
 			return err
 		}
 	}
+	known := q.leaders.knownLeader()
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.commands = append(q.commands, &queuedCommand{cmd, onResult, size})
-	q.changed.Broadcast()
-	if !q.isRunning {
-		q.isRunning = true
-		go q.run() //nolint:gosec // it serves all callers, and ends when the queue is empty
+	if len(q.commands) == 0 && !q.hasSender && q.leader != known {
+		q.leader = nil
 	}
+	q.commands, q.bytes = append(q.commands, queuedCommand{cmd, onResult, size}), q.bytes+size
+	if !q.hasSender && q.leader != nil && q.hasAnswered && q.bytes <= maxDirectBytes {
+		q.hasSender = true
+		q.sendNextLocked(ctx)
+		q.hasSender = false
+	}
+	q.startLocked()
 	return nil
 }
 
@@ -99,97 +124,115 @@ func (q *appendQueue) reserve(ctx context.Context, size int64) error {
 }
 
 // finish returns the result of a command and releases its space.
-func (q *appendQueue) finish(c *queuedCommand, r state.Result, err error) {
+func (q *appendQueue) finish(c queuedCommand, r state.Result, err error) {
 	q.space.Release(c.size)
 	c.answer(r, err)
 }
 
-// run sends commands to one leader after the other, until the queue is empty.
-func (q *appendQueue) run() {
-	for {
-		q.mu.Lock()
-		if len(q.commands) == 0 {
-			q.isRunning = false
-			q.mu.Unlock()
-			return
-		}
-		q.mu.Unlock()
-		shard, err := q.findLeader(context.Background())
-		if err != nil {
-			q.failAll(err)
-			continue
-		}
-		if !q.sendTo(shard) {
-			q.onLeaderLost(shard)
-		}
+// hasWorkLocked reports whether the queue needs a sender.
+func (q *appendQueue) hasWorkLocked() bool {
+	return q.sendErr != nil || q.hasLostLeader || q.sentCount < len(q.commands)
+}
+
+// startLocked starts run if the queue needs a sender and has none.
+func (q *appendQueue) startLocked() {
+	if !q.hasSender && q.hasWorkLocked() {
+		q.hasSender = true
+		go q.run()
 	}
 }
 
-// failAll fails all commands because there is no leader.
-func (q *appendQueue) failAll(err error) {
+// run sends commands to one leader after the other, until all are sent. Each step releases the mutex while it waits.
+func (q *appendQueue) run() {
 	q.mu.Lock()
-	unsent := q.commands
-	q.commands = nil
-	q.changed.Broadcast()
+	defer q.mu.Unlock()
+	for q.hasWorkLocked() {
+		switch {
+		case q.sendErr != nil:
+			q.handleSendErrorLocked()
+		case q.hasLostLeader:
+			q.dropLeaderLocked()
+		case q.leader == nil:
+			q.findLeaderLocked()
+		default:
+			q.sendNextLocked(context.Background())
+		}
+	}
+	q.hasSender = false
+}
+
+// sendNextLocked sends the first command that the leader lacks.
+func (q *appendQueue) sendNextLocked(ctx context.Context) {
+	leader, command := q.leader, q.commands[q.sentCount].command
+	q.sentCount++
+	q.unanswered.Add(1)
 	q.mu.Unlock()
+	err := leader.Append(ctx, command, q.onResult)
+	q.mu.Lock()
+	if q.sendErr = err; err != nil {
+		q.unanswered.Done()
+	}
+}
+
+// handleSendErrorLocked makes sendErr the result of its command, after the results of the earlier ones.
+func (q *appendQueue) handleSendErrorLocked() {
+	err := q.sendErr
+	q.sendErr = nil
+	q.mu.Unlock()
+	defer q.mu.Lock()
+	q.unanswered.Wait()
+	q.unanswered.Add(1)
+	q.handleResult(state.Result{}, err)
+}
+
+// dropLeaderLocked waits for the remaining results of a lost leader, and marks all commands as unsent.
+func (q *appendQueue) dropLeaderLocked() {
+	lost := q.leader
+	q.mu.Unlock()
+	q.unanswered.Wait()
+	q.leaders.forgetLeader(lost)
+	q.mu.Lock()
+	q.leader, q.hasLostLeader, q.sentCount = nil, false, 0
+}
+
+// findLeaderLocked waits for a leader. If there is none in time, it fails all commands.
+func (q *appendQueue) findLeaderLocked() {
+	q.mu.Unlock()
+	q.unanswered.Wait() // the previous leader's last result may still be on its way to the caller
+	leader, err := q.leaders.findInTime(context.Background())
+	q.mu.Lock()
+	if err == nil {
+		q.leader, q.hasAnswered = leader, false
+		if q.leaderCtx.Err() != nil {
+			q.leaderCtx, q.endLeaderCtx = context.WithCancel(context.Background())
+		}
+		return
+	}
+	unsent := q.commands
+	q.commands, q.bytes = nil, 0
+	q.mu.Unlock()
+	defer q.mu.Lock()
 	for _, c := range unsent {
 		q.finish(c, state.Result{}, err)
 	}
 }
 
-// sendTo sends commands to a leader until it is lost or the queue is empty, and waits for all results. It reports
-// whether the leader still leads.
-func (q *appendQueue) sendTo(shard shard.Client) bool {
-	var unanswered sync.WaitGroup
+// handleResult handles the result of the first command that was sent. After the loss of the leader, commands stay in
+// the queue for the next one.
+func (q *appendQueue) handleResult(r state.Result, err error) {
+	defer q.unanswered.Done()
 	q.mu.Lock()
-	q.sentCount, q.hasLostLeader = 0, false
-	if q.leaderCtx.Err() != nil {
-		q.leaderCtx, q.endLeaderCtx = context.WithCancel(context.Background())
-	}
-	for !q.hasLostLeader && len(q.commands) > 0 {
-		if q.sentCount == len(q.commands) {
-			q.changed.Wait()
-			continue
-		}
-		c := q.commands[q.sentCount]
-		q.sentCount++
-		q.mu.Unlock()
-		unanswered.Add(1)
-		err := shard.Append(context.Background(), c.command, func(r state.Result, err error) {
-			defer unanswered.Done()
-			if !q.handleResult(err) {
-				q.finish(c, r, err)
-			}
-		})
-		if err != nil {
-			unanswered.Done()
-			unanswered.Wait() // results arrive in the order of the commands
-			if !q.handleResult(err) {
-				q.finish(c, state.Result{}, err)
-			}
-		}
-		q.mu.Lock()
-	}
-	q.mu.Unlock()
-	unanswered.Wait()
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	return !q.hasLostLeader
-}
-
-// handleResult handles the result of the first command that was sent. It returns true if the command must be sent
-// again.
-func (q *appendQueue) handleResult(err error) (resend bool) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	defer q.changed.Broadcast()
-	if q.hasLostLeader || isLeaderLost(err) {
+	if q.hasLostLeader || err != nil && isLeaderLost(err) {
 		q.hasLostLeader = true
 		q.endLeaderCtx()
-		return true
+		q.startLocked()
+		q.mu.Unlock()
+		return
 	}
-	q.commands[0] = nil
-	q.commands = q.commands[1:]
-	q.sentCount--
-	return false
+	c := q.commands[0]
+	q.commands[0] = queuedCommand{}
+	q.commands, q.bytes, q.sentCount = q.commands[1:], q.bytes-c.size, q.sentCount-1
+	q.hasAnswered = q.hasAnswered || err == nil
+	q.mu.Unlock()
+	q.finish(c, r, err)
 }

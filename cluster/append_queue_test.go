@@ -7,9 +7,11 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/region/clock/clocktest"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -53,15 +55,43 @@ func (l *leader) Append(_ context.Context, cmd *logpb.Command, onResult commitlo
 	return nil
 }
 
+// finder is a leaderFinder that knows the leader that it found last, until that is lost.
+type finder struct {
+	find func(context.Context) (shard.Client, error)
+
+	mu    sync.Mutex
+	known shard.Client
+}
+
+func (f *finder) knownLeader() shard.Client {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.known
+}
+
+func (f *finder) setKnown(leader shard.Client) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.known = leader
+}
+
+func (f *finder) findInTime(ctx context.Context) (shard.Client, error) {
+	leader, err := f.find(ctx)
+	f.setKnown(leader)
+	return leader, err
+}
+
+func (f *finder) forgetLeader(shard.Client) { f.setKnown(nil) }
+
 // Commands are written and answered in order, once each, however often the leader is lost.
 func TestQueuedCommandsAreAnsweredOnceAcrossLeaderChanges(t *testing.T) {
 	const count = 500
 	log := &written{}
 	left := 0
-	q := newAppendQueue(func(context.Context) (shard.Client, error) {
+	q := newAppendQueue(&finder{find: func(context.Context) (shard.Client, error) {
 		left = (left + 7) % 31
 		return &leader{log: log, left: left}, nil
-	}, func(shard.Client) {})
+	}})
 	var want, got []string
 	var mu sync.Mutex
 	var answered sync.WaitGroup
@@ -87,7 +117,7 @@ func TestQueuedCommandsAreAnsweredOnceAcrossLeaderChanges(t *testing.T) {
 // If there is no leader, all commands fail.
 func TestQueuedCommandsFailWithoutLeader(t *testing.T) {
 	errNoLeader := errors.Join(shard.ErrUnavailable)
-	q := newAppendQueue(func(context.Context) (shard.Client, error) { return nil, errNoLeader }, func(shard.Client) {})
+	q := newAppendQueue(&finder{find: func(context.Context) (shard.Client, error) { return nil, errNoLeader }})
 	results := make(chan error)
 	for range 3 {
 		require.NoError(t, q.append(t.Context(), &logpb.Command{}, func(_ state.Result, err error) { results <- err }))
@@ -116,7 +146,7 @@ func largest() *logpb.Command {
 func TestCommandsWithoutLeaderTakeBoundedMemory(t *testing.T) {
 	const bound = 64 << 20
 	elected := make(chan shard.Client)
-	q := newAppendQueue(func(context.Context) (shard.Client, error) { return <-elected, nil }, func(shard.Client) {})
+	q := newAppendQueue(&finder{find: func(context.Context) (shard.Client, error) { return <-elected, nil }})
 	command := largest()
 	var answered []int // accessed by one goroutine after the other
 	var all sync.WaitGroup
@@ -151,7 +181,7 @@ func TestFullQueueWaitsOnlyForLeader(t *testing.T) {
 	first := &delayedLeader{held: make(chan commitlog.ResultFunc, 1<<16)}
 	elected := make(chan shard.Client, 1)
 	elected <- first
-	q := newAppendQueue(func(context.Context) (shard.Client, error) { return <-elected, nil }, func(shard.Client) {})
+	q := newAppendQueue(&finder{find: func(context.Context) (shard.Client, error) { return <-elected, nil }})
 	command := largest()
 	count := maxQueueBytes / (command.SizeVT() + commandOverhead)
 	answers := make(chan error, count+1)
@@ -180,4 +210,71 @@ func TestFullQueueWaitsOnlyForLeader(t *testing.T) {
 	for range count + 1 {
 		require.NoError(t, <-answers)
 	}
+}
+
+// provenQueue returns a queue whose leader has answered a command, and a channel for later leaders. It needs a bubble.
+func provenQueue(t *testing.T, first *delayedLeader) (*appendQueue, *finder, chan<- shard.Client) {
+	t.Helper()
+	elected := make(chan shard.Client, 1)
+	elected <- first
+	leaders := &finder{find: func(context.Context) (shard.Client, error) { return <-elected, nil }}
+	q := newAppendQueue(leaders)
+	require.NoError(t, q.append(t.Context(), &logpb.Command{}, func(state.Result, error) {}))
+	(<-first.held)(state.Result{}, nil)
+	synctest.Wait()
+	return q, leaders, elected
+}
+
+// A caller sends its own command to a leader that keeps up, but never waits for one that does not.
+func TestCallerSendsItsCommandUnlessThereIsABacklog(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		const direct = maxDirectBytes / commandOverhead
+		slow := &delayedLeader{held: make(chan commitlog.ResultFunc, direct)} // blocks when it has that many
+		q, _, _ := provenQueue(t, slow)
+		var answered []int
+		for i := range 2 * direct {
+			onResult := func(state.Result, error) { answered = append(answered, i) }
+			require.NoError(t, q.append(t.Context(), &logpb.Command{}, onResult))
+			require.Len(t, slow.held, min(i+1, direct))
+		}
+		for range 2 * direct {
+			(<-slow.held)(state.Result{}, nil)
+		}
+		require.Len(t, answered, 2*direct)
+		require.IsIncreasing(t, answered)
+	})
+}
+
+// A command that its caller has sent goes to the next leader too, before later ones.
+func TestDirectCommandIsResentInOrder(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		first := &delayedLeader{held: make(chan commitlog.ResultFunc, 1)}
+		q, _, elected := provenQueue(t, first)
+		post := func(key string) {
+			command := &logpb.Command{PostEvent: &logpb.Event{Key: key}}
+			require.NoError(t, q.append(t.Context(), command, func(state.Result, error) {}))
+		}
+		post("one")
+		(<-first.held)(state.Result{}, errUnreachable)
+		post("two")
+		log := &written{}
+		elected <- &leader{log: log, left: 10}
+		synctest.Wait()
+		require.Equal(t, []string{"one", "two"}, log.keys)
+		require.Empty(t, first.held)
+	})
+}
+
+// An idle queue does not send to a former leader, which may hang.
+func TestIdleQueueFollowsTheKnownLeader(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		first := &delayedLeader{held: make(chan commitlog.ResultFunc, 1)}
+		q, leaders, elected := provenQueue(t, first)
+		leaders.setKnown(nil)
+		elected <- &leader{log: &written{}, left: 10}
+		results := make(chan error, 1)
+		require.NoError(t, q.append(t.Context(), &logpb.Command{}, func(_ state.Result, err error) { results <- err }))
+		require.NoError(t, <-results)
+		require.Empty(t, first.held)
+	})
 }

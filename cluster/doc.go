@@ -25,5 +25,5 @@
 //
 // A Cluster owns the log of this node, the connections to other nodes, and the goroutines of its port, its clocks, its
 // voter manager and its controller. Close ends them. Only the voter manager adds and drops shards. The mutex of an append
-// queue is never held while a command is sent.
+// queue is never held while a command is sent or answered.
 package cluster

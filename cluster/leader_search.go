@@ -21,15 +21,10 @@ type leaderSearch struct {
 // find returns a client for the shard's leader. If there is no leader, it waits for one until ctx ends.
 func (s *routedShard) find(ctx context.Context) (shard.Client, error) {
 	for {
-		local, leader := s.localLeaderOrHint()
-		if local != nil {
-			return local, nil
+		if known := s.knownLeader(); known != nil {
+			return known, nil
 		}
 		s.mu.Lock()
-		if r := s.remote; r != nil && !s.remoteDoubtful && (leader == "" || leader == r.node) {
-			s.mu.Unlock()
-			return r, nil
-		}
 		if s.search == nil {
 			s.search = &leaderSearch{done: make(chan struct{})}
 			go s.runSearch(s.search) //nolint:gosec // it serves all waiting requests, and ends after leaderTimeout at the latest
@@ -50,6 +45,20 @@ func (s *routedShard) find(ctx context.Context) (shard.Client, error) {
 	}
 }
 
+// knownLeader returns a client for the shard's leader, or nil if that takes a search.
+func (s *routedShard) knownLeader() shard.Client {
+	local, leader := s.localLeaderOrHint()
+	if local != nil {
+		return local
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if r := s.remote; r != nil && !s.remoteDoubtful && (leader == "" || leader == r.node) {
+		return r
+	}
+	return nil
+}
+
 // findInTime is find, for leaderTimeout at most.
 func (s *routedShard) findInTime(ctx context.Context) (shard.Client, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.cluster.leaderTimeout())
@@ -65,10 +74,9 @@ func (s *routedShard) localLeaderOrHint() (led shard.Client, leader string) {
 		return nil, ""
 	}
 	if _, err = local.Leader(); err == nil {
-		return shard.Local(local), ""
+		return shard.Local(local).Client, ""
 	}
-	var notLeader *commitlog.NotLeader
-	if errors.As(err, &notLeader) {
+	if notLeader, ok := errors.AsType[*commitlog.NotLeader](err); ok {
 		leader = notLeader.Leader
 	}
 	return nil, leader

@@ -33,7 +33,7 @@ var _ shard.Client = (*routedShard)(nil)
 
 func newRoutedShard(c *Cluster, number int) *routedShard {
 	s := &routedShard{cluster: c, number: number}
-	s.queue = newAppendQueue(s.findInTime, s.forgetLeader)
+	s.queue = newAppendQueue(s)
 	return s
 }
 
