@@ -58,6 +58,7 @@ func TestNodeReportsItselfAndItsPeersToPrometheus(t *testing.T) {
 		`parley_link_round_trip_seconds{node="us-east-1",region="us-east",to="eu-west"} `,
 		`parley_feed_silent_seconds{node="us-east-1",region="us-east",shard="0"} `,
 		`parley_closes_total{code="4002",node="us-east-1",region="us-east"} 0`,
+		`parley_commit_ticks_total{node="us-east-1",region="us-east"} `,
 		`parley_commit_seconds_bucket{node="us-east-1",region="us-east",le="+Inf"} `,
 		"go_goroutines ", "process_resident_memory_bytes ",
 	} {

@@ -41,6 +41,7 @@ type request struct {
 	receivedAt time.Time
 	size       int64 // encoded size in bytes
 	answer     ResultFunc
+	isAwaited  bool // the caller sends nothing more until it has the result, so the tick would only slow it down
 }
 
 // space returns the request's share of pendingSpace.
@@ -49,6 +50,7 @@ func (r *request) space() int64 { return min(max(r.size, minRequestBytes), maxPe
 // finish returns the result of a request and releases its space.
 func (s *Shard) finish(r *request, result state.Result, err error) {
 	s.pendingSpace.Release(r.space())
+	s.tick.unanswered.Add(-1)
 	r.answer(result, err)
 }
 
@@ -72,7 +74,7 @@ func (l *Leader) reserve(ctx context.Context, size int64) error {
 
 // Append writes a command, and calls answer once a majority of voters has it on disk. Commands of one caller are
 // written in the order of its calls. Append blocks while the shard has too many unanswered requests. If it returns an
-// error, answer is not called.
+// error, answer is not called. On a busy node the command first waits for others: see commitTick.
 func (l *Leader) Append(ctx context.Context, cmd *logpb.Command, answer ResultFunc) error {
 	if len(cmd.GetReadMarks()) > 0 && !state.Supports(l.shard.version(), cmd) {
 		return l.appendMarks(ctx, cmd.GetReadMarks(), answer)
@@ -122,6 +124,7 @@ func (l *Leader) enqueueAndWait(ctx context.Context, r request) (state.Result, e
 		err error
 	}
 	done := make(chan outcome, 1)
+	r.isAwaited = true
 	r.answer = func(result state.Result, err error) { done <- outcome{result, err} }
 	if err := l.enqueue(ctx, r); err != nil {
 		return state.Result{}, err

@@ -7,6 +7,7 @@
 //     order. An acknowledged command survives any crash, is applied once, and its event keeps its sequence number.
 //   - A commit waits for one sync: the leader writes its log while the followers write theirs. An entry counts only
 //     once the leader has synced it too. A leader whose write fails steps down.
+//   - Commands wait for a batch only while the node is busy, and for one tick of 8 ms at most.
 //   - A Feed returns all rows after a position, in order, and reports its progress at least once a second. Feeds and
 //     writers do not wait for each other.
 //   - Every command that Append accepts gets a result, also when the log is closed.
@@ -31,5 +32,5 @@
 // entry returns the result. Each Leader has a goroutine that fails its remaining requests when it ends. Close ends
 // them all.
 //
-// Lock order: proposals.answering, proposals.mu. Neither is held during I/O.
+// Lock order: proposals.answering, proposals.mu, commitTick.mu. None is held during I/O.
 package commitlog

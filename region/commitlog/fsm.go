@@ -48,6 +48,7 @@ func (f fsm) apply(logs []*raft.Log) error {
 			return fmt.Errorf("read entry %d: %w", l.Index, err)
 		}
 		entries[i].Decoded = e
+		f.s.tick.applied.Add(int64(len(e.GetCommands())))
 		hasBootstrap = hasBootstrap || e.GetBootstrap() != nil
 	}
 	results, rows, err := f.s.state.Apply(entries)

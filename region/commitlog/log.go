@@ -48,6 +48,9 @@ type Config struct {
 	Logger     *slog.Logger
 	// ObserveCommit receives the time from proposing an entry until it was applied. It must not block. It may be nil.
 	ObserveCommit func(time.Duration)
+	// ObserveTick is called whenever a busy node proposes the commands that it has held for a batch. It must not block.
+	// It may be nil.
+	ObserveTick func()
 	// ObserveWrite receives the time that this voter's disk took to write entries. It must not block. It may be nil.
 	ObserveWrite func(time.Duration)
 	// ObserveLeaderless receives how long a shard had no leader, when it has one again. Each voter that took part in the
@@ -85,12 +88,13 @@ type Config struct {
 	FS     vfs.FS
 	RaftFS types.VFS
 
-	rebootstrap  bool       // see Recover
-	formerID     LogID      // of the log that is being recovered, for shards that have no data
-	isSparse     bool       // shards are never bootstrapped, and the log checks its own identity
-	mustExist    bool       // a shard without Raft's state fails with errLost
-	isOwnerKnown bool       // the folder names this node as its owner
-	disk         *disk.Disk // the disk of Dir; nil during a recovery
+	tick         *commitTick // shared by all shards
+	rebootstrap  bool        // see Recover
+	formerID     LogID       // of the log that is being recovered, for shards that have no data
+	isSparse     bool        // shards are never bootstrapped, and the log checks its own identity
+	mustExist    bool        // a shard without Raft's state fails with errLost
+	isOwnerKnown bool        // the folder names this node as its owner
+	disk         *disk.Disk  // the disk of Dir; nil during a recovery
 }
 
 // Peers connects a voter to the others.
@@ -154,6 +158,10 @@ func (cfg *Config) setDefaults() {
 	if cfg.ObserveCommit == nil {
 		cfg.ObserveCommit = func(time.Duration) {}
 	}
+	if cfg.ObserveTick == nil {
+		cfg.ObserveTick = func() {}
+	}
+	cfg.tick = &commitTick{observe: cfg.ObserveTick}
 	if cfg.ObserveLeaderless == nil {
 		cfg.ObserveLeaderless = func(int, time.Duration) {}
 	}

@@ -31,6 +31,7 @@ type proposals struct {
 	mu                 sync.Mutex
 	waiting            []request       // not proposed yet
 	inflight           []inflightEntry // in the order of the log
+	isHeld             bool            // the next tick calls release
 	hasProposedUpgrade bool            // see entryVersion
 }
 
@@ -56,8 +57,22 @@ func (l *Leader) propose(r request) bool {
 		return false
 	}
 	p.waiting = append(p.waiting, r)
-	l.proposeWaitingLocked()
+	switch shouldWait := l.shard.tick.arrive(); {
+	case !shouldWait || r.isAwaited:
+		l.proposeWaitingLocked()
+	case !p.isHeld:
+		p.isHeld = true
+		l.shard.tick.hold(l.release)
+	}
 	return true
+}
+
+// release proposes the requests that have waited for the tick.
+func (l *Leader) release() {
+	l.proposals.mu.Lock()
+	defer l.proposals.mu.Unlock()
+	l.proposals.isHeld = false
+	l.proposeWaitingLocked()
 }
 
 // proposeWaitingLocked combines waiting requests into entries, and hands these to Raft.

@@ -60,6 +60,7 @@ type Shard struct {
 	isBacklogFull     func(shard int) bool                  // see Config
 	checkFitness      func() error                          // see Config
 	tail              *tail
+	tick              *commitTick
 	disk              *disk.Disk
 	isSolo            bool          // there are no other voters
 	onlyCandidate     atomic.Bool   // see SetOnlyCandidate
@@ -128,7 +129,7 @@ func openShard(ctx context.Context, cfg Config, number, shards int) (*Shard, err
 	}
 	s.behind = newWriteBehindLog(wal, s.leadsOthers, s.stepDownAfterFailedWrite)
 	s.store = &lazyLog{logStore: s.behind, maxWritten: cfg.TruncateBytes, large: make(chan struct{}, 1)}
-	s.formerID = cfg.formerID
+	s.formerID, s.tick = cfg.formerID, cfg.tick
 	s.stopped, s.stop = context.WithCancel(context.Background())
 	meta, err := st.Meta()
 	if err == nil {

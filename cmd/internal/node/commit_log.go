@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc"
 
 	"github.com/parley-chat/parley/cluster"
@@ -23,6 +24,12 @@ func commitLogPart(n *Node) part {
 				"Time until a majority of voters has an entry on disk, measured by the shard's leader.")
 			writes := n.metrics.durations("parley_disk_write_seconds",
 				"Time to write commit log entries to this voter's disk.")
+			ticks := prometheus.NewCounter(prometheus.CounterOpts{
+				Name: "parley_commit_ticks_total",
+				Help: "Times that this voter has proposed commands that it held for a batch because it was busy.",
+			})
+			n.metrics.register(ticks)
+			n.commitLog.ObserveTick = ticks.Inc
 			n.commitLog.ObserveCommit = func(elapsed time.Duration) { commits.Observe(elapsed.Seconds()) }
 			n.commitLog.ObserveWrite = func(elapsed time.Duration) {
 				writes.Observe(elapsed.Seconds())
