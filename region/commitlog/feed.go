@@ -22,12 +22,13 @@ const (
 // Feed reads the rows of a shard from a position on, while this voter leads. One goroutine may call Next and Close;
 // any goroutine may call RequestConversations.
 type Feed struct {
-	leader  *Leader
-	shard   *Shard
-	region  string        // the region that reads, or "" for all rows
-	clients *clientFilter // of the node that reads; nil for all rows
-	after   uint64
-	wake    chan struct{} // has room for one signal
+	leader    *Leader
+	shard     *Shard
+	region    string        // the region that reads, or "" for all rows
+	clients   *clientFilter // of the node that reads; nil for all rows
+	after     uint64
+	wake      chan struct{} // has room for one signal
+	heartbeat *time.Timer   // of the running call of Next; reused
 
 	conversations conversationQueue
 }
@@ -92,8 +93,11 @@ func (f *Feed) Next(ctx context.Context) (Batch, error) {
 }
 
 func (f *Feed) next(ctx context.Context) (Batch, error) {
-	heartbeat := time.NewTimer(clock.UntilTick(heartbeatInterval))
-	defer heartbeat.Stop()
+	if until := clock.UntilTick(heartbeatInterval); f.heartbeat == nil {
+		f.heartbeat = time.NewTimer(until)
+	} else {
+		f.heartbeat.Reset(until)
+	}
 	for {
 		b, err := f.poll()
 		if err != nil || len(b.Rows) > 0 || len(b.Conversations) > 0 {
@@ -101,7 +105,7 @@ func (f *Feed) next(ctx context.Context) (Batch, error) {
 		}
 		select {
 		case <-f.wake:
-		case <-heartbeat.C:
+		case <-f.heartbeat.C:
 			return Batch{Upto: f.after}, nil
 		case <-ctx.Done():
 			return Batch{}, ctx.Err()

@@ -77,7 +77,9 @@ const (
 	tableMinute   = 'M' // minute since 1970, reporter -> Minute
 )
 
-func convKey(c event.Conv) []byte { return append([]byte{tableConv}, c[:]...) }
+func convKey(c event.Conv) []byte {
+	return append(append(make([]byte, 0, 1+len(c)), tableConv), c[:]...)
+}
 
 func membershipKey(c event.Conv, user string) []byte {
 	return append(append([]byte{tableMembership}, c[:]...), user...)
@@ -112,7 +114,7 @@ func decodeID(key []byte, prefixLen int) (event.ID, error) {
 // idempotencyKeyOf returns the database key for an event's idempotency key.
 func idempotencyKeyOf(e *event.Event) []byte {
 	h := event.HashKey(e.Conv, e.From, e.Key)
-	return append([]byte{tableKey}, h[:]...)
+	return append(append(make([]byte, 0, 1+len(h)), tableKey), h[:]...)
 }
 
 func linkKey(region string) []byte { return append([]byte{tableLink}, region...) }
@@ -121,7 +123,9 @@ func joinedPrefix(user string) []byte { return append(append([]byte{tableJoined}
 
 func joinedKey(user string, c event.Conv) []byte { return append(joinedPrefix(user), c[:]...) }
 
-func rowKey(n uint64) []byte { return binary.BigEndian.AppendUint64([]byte{tableRow}, n) }
+func rowKey(n uint64) []byte {
+	return binary.BigEndian.AppendUint64(append(make([]byte, 0, 1+8), tableRow), n)
+}
 
 // keyAfter returns the smallest key above all keys with this prefix.
 func keyAfter(prefix []byte) []byte {

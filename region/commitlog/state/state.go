@@ -59,6 +59,7 @@ type State struct {
 	convs map[event.Conv]*conversation
 	// membershipCount is the number of memberships that were added to convs.
 	membershipCount int
+	scratch         scratch
 }
 
 // clearCache drops what Apply has cached of the state.

@@ -29,22 +29,42 @@ type txn struct {
 	// same rows in order.
 	marks    map[event.Conv][]*readMarkRow
 	markRows []*readMarkRow
-	dirty    []*conversation
-	buf      []byte
+	scratch
 
 	comparisons []func() error // of replicated joins and leaves: run at the end of a replication batch
 	evictions   []eviction     // written after the comparisons
 
-	keys          map[string]*logpb.IdempotencyKey // read or written by this txn, by database key
-	committedKeys *pebble.Iterator                 // reads the keys from before this txn; nil until the first use
+	committedKeys *pebble.Iterator // reads the keys from before this txn; nil until the first use
 }
+
+// scratch is the memory that one txn leaves to the next.
+type scratch struct {
+	dirty []*conversation
+	buf   []byte
+	keys  map[string]*logpb.IdempotencyKey // read or written by this txn, by database key
+}
+
+// maxScratchKeys and maxScratchBytes bound the scratch that is kept, so that a large txn does not pin its memory.
+const (
+	maxScratchKeys  = 256
+	maxScratchBytes = 64 << 10
+)
 
 func (s *State) newTxn() *txn {
 	b := s.db.NewIndexedBatch()
-	return &txn{Reader: Reader{r: b, region: s.region}, s: s, b: b, keys: make(map[string]*logpb.IdempotencyKey)}
+	t := &txn{Reader: Reader{r: b, region: s.region}, s: s, b: b, scratch: s.scratch}
+	if s.scratch = (scratch{}); t.keys == nil {
+		t.keys = make(map[string]*logpb.IdempotencyKey)
+	}
+	return t
 }
 
 func (t *txn) close() error {
+	if max(len(t.keys), len(t.dirty)) <= maxScratchKeys && cap(t.buf) <= maxScratchBytes {
+		clear(t.keys)
+		clear(t.dirty)
+		t.s.scratch = scratch{dirty: t.dirty[:0], buf: t.buf, keys: t.keys}
+	}
 	var err error
 	if t.committedKeys != nil {
 		err = t.committedKeys.Close()
@@ -92,18 +112,19 @@ type encoded interface {
 	MarshalToSizedBufferVT([]byte) (int, error)
 }
 
+// put writes a record. Its errors and those of set have a copy of the key, so that the key can stay on the stack.
 func (t *txn) put(key []byte, m encoded) error {
 	n := m.SizeVT()
 	t.buf = slices.Grow(t.buf[:0], n)[:n]
 	if _, err := m.MarshalToSizedBufferVT(t.buf); err != nil {
-		return fmt.Errorf("write key %x: %w", key, err)
+		return fmt.Errorf("write key %x: %w", string(key), err)
 	}
 	return t.set(key, t.buf)
 }
 
 func (t *txn) set(key, value []byte) error {
 	if err := t.b.Set(key, value, nil); err != nil {
-		return fmt.Errorf("write key %x: %w", key, err)
+		return fmt.Errorf("write key %x: %w", string(key), err)
 	}
 	return nil
 }
