@@ -27,6 +27,7 @@ func (s *Server) Close() {
 		go conn.GoAway(&wire.Goaway{Reason: drainReason, RetryMS: reconnectAfter.Milliseconds(), Regions: places})
 	}
 	s.serving.Wait()
+	s.upgrader.Close()
 	s.requests.Marks.Close()
 	s.cancel()
 	s.background.Wait()

@@ -25,8 +25,6 @@ type bufferedConn struct {
 	out          net.Conn // where to write: Conn, or outlet
 	chunkTimeout time.Duration
 	metrics      *Metrics
-	firstByte    [1]byte // read by waitReadable, for the next Read
-	hasFirst     bool
 	isWriting    atomic.Bool // a write is in progress
 	writeTurn    sync.Mutex  // serializes writes; taken before mu
 
@@ -166,25 +164,4 @@ func (c *bufferedConn) limitWriting(within time.Duration) {
 	defer c.mu.Unlock()
 	c.hasFinalDeadline, c.deadline = true, time.Now().Add(within)
 	_ = c.Conn.SetWriteDeadline(c.deadline) // fails only with the connection, as the next write does
-}
-
-// waitReadable waits until there is something to read or the connection has failed; the next Read then returns the
-// error. Only the reading goroutine may call it.
-func (c *bufferedConn) waitReadable() {
-	n, _ := c.Conn.Read(c.firstByte[:])
-	c.hasFirst = n > 0
-}
-
-// Read implements net.Conn. It begins with the byte that waitReadable has read.
-func (c *bufferedConn) Read(p []byte) (int, error) {
-	if !c.hasFirst || len(p) == 0 {
-		return c.Conn.Read(p)
-	}
-	p[0], c.hasFirst = c.firstByte[0], false
-	if len(p) == 1 {
-		return 1, nil
-	}
-	// This does not block, as every frame has further bytes. The next Read returns an error again.
-	n, _ := c.Conn.Read(p[1:])
-	return 1 + n, nil
 }

@@ -18,7 +18,7 @@ type Conn interface {
 	// until handle returns.
 	Read(handle func(frame []byte) error) error
 	// ServeReads does the same, and passes the error to onEnd. It may return before the connection ends, and needs less
-	// memory while the client is idle.
+	// memory while the client is idle. No read timeout may be set.
 	ServeReads(handle func(frame []byte) error, onEnd func(error))
 	// SetReadTimeout makes Read fail after a time, unless the caller cancels the timeout.
 	SetReadTimeout(within time.Duration) (cancel func())

@@ -9,11 +9,16 @@
 //   - Sessions see all frames as JSON, whatever the client sends.
 //   - A Socket writes a batch of messages with as few system calls as possible. On Linux, TryWrite does so
 //     without ever waiting, also with compression, and with TLS if the listener is from BelowTLS.
-//   - An idle Socket needs one blocked goroutine and no buffer.
+//   - An idle Socket needs no buffer. On Linux it needs no goroutine either: one poller waits for all sockets. On other
+//     systems, or if the connection is not TCP, it needs one with a small stack.
+//   - The poller never reads, and never calls a handler: a worker does. So half a frame, a blocked handler or a flood
+//     delays no other client. While its handler blocks, nothing is read from a client.
 //   - The kernel buffers little for a client that does not read, and the Socket closes after Upgrader.StalledTimeout.
 //
 // # Ownership
 //
 // One goroutine at a time reads from a Conn. CloseWith and GoAway may be called from any. bufferedConn.writeTurn
 // serializes writes, and is the only lock held while one waits. It is taken before bufferedConn.mu and outlet.mu.
+//
+// Only CloseWith may close a Socket's connection, because it wakes the reader. No lock is taken under poller.mu.
 package connection

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -42,6 +43,16 @@ type Socket struct {
 	once           sync.Once
 	done           chan struct{} // closed with the connection
 	workers        *workers.Pool
+
+	// These belong to the goroutine that reads.
+	source *source // of reader
+	poller *poller
+	pollID uint64 // 0 unless the poller watches the socket
+	handle func([]byte) error
+	onEnd  func(error)
+	wake   func() // reads after an idle time
+
+	signals atomic.Int64 // idle, or the number of calls of signal since the one that woke the socket
 }
 
 // Upgrader turns HTTP requests into sockets.
@@ -53,7 +64,12 @@ type Upgrader struct {
 	Now            func() time.Time
 	Workers        *workers.Pool
 	Metrics        *Metrics
+
+	poller poller
 }
+
+// Close releases the Upgrader's resources. All of its sockets must have ended.
+func (u *Upgrader) Close() { u.poller.close() }
 
 // Upgrade upgrades a request whose origin the caller has checked. frameBytes is the maximum size of a message from the
 // client. If Upgrade fails, it has responded to the request.
@@ -86,6 +102,8 @@ func (u *Upgrader) Upgrade(w http.ResponseWriter, r *http.Request, frameBytes in
 		now:      u.Now,
 		done:     make(chan struct{}),
 		workers:  u.Workers,
+		source:   h.source,
+		poller:   &u.poller,
 	}
 	k.recordReceipt()
 	answerClose := ws.CloseHandler()
@@ -145,6 +163,7 @@ type hijacker struct {
 	http.ResponseWriter
 	upgrader *Upgrader
 	conn     *bufferedConn
+	source   *source
 	reader   *bufio.Reader
 }
 
@@ -159,7 +178,8 @@ func (h *hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	if rw.Reader.Buffered() > 0 {
 		return h.conn, rw, nil // the client sent data before the response: the upgrader refuses that
 	}
-	h.reader = bufio.NewReaderSize(h.conn, bufferBytes)
+	h.source = newSource(conn)
+	h.reader = bufio.NewReaderSize(h.source, bufferBytes)
 	return h.conn, bufio.NewReadWriter(h.reader, rw.Writer), nil
 }
 
@@ -190,6 +210,7 @@ func (s *Socket) CloseWith(code int, reason string) {
 		_ = s.conn.Close()
 		s.conn.metrics.OnClose(code)
 		close(s.done)
+		s.signal() // the poller does not report a socket that this side has closed
 	})
 }
 
