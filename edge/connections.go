@@ -68,13 +68,14 @@ func (set *connectionSet) all() (all []connection.Conn) {
 func (s *Server) acceptLocked(conn connection.Conn, entry entryPoint, onEnd func()) {
 	remove := s.conns.add(conn)
 	s.serving.Add(1)
-	go s.serve(conn, entry, func() {
+	release := func() {
 		onEnd()
 		s.mu.Lock()
 		remove()
 		s.mu.Unlock()
 		s.serving.Done()
-	})
+	}
+	s.workers.Run(func() { s.serve(conn, entry, release) }) // a sign-in needs a large stack, which a worker has
 }
 
 // serveSocket serves the WebSocket of a request until it ends, and then calls release. It closes the socket if the

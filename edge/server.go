@@ -35,6 +35,7 @@ type Server struct {
 	background, serving sync.WaitGroup
 
 	// The parts, each with its own lock.
+	workers    *workers.Pool
 	upgrader   *connection.Upgrader
 	tokens     *tokens.Registry
 	verifier   *tokens.Verifier
@@ -87,19 +88,20 @@ func New(cfg Config) *Server {
 
 // connectParts creates the parts that use others.
 func (s *Server) connectParts() {
-	cfg, pool := &s.cfg, workers.New(s.ctx.Done())
+	cfg := &s.cfg
+	s.workers = workers.New(s.ctx.Done())
 	s.verifier = tokens.NewVerifier(s.tokens, func() time.Time { return s.tokenTime(time.Now()) }, s.log)
 	s.upgrader = &connection.Upgrader{
 		Compression:    cfg.Compression,
 		StalledTimeout: cfg.StalledTimeout,
 		Now:            cfg.Now,
-		Workers:        pool,
+		Workers:        s.workers,
 		Metrics:        &s.metrics.traffic,
 	}
 	s.queues = &sendqueue.Group{
 		MaxEvents: cfg.MaxQueuedEvents,
 		Budget:    cfg.QueueBudget,
-		Workers:   pool,
+		Workers:   s.workers,
 		OnWrite:   s.metrics.addWritten,
 	}
 	s.hub = hub.New(hub.Config{
