@@ -29,10 +29,20 @@ type Homes struct {
 // Home returns a user's home region, or "" if no region knows the user. It stores a home that another region returns.
 func (h *Homes) Home(ctx context.Context, user string) (string, error) {
 	home, err := h.shards.OfUser(user).Home(ctx, user)
-	if err != nil || home != "" || h.remote == nil {
+	if err != nil || home != "" {
 		return home, err
 	}
-	if home, err = h.remote.Home(ctx, user, h.failovers.Lost()); err != nil || home == "" {
+	return h.learnHome(ctx, user)
+}
+
+// learnHome asks the other regions for the home of a user whom this region does not know, and records it. It returns ""
+// if they do not know the user either.
+func (h *Homes) learnHome(ctx context.Context, user string) (string, error) {
+	if h.remote == nil {
+		return "", nil
+	}
+	home, err := h.remote.Home(ctx, user, h.failovers.Lost())
+	if err != nil || home == "" {
 		return "", err
 	}
 	return h.RegisterAt(ctx, user, home)
@@ -53,7 +63,7 @@ func (h *Homes) SignIn(ctx context.Context, user, tokenHome string) (string, err
 	if err != nil || u.GetHome() != "" {
 		return h.failovers.ServingRegion(u), err
 	}
-	home, err := h.Home(ctx, user)
+	home, err := h.learnHome(ctx, user)
 	lacksAnswers := tokenHome != "" && errors.Is(err, shard.ErrUnavailable)
 	if home != "" || err != nil && !lacksAnswers {
 		return home, err
