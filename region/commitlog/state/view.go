@@ -162,15 +162,16 @@ func (r Reader) Conversations(user string, maxComplete int) (views []*View, err 
 		conv *conversation
 	}
 	var convs []listed
-	all, err := r.r.NewIter(&pebble.IterOptions{LowerBound: []byte{tableConv}, UpperBound: []byte{tableConv + 1}})
-	if err != nil {
-		return nil, fmt.Errorf("read the conversations of %q: %w", user, err)
-	}
+	var all *pebble.Iterator // opened at the first conversation: in many shards, a user has none
 	prefix := joinedPrefix(user)
 	err = r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
 		id, err := event.ConvFromBytes(key[len(prefix):])
+		if err == nil && all == nil {
+			bounds := &pebble.IterOptions{LowerBound: []byte{tableConv}, UpperBound: []byte{tableConv + 1}}
+			all, err = r.r.NewIter(bounds)
+		}
 		if err != nil {
-			return false, err
+			return false, fmt.Errorf("read the conversations of %q: %w", user, err)
 		}
 		dbKey := convKey(id) // the keys ascend, which makes a seek cheaper than a read of a single key
 		if !all.SeekGE(dbKey) || !bytes.Equal(all.Key(), dbKey) {
@@ -188,7 +189,10 @@ func (r Reader) Conversations(user string, maxComplete int) (views []*View, err 
 		convs = append(convs, listed{c.view(r.region), c})
 		return true, nil
 	})
-	if err = errors.Join(err, all.Close()); err != nil {
+	if all != nil {
+		err = errors.Join(err, all.Close())
+	}
+	if err != nil {
 		return nil, err
 	}
 	slices.SortFunc(convs, func(a, b listed) int { return compareActivity(a.View, b.View) })
