@@ -6,6 +6,7 @@ import (
 	"net"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -50,6 +51,8 @@ func startRoamingNodeAt(t *testing.T, addresses ...string) *node {
 			<-ctx.Done()
 			return nil, ctx.Err()
 		})
+		// A sign-in is refused as unavailable until the link has found an address that answers.
+		require.Eventually(t, func() bool { return links.Info("us-east").IsKnown }, time.Minute, 5*time.Millisecond)
 	})
 }
 
