@@ -12,8 +12,8 @@ const (
 	// loadWindow is the time over which the load is measured.
 	loadWindow = 250 * time.Millisecond
 	// A node becomes busy at busyRate commands a second, and stays busy down to calmRate.
-	busyRate = 2000
-	calmRate = 1500
+	busyRate = 3500
+	calmRate = 3000
 )
 
 // commitTick batches the commands of a busy node. Most of the cost of a commit is the same for one command and for

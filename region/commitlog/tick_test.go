@@ -43,7 +43,7 @@ func TestOnlyABusyNodeHoldsCommands(t *testing.T) {
 	}{
 		"light load":                     {[]load{{rate: 500}}, false},
 		"heavy load":                     {[]load{{rate: 5000}}, true},
-		"heavy load, mostly as follower": {[]load{{rate: 1000, followed: 2}}, true},
+		"heavy load, mostly as follower": {[]load{{rate: 1500, followed: 2}}, true},
 		"rare requests of a follower":    {[]load{{rate: 50, followed: 100}}, false},
 		"one fast sender":                {[]load{{rate: 5000, isSequential: true}}, false},
 		"one fast sender after a peak":   {[]load{{rate: 5000}, {rate: 5000, isSequential: true}}, false},
