@@ -83,7 +83,7 @@ func (r *reader) checkRecover(c Recover) {
 	case c.AllowEmptyShards:
 		r.fail("recover.node", "missing: want the node that recovers the region with recover.allow_empty_shards")
 	case len(c.LostVoters) > 0:
-		r.fail("recover.node", "missing: want the node that recovers the region without recover.lost_voters")
+		r.fail("recover.node", "missing: want the node that recovers the region with recover.lost_voters")
 	}
 	if strings.Contains(c.Backup, "://") && !strings.HasPrefix(c.Backup, s3Scheme) {
 		r.fail("recover.backup", "%q: want a directory or s3://bucket/prefix", c.Backup)

@@ -72,6 +72,7 @@ func TestEachErrorNamesItsLineOrVariable(t *testing.T) {
 		"files: { to: \"ftp://a/b\" }\n":                                                      `5: files.to: "ftp://a/b": want a directory or s3://bucket/prefix`,
 		"files: { types: [ pictures ] }\n":                                                    `5: files.types[0]: "pictures": want a media type such as image/png`,
 		"files: { cdn_url: \"files.example.net\" }\n":                                         `5: files.cdn_url: "files.example.net": want a URL without a path`,
+		"recover: { lost_voters: [us-east-2] }\n":                                             "5: recover.node: missing: want the node that recovers",
 		"backup: { every: 1h }\n":                                                             "5: backup.to: missing: want a directory or s3://bucket/prefix",
 		"backup: { to: backups, every: 1s }\n":                                                "5: backup.every: 1s: want 1m0s to",
 		"backup: { to: backups, every: 48h, keep: 24h }\n":                                    "5: backup.keep: 24h0m0s: want at least backup.every (48h0m0s)",
