@@ -30,8 +30,8 @@ const (
 // the request with the same idempotency keys.
 var ErrUnavailable = errors.New("unavailable")
 
-// ResultFunc receives the result of a command. The log calls it in the order of the commands, on the goroutine that
-// applies them, before it wakes the feeds. It must not block.
+// ResultFunc receives the result of a command. The log calls it in the order of the commands. It must not block: for an
+// applied command it runs on the state machine's goroutine, before the feeds are woken.
 type ResultFunc func(state.Result, error)
 
 // request is a command or a replication batch on its way into the log.

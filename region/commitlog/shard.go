@@ -252,6 +252,7 @@ func (s *Shard) startRaft(ctx context.Context, cfg Config, number int, dir strin
 // close closes the shard. If this voter leads, it first hands the leadership to another one.
 func (s *Shard) close() error {
 	if _, err := s.Leader(); err == nil {
+		s.transfersBegun.Add(1) // and never ended, so that no later Leader proposes anything: see transfer
 		s.cancelLeader()
 		_ = s.raft.LeadershipTransfer().Error() // a failure is harmless: the others elect a leader anyway
 	}
