@@ -2,8 +2,10 @@ package edge
 
 import (
 	"bytes"
+	"crypto/tls"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -15,6 +17,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/clock/clocktest"
+	"github.com/parley-chat/parley/region/event"
 )
 
 // Clients that do not read do not delay others, and continue where they have stopped.
@@ -49,6 +52,35 @@ func TestSlowClientDelaysNobody(t *testing.T) {
 		inOrder(t, append(slow, quick...), messages+2, 1)
 		require.Zero(t, n.behind())
 	})
+}
+
+// The same holds for real sockets, which the hub writes to inline and the poller watches. The slow client's socket
+// fills up within a frame, and another client stops within one of its own.
+func TestFullSocketDelaysNobody(t *testing.T) {
+	for name, start := range map[string]func(testing.TB, func(*Config)) *node{"plain": start, "TLS": startTLS} {
+		t.Run(name, func(t *testing.T) {
+			n := start(t, func(c *Config) { c.MaxQueuedEvents, c.Limits.SendBurst = 4, 1000 })
+			n.dialer.TLSClientConfig = &tls.Config{InsecureSkipVerify: true} //nolint:gosec // it is the test's server
+			ann, _ := n.connect("ann")
+			slow, _ := n.connect("ben")
+			halting, _ := n.connect("cyd")
+			conv := ann.room(slow, halting)
+			_, err := halting.ws.NetConn().Write([]byte{0x80 | websocket.TextMessage})
+			require.NoError(t, err)
+
+			messages := 0
+			for ; n.behind() == 0; messages++ {
+				ann.say(conv, strings.Repeat("x", event.MaxText))
+				require.ElementsMatch(t, []string{"sent", "event"}, []string{ann.read().Type(), ann.read().Type()})
+				require.EqualValues(t, 2+messages, next[*wire.Event](halting).Event.Seq)
+			}
+			for i := range messages {
+				require.EqualValues(t, 2+i, next[*wire.Event](slow).Event.Seq)
+			}
+			id := slow.say(conv, "caught up")
+			require.EqualValues(t, 2+messages, answer[*wire.Sent](slow, id).ID.Seq)
+		})
+	}
 }
 
 // behind returns the number of sessions with a replay position.
