@@ -45,7 +45,7 @@ type Socket struct {
 	workers        *workers.Pool
 
 	// These belong to the goroutine that reads.
-	source *source // of reader
+	source *source // of reader, once the client has been idle
 	poller *poller
 	pollID uint64 // 0 unless the poller watches the socket
 	handle func([]byte) error

@@ -10,8 +10,7 @@
 //     cursor on.
 //   - The announcement of a conversation precedes its first event. After a removal, no later event follows.
 //   - The hub changes its view of members only by rows, in their order.
-//   - A delivery never waits for a client. The events of a batch reach each client in one write, unless queueing
-//     them takes longer than maxHubTurn.
+//   - A delivery never waits for a client. The events of a batch usually reach each client in one write.
 //   - A lost shard delays nothing of the other shards.
 //
 // # Left to others

@@ -3,7 +3,7 @@ package hub
 import "github.com/parley-chat/parley/edge/wire"
 
 // Acknowledge sends the response to a message of the session. If the hub has yet to deliver the message's event, both
-// share a write. Acknowledge makes no system call, and does not wait for a delivery.
+// share a write. The commit log's state machine may be the caller, so Acknowledge neither writes nor takes Hub.mu.
 func (s *Subscriber) Acknowledge(f *wire.Sent) {
 	s.local.mu.Lock()
 	lc := s.local.conversations[f.Conv]

@@ -8,7 +8,7 @@
 //   - Events and read marks wait for Group.Flush, which writes to ready sockets inline. A sent frame waits for its
 //     event, for maxSentDelay at most.
 //   - The pacer writes the events of large rooms.
-//   - A worker writes all else, and takes over if a client is not ready or is no InlineClient.
+//   - A worker writes everything else, and takes over if a client is not ready or is not an InlineClient.
 //
 // # Guarantees
 //
@@ -23,5 +23,5 @@
 // # Ownership
 //
 // Queue.mu is taken before pacer.mu and deferred.mu. None is held during a write or the function of OnSpace. Only Flush
-// writes on the caller's goroutine, so callers of all else may hold the locks of packages hub and presence.
+// writes on the caller's goroutine, so callers of other methods may hold the locks of packages hub and presence.
 package sendqueue

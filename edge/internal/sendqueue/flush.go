@@ -120,7 +120,7 @@ func (d *deferred) writeSent() {
 	}
 }
 
-// writeInline writes one batch if that needs no waiting, and leaves all else to a worker.
+// writeInline writes one batch if that needs no waiting, and leaves the rest to a worker.
 func (q *Queue) writeInline() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
