@@ -113,7 +113,7 @@ func (s *readServer) dial(t testing.TB) *readPair {
 	t.Helper()
 	conn, err := net.Dial("tcp", s.Listener.Addr().String())
 	require.NoError(t, err)
-	t.Cleanup(func() { conn.Close() })
+	t.Cleanup(func() { _ = conn.Close() })
 	require.NoError(t, conn.SetDeadline(time.Now().Add(readPatience)))
 	p := &readPair{t: t, isPolled: s.isPolled, messages: make(chan string), ended: make(chan error, 1)}
 	p.tcp = &corkedConn{TCPConn: conn.(*net.TCPConn)}
@@ -323,7 +323,7 @@ func TestFloodDelaysNobody(t *testing.T) {
 		}
 		flooder.socket.CloseWith(0, "")
 		require.Error(t, receiveSoon(t, flooder.ended))
-		flooder.tcp.Close()
+		_ = flooder.tcp.Close()
 		flooding.Wait()
 	})
 }
@@ -365,10 +365,10 @@ func TestControlFramesLeaveASocketIdle(t *testing.T) {
 func TestReadingEndsWithTheConnection(t *testing.T) {
 	t.Parallel()
 	ends := map[string]func(*readPair){
-		"the client closes": func(p *readPair) { p.client.Close() },
+		"the client closes": func(p *readPair) { _ = p.client.Close() },
 		"the client resets": func(p *readPair) {
-			p.tcp.SetLinger(0)
-			p.tcp.Close()
+			_ = p.tcp.SetLinger(0)
+			_ = p.tcp.Close()
 		},
 		"a close frame": func(p *readPair) {
 			p.send(clientFrame(0x80|websocket.CloseMessage, "\x03\xe8"))
@@ -426,7 +426,7 @@ func TestReusedDescriptorBelongsToTheNewSocket(t *testing.T) { // not parallel, 
 			old.send(append(textFrame("first"), textFrame("old")...))
 			old.expect("first")
 			old.socket.CloseWith(0, "")
-			old.tcp.Close()
+			_ = old.tcp.Close()
 			next := s.connect(t)
 			old.expect("old")
 			require.Error(t, receiveSoon(t, old.ended))
@@ -468,7 +468,7 @@ func BenchmarkWake(b *testing.B) {
 			frame := textFrame(strings.Repeat("x", 350))
 			b.ReportAllocs()
 			for b.Loop() {
-				p.tcp.Write(frame)
+				_, _ = p.tcp.Write(frame)
 				<-p.messages
 			}
 		})

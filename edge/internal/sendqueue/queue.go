@@ -171,7 +171,7 @@ func (q *Queue) appendLocked(m *Message) bool {
 		q.messages = q.buffer[:0]
 	}
 	size, former := m.size(), q.messages
-	q.messages, q.bytes = append(former, m), q.bytes+size
+	q.messages, q.bytes = append(q.messages, m), q.bytes+size
 	if len(former) == cap(former) {
 		clear(former) // they were copied, and buffer or batch keeps the array
 	}
