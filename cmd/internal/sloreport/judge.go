@@ -1,6 +1,7 @@
 package sloreport
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -81,7 +82,7 @@ func countAbove(times *ddsketch.DDSketch, limit time.Duration) uint64 {
 // distance of the pair and the distance is unknown.
 func (b *Builder) results(pair Pair) (all []Result, distanceKnown bool) {
 	distanceKnown = true
-	for _, o := range b.cfg.Objectives.List {
+	for order, o := range b.cfg.Objectives.List {
 		if (o.Measure == config.BetweenRegions) != (pair.From != pair.To) {
 			continue
 		}
@@ -92,7 +93,7 @@ func (b *Builder) results(pair Pair) (all []Result, distanceKnown bool) {
 		}
 		r := Result{
 			Name: o.Name, Title: o.Title, Pair: pair, State: NoData, Measure: o.Measure, Target: o.Target, WithinMS: milli(limit.Seconds()),
-			Hours: round(min(o.Window, b.cfg.To.Sub(b.cfg.From)).Hours(), 1000), Burn: []Burn{},
+			Hours: round(min(o.Window, b.cfg.To.Sub(b.cfg.From)).Hours(), 1000), Burn: []Burn{}, order: order,
 			coversWindow: o.Window <= b.cfg.To.Sub(b.cfg.From), worst: b.worstRequests(key{measureNames[o.Measure], pair}),
 		}
 		if t := b.counts[objectiveKey{o.Name, pair}]; t != nil && t.events > 0 {
@@ -135,3 +136,10 @@ func (o Result) rank() int {
 
 // round rounds x to a multiple of 1/parts.
 func round(x, parts float64) float64 { return math.Round(x*parts) / parts }
+
+// InOrder returns the objectives in the order of their file, and then by region. It is the same in every report.
+func (r *Report) InOrder() []Result {
+	return slices.SortedFunc(slices.Values(r.Objectives), func(a, b Result) int {
+		return cmp.Or(cmp.Compare(a.order, b.order), a.compare(b.Pair))
+	})
+}

@@ -26,6 +26,10 @@ type Report struct {
 	Worst       []Minute   `json:"worst_minutes"`  // with the most late messages
 	Failed      []Minute   `json:"failed_minutes"` // with the most failed requests
 	Incidents   []Incident `json:"incidents"`      // the latest is first
+
+	Summary  Summary    `json:"summary"`
+	Causes   []Cause    `json:"causes"` // ordered by their share of the spent budget, the largest first
+	Timeline []Interval `json:"timeline"`
 }
 
 // Missing is a region that did not answer.
@@ -67,7 +71,10 @@ type Result struct {
 	// were more than allowed.
 	BudgetLeft float64 `json:"budget_left"`
 	Burn       []Burn  `json:"burn"`
+	// TooFew is true if there are events, but too few to judge. State is then Met if none was bad, and otherwise NoData.
+	TooFew bool `json:"too_few"`
 
+	order        int    // of the objective in its file
 	coversWindow bool   // Hours covers the complete window of the objective
 	worst        Minute // for requests: the minute in which most have failed
 }

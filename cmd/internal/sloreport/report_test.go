@@ -206,7 +206,7 @@ func TestBurnRateCoversItsWindow(t *testing.T) {
 	o := find(t, r, "in-region", pair)
 	require.Equal(t, Result{
 		Name: "in-region", Title: "In-region p99 latency", Pair: pair, State: Met, Measure: config.InRegion, Target: .99,
-		WithinMS: 30, Hours: 10, Events: 1000, Bad: 5, BadSure: 5, BudgetLeft: .5,
+		WithinMS: 30, Hours: 10, Events: 1000, Bad: 5, BadSure: 5, BudgetLeft: .5, order: 2,
 		Burn: []Burn{{Hours: 1, Events: 100, Rate: 5}, {Hours: 6, Events: 1000, Rate: .5}},
 	}, o)
 }
