@@ -33,6 +33,7 @@ const (
 	Sending        = "send"
 	Connecting     = "connect"
 	Resuming       = "resume"
+	Availability   = "availability"
 )
 
 var measures = []string{BetweenRegions, InRegion, Sending, Connecting, Resuming}

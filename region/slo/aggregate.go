@@ -33,14 +33,6 @@ type Aggregate struct {
 	Skew     time.Duration      // the maximum error of Times that the difference between clocks can cause
 }
 
-// Incident is an event that can explain slow minutes.
-type Incident struct {
-	Start, End time.Time // End advances while the incident lasts; both are equal for a momentary incident
-	Region     string
-	Kind       string // such as "no leader", "election", "link cut", "drain", "database away"
-	Text       string // a short description, such as "eu-west: no answer"
-}
-
 // NewTimes returns an empty sketch for an Aggregate.
 func NewTimes() *ddsketch.DDSketch {
 	s, err := ddsketch.LogCollapsingLowestDenseDDSketch(Accuracy, 2048)

@@ -1,8 +1,6 @@
 package slo
 
 import (
-	"time"
-
 	"github.com/DataDog/sketches-go/ddsketch"
 	"github.com/DataDog/sketches-go/ddsketch/store"
 
@@ -31,22 +29,4 @@ func Pack(aggregates []Aggregate) []*logpb.Minute {
 // newSketch returns an empty sketch that needs little memory.
 func newSketch() *ddsketch.DDSketch {
 	return ddsketch.NewDDSketchFromStoreProvider(buckets, store.BufferedPaginatedStoreConstructor)
-}
-
-// PackIncident encodes an incident.
-func PackIncident(i Incident) *logpb.Incident {
-	x := &logpb.Incident{Start: i.Start.UnixMilli(), Region: i.Region, Kind: i.Kind, Text: i.Text}
-	if !i.End.IsZero() {
-		x.End = i.End.UnixMilli()
-	}
-	return x
-}
-
-// UnpackIncident is the inverse of PackIncident.
-func UnpackIncident(x *logpb.Incident) Incident {
-	i := Incident{Start: time.UnixMilli(x.GetStart()).UTC(), Region: x.GetRegion(), Kind: x.GetKind(), Text: x.GetText()}
-	if x.GetEnd() != 0 {
-		i.End = time.UnixMilli(x.GetEnd()).UTC()
-	}
-	return i
 }

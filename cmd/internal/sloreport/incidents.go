@@ -20,7 +20,7 @@ func mergeIncidents(all []slo.Incident) []Incident {
 	})
 	var one []Incident
 	for _, i := range all {
-		next := Incident{Start: i.Start, Region: i.Region, Kind: i.Kind, Text: i.Text}
+		next := Incident{Start: i.Start, Region: i.Region, Kind: i.Kind, Text: i.Text, Node: i.Node, Peer: i.Peer}
 		if !i.End.IsZero() {
 			next.End = &i.End
 		}
@@ -43,6 +43,29 @@ func mergeIncidents(all []slo.Incident) []Incident {
 // time.
 func (i Incident) during(from, to time.Time) bool {
 	return !i.Start.After(to) && (i.End == nil || !i.End.Add(5*time.Second).Before(from))
+}
+
+// Affects reports whether the incident can delay messages between a pair of regions, or requests within one.
+func (i Incident) Affects(p Pair) bool {
+	if i.Peer == "" {
+		return i.Region == p.From || i.Region == p.To
+	}
+	return p == Pair{From: i.Peer, To: i.Region} || i.Kind == slo.KindDetour && p == Pair{From: i.Region, To: i.Peer}
+}
+
+// kindsByRank has the kinds of incidents, each before those that it can cause.
+var kindsByRank = []string{
+	slo.KindOutage, slo.KindDisk, slo.KindClock, slo.KindNodeHung, slo.KindNodeCutOff, slo.KindDrain, slo.KindNodeDown,
+	slo.KindPacketLoss, slo.KindLinkFlapping, slo.KindLinkSlow, slo.KindLinkDown, slo.KindDetour, slo.KindNoLeader,
+	slo.KindElection, slo.KindRecovery, slo.KindDatabase,
+}
+
+// Rank orders incidents that overlap: the one with the lowest rank is the most likely root cause.
+func (i Incident) Rank() int {
+	if rank := slices.Index(kindsByRank, i.Kind); rank >= 0 {
+		return rank
+	}
+	return len(kindsByRank)
 }
 
 // incidentsDuring returns the incidents during a minute in its regions, the earliest first.

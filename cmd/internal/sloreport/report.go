@@ -27,9 +27,19 @@ type Report struct {
 	Failed      []Minute   `json:"failed_minutes"` // with the most failed requests
 	Incidents   []Incident `json:"incidents"`      // the latest is first
 
+	Availability []RegionAvailability `json:"availability"` // of each region
+
 	Summary  Summary    `json:"summary"`
 	Causes   []Cause    `json:"causes"` // ordered by their share of the spent budget, the largest first
 	Timeline []Interval `json:"timeline"`
+}
+
+// RegionAvailability is the share of time in which a region could commit messages.
+type RegionAvailability struct {
+	Region      string   `json:"region"`
+	Seconds     uint64   `json:"seconds"` // the part of the period that the region's record covers
+	DownSeconds uint64   `json:"down_seconds"`
+	Share       *float64 `json:"share,omitempty"` // missing without a record
 }
 
 // Missing is a region that did not answer.
@@ -132,7 +142,11 @@ type Incident struct {
 	End    *time.Time `json:"end,omitempty"` // missing while the incident lasts
 	Region string     `json:"region"`
 	Kind   string     `json:"kind"`
-	Text   string     `json:"text"`
+	Text   string     `json:"text"` // needs no context, such as "link us-east to eu-west down"
+
+	Node      string `json:"node,omitempty"`       // the node at fault
+	OtherNode string `json:"other_node,omitempty"` // if Node is cut off from only one node. Either may be at fault
+	Peer      string `json:"peer,omitempty"`       // for a link: the region from which it carries messages to Region
 }
 
 // JSON writes the report as JSON.

@@ -112,6 +112,7 @@ type Measurements struct {
 	Minutes       []*Minute   `protobuf:"bytes,5,rep,name=minutes,proto3" json:"minutes,omitempty"`
 	Incidents     []*Incident `protobuf:"bytes,6,rep,name=incidents,proto3" json:"incidents,omitempty"`
 	RemoveBefore  int64       `protobuf:"varint,7,opt,name=remove_before,json=removeBefore,proto3" json:"remove_before,omitempty"` // a minute: earlier counts are removed
+	Heartbeat     *Heartbeat  `protobuf:"bytes,8,opt,name=heartbeat,proto3" json:"heartbeat,omitempty"`                            // ignored in entries before version 4
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -193,6 +194,13 @@ func (x *Measurements) GetRemoveBefore() int64 {
 		return x.RemoveBefore
 	}
 	return 0
+}
+
+func (x *Measurements) GetHeartbeat() *Heartbeat {
+	if x != nil {
+		return x.Heartbeat
+	}
+	return nil
 }
 
 // Minute has the counts of what began in a minute.
@@ -341,6 +349,10 @@ type Incident struct {
 	Region        string                 `protobuf:"bytes,3,opt,name=region,proto3" json:"region,omitempty"`
 	Kind          string                 `protobuf:"bytes,4,opt,name=kind,proto3" json:"kind,omitempty"`
 	Text          string                 `protobuf:"bytes,5,opt,name=text,proto3" json:"text,omitempty"`
+	Node          string                 `protobuf:"bytes,6,opt,name=node,proto3" json:"node,omitempty"`
+	Peer          string                 `protobuf:"bytes,7,opt,name=peer,proto3" json:"peer,omitempty"`
+	Observer      string                 `protobuf:"bytes,8,opt,name=observer,proto3" json:"observer,omitempty"`
+	Ongoing       bool                   `protobuf:"varint,9,opt,name=ongoing,proto3" json:"ongoing,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -410,6 +422,103 @@ func (x *Incident) GetText() string {
 	return ""
 }
 
+func (x *Incident) GetNode() string {
+	if x != nil {
+		return x.Node
+	}
+	return ""
+}
+
+func (x *Incident) GetPeer() string {
+	if x != nil {
+		return x.Peer
+	}
+	return ""
+}
+
+func (x *Incident) GetObserver() string {
+	if x != nil {
+		return x.Observer
+	}
+	return ""
+}
+
+func (x *Incident) GetOngoing() bool {
+	if x != nil {
+		return x.Ongoing
+	}
+	return false
+}
+
+// Heartbeat proves that a region could commit. The state keeps the latest one. Times are in milliseconds since 1970.
+type Heartbeat struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	At            int64                  `protobuf:"varint,1,opt,name=at,proto3" json:"at,omitempty"`
+	Previous      int64                  `protobuf:"varint,2,opt,name=previous,proto3" json:"previous,omitempty"` // at of the heartbeat that this one replaces. The command is refused if the state has another one
+	Since         int64                  `protobuf:"varint,3,opt,name=since,proto3" json:"since,omitempty"`       // at of the region's first heartbeat
+	Origin        string                 `protobuf:"bytes,4,opt,name=origin,proto3" json:"origin,omitempty"`      // of the log; it changes in a recovery
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Heartbeat) Reset() {
+	*x = Heartbeat{}
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Heartbeat) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Heartbeat) ProtoMessage() {}
+
+func (x *Heartbeat) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Heartbeat.ProtoReflect.Descriptor instead.
+func (*Heartbeat) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_measurements_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Heartbeat) GetAt() int64 {
+	if x != nil {
+		return x.At
+	}
+	return 0
+}
+
+func (x *Heartbeat) GetPrevious() int64 {
+	if x != nil {
+		return x.Previous
+	}
+	return 0
+}
+
+func (x *Heartbeat) GetSince() int64 {
+	if x != nil {
+		return x.Since
+	}
+	return 0
+}
+
+func (x *Heartbeat) GetOrigin() string {
+	if x != nil {
+		return x.Origin
+	}
+	return ""
+}
+
 var File_region_commitlog_logpb_measurements_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_measurements_proto_rawDesc = "" +
@@ -421,7 +530,7 @@ const file_region_commitlog_logpb_measurements_proto_rawDesc = "" +
 	"\x06commit\x18\x02 \x01(\x04R\x06commit\x12\x12\n" +
 	"\x04link\x18\x03 \x01(\x04R\x04link\x12\x14\n" +
 	"\x05write\x18\x04 \x01(\x04R\x05write\x12\x12\n" +
-	"\x04skew\x18\x05 \x01(\x04R\x04skew\"\xe9\x01\n" +
+	"\x04skew\x18\x05 \x01(\x04R\x04skew\"\xa1\x02\n" +
 	"\fMeasurements\x12\x0e\n" +
 	"\x02by\x18\x01 \x01(\tR\x02by\x12\x12\n" +
 	"\x04rows\x18\x02 \x01(\bR\x04rows\x12\x14\n" +
@@ -429,7 +538,8 @@ const file_region_commitlog_logpb_measurements_proto_rawDesc = "" +
 	"\x04upto\x18\x04 \x01(\x04R\x04upto\x12/\n" +
 	"\aminutes\x18\x05 \x03(\v2\x15.parley.log.v1.MinuteR\aminutes\x125\n" +
 	"\tincidents\x18\x06 \x03(\v2\x17.parley.log.v1.IncidentR\tincidents\x12#\n" +
-	"\rremove_before\x18\a \x01(\x03R\fremoveBefore\"P\n" +
+	"\rremove_before\x18\a \x01(\x03R\fremoveBefore\x126\n" +
+	"\theartbeat\x18\b \x01(\v2\x18.parley.log.v1.HeartbeatR\theartbeat\"P\n" +
 	"\x06Minute\x12\x16\n" +
 	"\x06minute\x18\x01 \x01(\x03R\x06minute\x12.\n" +
 	"\x05cells\x18\x02 \x03(\v2\x18.parley.log.v1.AggregateR\x05cells\"\x7f\n" +
@@ -439,13 +549,22 @@ const file_region_commitlog_logpb_measurements_proto_rawDesc = "" +
 	"\x02to\x18\x03 \x01(\tR\x02to\x12\x14\n" +
 	"\x05times\x18\x04 \x01(\fR\x05times\x12\x10\n" +
 	"\x03bad\x18\x05 \x01(\x04R\x03bad\x12\x12\n" +
-	"\x04skew\x18\x06 \x01(\x04R\x04skew\"r\n" +
+	"\x04skew\x18\x06 \x01(\x04R\x04skew\"\xd0\x01\n" +
 	"\bIncident\x12\x14\n" +
 	"\x05start\x18\x01 \x01(\x03R\x05start\x12\x10\n" +
 	"\x03end\x18\x02 \x01(\x03R\x03end\x12\x16\n" +
 	"\x06region\x18\x03 \x01(\tR\x06region\x12\x12\n" +
 	"\x04kind\x18\x04 \x01(\tR\x04kind\x12\x12\n" +
-	"\x04text\x18\x05 \x01(\tR\x04textB6Z4github.com/parley-chat/parley/region/commitlog/logpbb\x06proto3"
+	"\x04text\x18\x05 \x01(\tR\x04text\x12\x12\n" +
+	"\x04node\x18\x06 \x01(\tR\x04node\x12\x12\n" +
+	"\x04peer\x18\a \x01(\tR\x04peer\x12\x1a\n" +
+	"\bobserver\x18\b \x01(\tR\bobserver\x12\x18\n" +
+	"\aongoing\x18\t \x01(\bR\aongoing\"e\n" +
+	"\tHeartbeat\x12\x0e\n" +
+	"\x02at\x18\x01 \x01(\x03R\x02at\x12\x1a\n" +
+	"\bprevious\x18\x02 \x01(\x03R\bprevious\x12\x14\n" +
+	"\x05since\x18\x03 \x01(\x03R\x05since\x12\x16\n" +
+	"\x06origin\x18\x04 \x01(\tR\x06originB6Z4github.com/parley-chat/parley/region/commitlog/logpbb\x06proto3"
 
 var (
 	file_region_commitlog_logpb_measurements_proto_rawDescOnce sync.Once
@@ -459,23 +578,25 @@ func file_region_commitlog_logpb_measurements_proto_rawDescGZIP() []byte {
 	return file_region_commitlog_logpb_measurements_proto_rawDescData
 }
 
-var file_region_commitlog_logpb_measurements_proto_msgTypes = make([]protoimpl.MessageInfo, 5)
+var file_region_commitlog_logpb_measurements_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
 var file_region_commitlog_logpb_measurements_proto_goTypes = []any{
 	(*DeliveryTrace)(nil), // 0: parley.log.v1.DeliveryTrace
 	(*Measurements)(nil),  // 1: parley.log.v1.Measurements
 	(*Minute)(nil),        // 2: parley.log.v1.Minute
 	(*Aggregate)(nil),     // 3: parley.log.v1.Aggregate
 	(*Incident)(nil),      // 4: parley.log.v1.Incident
+	(*Heartbeat)(nil),     // 5: parley.log.v1.Heartbeat
 }
 var file_region_commitlog_logpb_measurements_proto_depIdxs = []int32{
 	2, // 0: parley.log.v1.Measurements.minutes:type_name -> parley.log.v1.Minute
 	4, // 1: parley.log.v1.Measurements.incidents:type_name -> parley.log.v1.Incident
-	3, // 2: parley.log.v1.Minute.cells:type_name -> parley.log.v1.Aggregate
-	3, // [3:3] is the sub-list for method output_type
-	3, // [3:3] is the sub-list for method input_type
-	3, // [3:3] is the sub-list for extension type_name
-	3, // [3:3] is the sub-list for extension extendee
-	0, // [0:3] is the sub-list for field type_name
+	5, // 2: parley.log.v1.Measurements.heartbeat:type_name -> parley.log.v1.Heartbeat
+	3, // 3: parley.log.v1.Minute.cells:type_name -> parley.log.v1.Aggregate
+	4, // [4:4] is the sub-list for method output_type
+	4, // [4:4] is the sub-list for method input_type
+	4, // [4:4] is the sub-list for extension type_name
+	4, // [4:4] is the sub-list for extension extendee
+	0, // [0:4] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_measurements_proto_init() }
@@ -489,7 +610,7 @@ func file_region_commitlog_logpb_measurements_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_measurements_proto_rawDesc), len(file_region_commitlog_logpb_measurements_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   5,
+			NumMessages:   6,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
