@@ -99,7 +99,7 @@ func (r *reader) reconcile(ctx context.Context, silenceTimer *time.Timer, former
 		}
 		for _, item := range last.GetItems() {
 			if snapshot := item.GetSnapshot(); len(snapshot.GetHeads()) > 0 {
-				err := r.fetchDifferences(ctx, last, snapshot)
+				err := r.fetchDifferences(ctx, last, snapshot, formerOrigin != "")
 				if r.lost != "" && errors.Is(err, shard.ErrUnavailable) {
 					skipped = fmt.Errorf("reconcile %x: %w", snapshot.GetConv(), err)
 				} else if err != nil {
@@ -136,8 +136,11 @@ func (r *reader) writeReconciled(ctx context.Context, source *linkpb.ReconcileBa
 }
 
 // fetchDifferences fetches the events of a conversation that this region lacks: those above its heads, and those in
-// gaps.
-func (r *reader) fetchDifferences(ctx context.Context, source *linkpb.ReconcileBatch, snapshot *logpb.ConversationSnapshot) error {
+// gaps. If the link had a position, they are late deliveries and are measured. Otherwise they are history that a new or
+// recovered log copies.
+func (r *reader) fetchDifferences(
+	ctx context.Context, source *linkpb.ReconcileBatch, snapshot *logpb.ConversationSnapshot, hadPosition bool,
+) error {
 	conv, err := event.ConvFromBytes(snapshot.GetConv())
 	if err != nil {
 		return err
@@ -153,7 +156,12 @@ func (r *reader) fetchDifferences(ctx context.Context, source *linkpb.ReconcileB
 	m := missing{
 		conv: conv, after: logpb.ToCursor(own.GetHeads()), upto: heads,
 		isReconciling: r.lost == "", // otherwise no reconciliation with the lost region follows that would fill gaps
-		write:         func(items []*logpb.ReplicationItem) error { return r.writeReconciled(ctx, source, false, items) },
+		write: func(items []*logpb.ReplicationItem) error {
+			if hadPosition {
+				r.peer.traceFetched(items, r.region.Name())
+			}
+			return r.writeReconciled(ctx, source, false, items)
+		},
 	}
 	if err := r.fetch(ctx, m); err != nil {
 		return err

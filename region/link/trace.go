@@ -52,6 +52,19 @@ func (p *peer) compareClock(sentAt time.Time, c *linkpb.ClockSample) {
 	}
 }
 
+// traceFetched gives fetched events the traces that their rows had, as far as their stamps tell. It leaves out this
+// region's own events. The clock of a third region is taken to be that of the peer.
+func (p *peer) traceFetched(items []*logpb.ReplicationItem, region string) {
+	for _, item := range items {
+		if x := item.GetEvent(); x != nil {
+			if e, err := x.Event(); err == nil && event.RegionOf(e.Origin) != region {
+				item.Trace = &logpb.DeliveryTrace{AcceptedAt: time.UnixMilli(e.Stamp.TS).UnixMicro(), Skew: 1000}
+			}
+		}
+	}
+	p.addLinkTimes(items)
+}
+
 // addLinkTimes adds the arrival time to the traces of items.
 func (p *peer) addLinkTimes(items []*logpb.ReplicationItem) {
 	now := p.now()
