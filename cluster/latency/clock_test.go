@@ -19,11 +19,11 @@ func TestEventsAreWaitedForAsLongWhenTheWallClockIsSet(t *testing.T) {
 			d.say()
 			clock.Step(step)
 			next := d.collector.recorder.nextWrite()
-			_, bad := d.counted()
-			require.Zero(t, bad, "b may still tell")
+			times, _ := d.counted()
+			require.Empty(t, times, "b may still tell")
 			d.collector.recorder.cfg.Now = func() time.Time { return clock.Now().Add(2 * time.Minute) }
-			_, bad = d.counted()
-			require.Equal(t, 1, bad, "b is not waited for any more")
+			times, _ = d.counted()
+			require.InEpsilonSlice(t, []int{120_000}, times, .5, "b is not waited for any more")
 
 			clock.Step(-2 * step)
 			require.False(t, clock.Now().Add(2*time.Minute).Before(next), "what was counted is written within two minutes")

@@ -27,6 +27,7 @@ type collector struct {
 	rows          []row             // the rows after countedUpTo
 	nodes         map[string]uint64 // by name: the last row that the node has reported
 	aggregator    *slo.Aggregator
+	fastestLinks  map[string]int64 // by region, in microseconds
 }
 
 // row is a row that is not counted yet. All values are in microseconds. acceptedAt and deliveredAt are times by this
@@ -37,6 +38,7 @@ type row struct {
 	readAt                                int64 // when this node read the row, since the collector was started
 	deliveredAt                           int64 // when the last client received it, as far as reported, or noClient
 	deliveredSkew                         int64 // the uncertainty of deliveredAt
+	isInMetrics                           bool  // the metrics have counted it as late
 }
 
 // start starts the collection after the last row whose measurements are in the log.
@@ -44,6 +46,7 @@ func (c *collector) start(persistedUpTo uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.startedAt, c.persistedUpTo, c.countedUpTo, c.rows, c.nodes, c.aggregator = c.recorder.cfg.Now(), persistedUpTo, persistedUpTo, nil, make(map[string]uint64), slo.NewAggregator()
+	c.aggregator.SlowAbove, c.fastestLinks = c.recorder.cfg.slowAbove, make(map[string]int64)
 }
 
 func (c *collector) stop() {
@@ -111,7 +114,7 @@ func (c *collector) addReport(q *latencypb.TellRequest) (*latencypb.TellReply, b
 	return &latencypb.TellReply{After: at, Counted: c.persistedUpTo}, true
 }
 
-// countReported counts the rows that all present nodes have reported, and those that are older than MaxDelivery.
+// countReported counts the rows that all present nodes have reported, and those that are older than maxReportWait.
 func (c *collector) countReported(nodes []gossip.Node) {
 	now := c.recorder.cfg.Now()
 	c.mu.Lock()
@@ -131,14 +134,25 @@ func (c *collector) countReported(nodes []gossip.Node) {
 	if len(reporting) == 0 {
 		reportedUpTo = c.countedUpTo
 	}
-	n := 0
+	n, sinceStart := 0, now.Sub(c.startedAt)
 	for i := range c.rows {
 		r := &c.rows[i]
-		if c.countedUpTo >= reportedUpTo && now.Sub(c.startedAt).Microseconds()-r.readAt < MaxDelivery.Microseconds() {
+		isReported, waited := c.countedUpTo < reportedUpTo, sinceStart-duration(r.readAt)
+		if !isReported && waited < MaxDelivery {
 			break
 		}
+		if !isReported && r.origin != "" && !r.isInMetrics {
+			r.isInMetrics = true
+			c.recorder.metrics.addLate(r.origin)
+		}
+		if !isReported && waited < maxReportWait && len(c.rows)-i <= maxRows {
+			continue // and so do all later rows
+		}
+		if !isReported {
+			r.deliveredAt = r.acceptedAt + r.commit + r.link + r.write + waited.Microseconds() // at the earliest
+		}
 		if r.origin != "" {
-			c.countLocked(r, c.countedUpTo < reportedUpTo)
+			c.countLocked(r, isReported)
 		}
 		c.countedUpTo++
 		n++
@@ -146,27 +160,25 @@ func (c *collector) countReported(nodes []gossip.Node) {
 	c.rows = c.rows[:copy(c.rows, c.rows[n:])]
 }
 
-// countLocked counts a row. If no client receives an event, its delivery ends when the region has written it. If that
-// time is unknown, because another node led the shard, the event does not count.
+// countLocked counts a row. If no client receives an event, its delivery ends when the region has written it. Rows that
+// were read from disk lack the time of that write, so nothing is known of a local event, and it does not count.
 func (c *collector) countLocked(r *row, isReported bool) {
 	region := c.recorder.cfg.Region
 	parts := duration(r.commit + r.link + r.write)
-	hasAllTimes := r.commit > 0 && (r.write > 0 || r.origin == region) // rows that were read from disk lack the time of the write
+	hasAllTimes := r.commit > 0 && (r.write > 0 || r.origin == region)
 	start, elapsed := time.UnixMicro(r.acceptedAt), duration(r.deliveredAt-r.acceptedAt)
 	if isReported && r.deliveredAt == noClient {
-		if !hasAllTimes {
+		if parts == 0 {
 			return
 		}
 		elapsed = parts
 	}
-	if !isReported || elapsed > MaxDelivery {
-		c.aggregator.AddFailure(start, r.origin, region, slo.Delivery)
-		c.recorder.metrics.addLate(r.origin)
-		return
+	if !r.isInMetrics {
+		c.recorder.metrics.addDelivery(r.origin, elapsed)
 	}
-	c.recorder.metrics.addDelivery(r.origin, elapsed)
 	all := [...]slo.Timing{
-		{What: slo.Delivery, Time: elapsed}, {What: slo.Commit, Time: duration(r.commit)}, {What: slo.HandOver, Time: elapsed - parts},
+		{What: slo.Delivery, Time: elapsed, Stage: c.slowestStageLocked(r, elapsed)},
+		{What: slo.Commit, Time: duration(r.commit)}, {What: slo.HandOver, Time: elapsed - parts},
 		{What: slo.Link, Time: duration(r.link)}, {What: slo.Write, Time: duration(r.write)},
 	}
 	known := len(all)
@@ -177,6 +189,32 @@ func (c *collector) countLocked(r *row, isReported bool) {
 		known = 3 // the event has not passed a link
 	}
 	c.aggregator.Add(start, r.origin, region, duration(r.skew+r.deliveredSkew), all[:known]...)
+}
+
+// slowestStageLocked returns the part of a delivery that took the most time, or "" if that is unknown. A link counts
+// only with its excess over the fastest one, because distance is no delay.
+func (c *collector) slowestStageLocked(r *row, elapsed time.Duration) string {
+	fastest, ok := c.fastestLinks[r.origin]
+	if !ok { // the first events may all be late
+		fastest = c.recorder.cfg.slowAbove(r.origin).Microseconds()
+	}
+	if !ok || r.link < fastest {
+		fastest = min(fastest, r.link)
+		c.fastestLinks[r.origin] = fastest
+	}
+	link, rest := r.link-fastest, elapsed.Microseconds()-r.commit-r.link-r.write
+	switch max(r.commit, link, r.write, rest) {
+	case r.commit:
+		return slo.Commit
+	case link:
+		return slo.Link
+	case r.write:
+		return slo.Write
+	}
+	if r.write == 0 && (r.commit == 0 || r.origin != c.recorder.cfg.Region) {
+		return "" // the rest includes this region's write
+	}
+	return slo.HandOver
 }
 
 func duration(micros int64) time.Duration { return time.Duration(micros) * time.Microsecond }

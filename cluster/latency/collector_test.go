@@ -1,9 +1,11 @@
 package latency
 
 import (
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cluster/gossip"
@@ -88,7 +90,7 @@ func TestEventCountsOnceAllNodesHaveReported(t *testing.T) {
 		require.Empty(t, times)
 		require.Zero(t, bad)
 	})
-	t.Run("what a node has not told in time is bad, once", func(t *testing.T) {
+	t.Run("what a node tells late has its real delay, once", func(t *testing.T) {
 		d := newTestCollector(t, "a", "b")
 		began := d.say()
 		d.tell("a", 100, began+50_000)
@@ -96,11 +98,26 @@ func TestEventCountsOnceAllNodesHaveReported(t *testing.T) {
 		d.now = d.now.Add(MaxDelivery)
 		times, bad := d.counted()
 		require.Empty(t, times)
-		require.Equal(t, 1, bad)
-		d.tell("b", 100, d.now.UnixMicro())
-		times, bad = d.counted()
-		require.Empty(t, times)
 		require.Zero(t, bad)
+		require.Equal(t, uint64(1), d.observed(), "alerts do not wait")
+		d.counted()
+		d.tell("b", 100, began+15_000_000)
+		times, bad = d.counted()
+		require.InEpsilonSlice(t, []int{15_000}, times, slo.Accuracy)
+		require.Zero(t, bad)
+		require.Equal(t, uint64(1), d.observed())
+	})
+	t.Run("what a node never tells counts with the time waited, once", func(t *testing.T) {
+		d := newTestCollector(t, "a")
+		d.say()
+		d.tell("a", 100)
+		d.now = d.now.Add(maxReportWait)
+		times, _ := d.counted()
+		require.InEpsilonSlice(t, []int{60_040}, times, slo.Accuracy)
+		d.tell("a", 100, d.now.UnixMicro())
+		times, _ = d.counted()
+		require.Empty(t, times)
+		require.Equal(t, uint64(1), d.observed())
 	})
 	t.Run("nobody waits for a node that is gone", func(t *testing.T) {
 		d := newTestCollector(t, "a", "b")
@@ -120,13 +137,13 @@ func TestEventCountsOnceAllNodesHaveReported(t *testing.T) {
 		require.Equal(t, []int{40}, times)
 		require.Zero(t, bad)
 	})
-	t.Run("what comes after a cut is bad", func(t *testing.T) {
+	t.Run("what comes after a cut has its real delay", func(t *testing.T) {
 		d := newTestCollector(t, "a")
 		began := d.say()
-		d.tell("a", 100, began+MaxDelivery.Microseconds()+1)
+		d.tell("a", 100, began+39_000_000)
 		times, bad := d.counted()
-		require.Empty(t, times)
-		require.Equal(t, 1, bad)
+		require.InEpsilonSlice(t, []int{39_000}, times, slo.Accuracy)
+		require.Zero(t, bad)
 	})
 	t.Run("whoever leads next asks from where it was written", func(t *testing.T) {
 		d := newTestCollector(t, "a")
@@ -138,6 +155,43 @@ func TestEventCountsOnceAllNodesHaveReported(t *testing.T) {
 		m := d.takeMeasurements()
 		require.Equal(t, []uint64{100, 101}, []uint64{m.GetAfter(), m.GetUpto()})
 	})
+}
+
+// observed returns how many events from eu-west the metrics have counted.
+func (d *testCollector) observed() uint64 {
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(d.recorder.metrics.deliveries["eu-west"])
+	families, err := registry.Gather()
+	require.NoError(d.t, err)
+	return families[0].GetMetric()[0].GetHistogram().GetSampleCount()
+}
+
+func TestLateEventsKeepTheirSecondAndStage(t *testing.T) {
+	for name, test := range map[string]struct {
+		trace *logpb.DeliveryTrace
+		stage string
+	}{
+		"the distance is no delay":  {&logpb.DeliveryTrace{Commit: 41_000, Link: 93_000, Write: 1000}, slo.Commit},
+		"a cut":                     {&logpb.DeliveryTrace{Commit: 1000, Link: 39e6, Write: 1000}, slo.Link},
+		"the sender read from disk": {&logpb.DeliveryTrace{Link: 3600e6, Write: 1000}, slo.Link},
+		"a new leader read it":      {&logpb.DeliveryTrace{Commit: 1000, Link: 39e6}, slo.Link},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := newTestCollector(t, "a")
+			d.recorder.cfg.Bounds = func(string) []float64 { return []float64{.512, .128} }
+			d.start(100)
+			trace := test.trace
+			trace.AcceptedAt = d.now.Add(7 * time.Second).UnixMicro()
+			d.addRows([]*state.Row{{Change: &state.EventAdded{Event: &event.Event{Origin: "eu-west.1"}, Trace: trace}}})
+			d.tell("a", 100, noClient)
+			d.countReported(d.there)
+			all, err := slo.Unpack(d.takeMeasurements().GetMinutes()[0])
+			require.NoError(t, err)
+			i := slices.IndexFunc(all, func(a slo.Aggregate) bool { return a.What == slo.Delivery })
+			took := duration(micros(trace.GetCommit() + trace.GetLink() + trace.GetWrite()))
+			require.Equal(t, []slo.Burst{{First: 7, Last: 7, Count: 1, Longest: took, Stage: test.stage}}, all[i].Bursts)
+		})
+	}
 }
 
 func TestDeliveryTimesWaitForTheLastClient(t *testing.T) {

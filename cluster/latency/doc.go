@@ -9,9 +9,10 @@
 //
 //   - An event counts once in each region with a replica, in the minute in which it was accepted.
 //   - Its delivery ends with the last write to a connected client. Clients that are away or do not read are not included.
-//     If no client is connected, it ends when the region has written the event; such an event may be left out when the
-//     leader of the shard changes.
-//   - An event that takes longer than MaxDelivery, or of which no node knows the time, counts as failed.
+//     If no client is connected, it ends when the region has written the event. After a change of the shard's leader,
+//     that time may be unknown: a remote event then counts until it was read, and a local one is left out.
+//   - An event counts with its real delay, however long. If a node does not report it within a minute, it counts with
+//     the time until then. The metrics wait only for MaxDelivery, so that alerts are not delayed.
 //   - Differences between the clocks of nodes are corrected. The remaining uncertainty is stored.
 //
 // # Left to others

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -19,8 +20,10 @@ import (
 )
 
 const (
-	// MaxDelivery is the time after which an event counts as not delivered.
+	// MaxDelivery is how long the metrics wait for the nodes to report a delivery. It then counts above all bounds.
 	MaxDelivery = 10 * time.Second
+	// maxReportWait is how long the stored measurements wait for it.
+	maxReportWait = time.Minute
 	// reportInterval is how often a node reports its delivery times.
 	reportInterval = time.Second
 )
@@ -42,6 +45,15 @@ type Config struct {
 	// Metrics is where the recorder's metrics are registered; nil for none.
 	Metrics prometheus.Registerer
 	Logger  *slog.Logger
+}
+
+// slowAbove returns the tightest limit of the objectives for events from a region, or 0 if there is none.
+func (c Config) slowAbove(from string) time.Duration {
+	if c.Bounds == nil || len(c.Bounds(from)) == 0 {
+		return 0
+	}
+	// A sketch may round a time up across the limit.
+	return time.Duration(slices.Min(c.Bounds(from)) * (1 - 2*slo.Accuracy) * float64(time.Second))
 }
 
 // Cluster gives access to other nodes and to the log.
@@ -86,6 +98,7 @@ func New(server *grpc.Server, cfg Config) *Recorder {
 	}
 	cfg.WriteInterval = cmp.Or(cfg.WriteInterval, time.Minute)
 	rec := &Recorder{cfg: cfg, requests: slo.NewAggregator(), metrics: newMetrics(cfg), started: make(chan struct{})}
+	rec.requests.SlowAbove = cfg.slowAbove
 	latencypb.RegisterTallyServer(server, rec)
 	return rec
 }

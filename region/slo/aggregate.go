@@ -31,6 +31,11 @@ type Aggregate struct {
 	Times    *ddsketch.DDSketch // in seconds
 	Bad      uint64             // the number of failed or timed-out operations, which Times does not contain
 	Skew     time.Duration      // the maximum error of Times that the difference between clocks can cause
+	Bursts   []Burst            // when the slow and failed operations began; may be incomplete
+
+	// Only in an Aggregator.
+	slowAbove time.Duration
+	seconds   map[burstKey]Burst
 }
 
 // NewTimes returns an empty sketch for an Aggregate.

@@ -15,6 +15,10 @@ const Retention = 35 * 24 * time.Hour
 
 // Aggregator collects measurements until Drain. It is safe for concurrent use.
 type Aggregator struct {
+	// SlowAbove returns the time above which measurements from a region are recorded in bursts, or 0 for the default.
+	// It may be nil, and must be set before the first measurement.
+	SlowAbove func(from string) time.Duration
+
 	mu         sync.Mutex
 	aggregates map[aggregateKey][]*Aggregate // one element for each kind of measurement
 }
@@ -31,20 +35,22 @@ func (p aggregateKey) newAggregate(what string, times *ddsketch.DDSketch) *Aggre
 
 // Timing is the duration of one measurement.
 type Timing struct {
-	What string // the kind, such as Delivery
-	Time time.Duration
+	What  string // the kind, such as Delivery
+	Time  time.Duration
+	Stage string // of a Delivery: the part that took the time, if it is known
 }
 
 // NewAggregator returns an empty Aggregator.
 func NewAggregator() *Aggregator { return &Aggregator{aggregates: make(map[aggregateKey][]*Aggregate)} }
 
-// Add records measurements that began at start. skew is their maximum error.
+// Add records measurements that began at start. skew is their maximum error. The first one is the whole operation, and
+// any others are its parts.
 func (c *Aggregator) Add(start time.Time, from, to string, skew time.Duration, all ...Timing) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	key := aggregateKey{minute: start.Unix() / 60, from: from, to: to}
 	aggregates := c.aggregates[key]
-	for _, one := range all {
+	for n, one := range all {
 		i := 0
 		for i < len(aggregates) && aggregates[i].What != one.What {
 			i++
@@ -55,7 +61,18 @@ func (c *Aggregator) Add(start time.Time, from, to string, skew time.Duration, a
 		}
 		_ = aggregates[i].Times.Add(max(0, one.Time).Seconds()) // it fails only for invalid durations
 		aggregates[i].Skew = max(aggregates[i].Skew, skew)
+		if n == 0 && one.Time > c.slowAboveLocked(aggregates[i]) {
+			aggregates[i].addToBurst(start, one.Time, one.Stage)
+		}
 	}
+}
+
+func (c *Aggregator) slowAboveLocked(a *Aggregate) time.Duration {
+	if a.slowAbove == 0 && c.SlowAbove != nil {
+		a.slowAbove = c.SlowAbove(a.From)
+	}
+	a.slowAbove = cmp.Or(a.slowAbove, defaultSlow)
+	return a.slowAbove
 }
 
 // AddFailure records an operation that began at start and failed or timed out.
@@ -66,11 +83,13 @@ func (c *Aggregator) AddFailure(start time.Time, from, to, what string) {
 	for _, aggregate := range c.aggregates[key] {
 		if aggregate.What == what {
 			aggregate.Bad++
+			aggregate.addToBurst(start, 0, "")
 			return
 		}
 	}
 	aggregate := key.newAggregate(what, NewTimes())
 	aggregate.Bad = 1
+	aggregate.addToBurst(start, 0, "")
 	c.aggregates[key] = append(c.aggregates[key], aggregate)
 }
 
@@ -87,6 +106,7 @@ func sorted(aggregates map[aggregateKey][]*Aggregate) []Aggregate {
 	var all []Aggregate
 	for _, some := range aggregates {
 		for _, aggregate := range some {
+			aggregate.Bursts, aggregate.seconds, aggregate.slowAbove = joinBursts(aggregate.seconds), nil, 0
 			all = append(all, *aggregate)
 		}
 	}

@@ -13,7 +13,8 @@ func TestSumMatchesOneAggregator(t *testing.T) {
 	one, other, sum := NewAggregator(), NewAggregator(), NewSum()
 	for i := 1; i <= 100; i++ {
 		elapsed := time.Duration(i) * time.Millisecond
-		[]*Aggregator{one, other}[i%2].Add(start, "eu-west", "us-east", elapsed, Timing{Delivery, elapsed}, Timing{Link, elapsed / 2})
+		[]*Aggregator{one, other}[i%2].Add(start, "eu-west", "us-east", elapsed,
+			Timing{What: Delivery, Time: elapsed}, Timing{What: Link, Time: elapsed / 2})
 	}
 	other.AddFailure(start, "eu-west", "us-east", Delivery)
 	other.AddFailure(start.Add(time.Second), "us-east", "us-east", Send)
@@ -44,7 +45,8 @@ func TestSumMatchesOneAggregator(t *testing.T) {
 func BenchmarkPack(b *testing.B) {
 	c := NewAggregator()
 	for i := range 600 {
-		c.Add(time.Unix(0, 0), "eu-west", "us-east", 40*time.Millisecond, Timing{Delivery, 40*time.Millisecond + time.Duration(i*i)*50*time.Nanosecond})
+		c.Add(time.Unix(0, 0), "eu-west", "us-east", 40*time.Millisecond,
+			Timing{What: Delivery, Time: 40*time.Millisecond + time.Duration(i*i)*50*time.Nanosecond})
 	}
 	cells := c.Drain()
 	size := 0

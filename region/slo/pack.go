@@ -19,6 +19,7 @@ func Pack(aggregates []Aggregate) []*logpb.Minute {
 			minutes = append(minutes, &logpb.Minute{Minute: at})
 		}
 		x := &logpb.Aggregate{What: c.What, From: c.From, To: c.To, Bad: c.Bad, Skew: uint64(max(0, c.Skew.Microseconds()))} //nolint:gosec // not below 0
+		x.Bursts = packBursts(c.Bursts)
 		c.Times.Encode(&x.Times, true)
 		m := minutes[len(minutes)-1]
 		m.Cells = append(m.Cells, x)

@@ -13,7 +13,8 @@ func Unpack(m *logpb.Minute) ([]Aggregate, error) {
 	for i, x := range m.GetCells() {
 		aggregates[i] = Aggregate{
 			Minute: time.Unix(m.GetMinute()*60, 0).UTC(), What: x.GetWhat(), From: x.GetFrom(), To: x.GetTo(), Times: newSketch(), Bad: x.GetBad(),
-			Skew: time.Duration(x.GetSkew()) * time.Microsecond, //nolint:gosec // as it was written
+			Skew:   time.Duration(x.GetSkew()) * time.Microsecond, //nolint:gosec // as it was written
+			Bursts: unpackBursts(x.GetBursts()),
 		}
 		if err := aggregates[i].Times.DecodeAndMergeWith(x.GetTimes()); err != nil {
 			return nil, fmt.Errorf("%s from %s to %s: %w", x.GetWhat(), x.GetFrom(), x.GetTo(), err)

@@ -265,6 +265,7 @@ type Aggregate struct {
 	Times         []byte                 `protobuf:"bytes,4,opt,name=times,proto3" json:"times,omitempty"` // an encoded DDSketch without its mapping
 	Bad           uint64                 `protobuf:"varint,5,opt,name=bad,proto3" json:"bad,omitempty"`
 	Skew          uint64                 `protobuf:"varint,6,opt,name=skew,proto3" json:"skew,omitempty"` // in microseconds
+	Bursts        []*Burst               `protobuf:"bytes,25,rep,name=bursts,proto3" json:"bursts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -341,6 +342,90 @@ func (x *Aggregate) GetSkew() uint64 {
 	return 0
 }
 
+func (x *Aggregate) GetBursts() []*Burst {
+	if x != nil {
+		return x.Bursts
+	}
+	return nil
+}
+
+// Burst is a slo.Burst.
+type Burst struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	First         int64                  `protobuf:"varint,1,opt,name=first,proto3" json:"first,omitempty"`
+	Last          int64                  `protobuf:"varint,2,opt,name=last,proto3" json:"last,omitempty"`
+	Count         uint64                 `protobuf:"varint,3,opt,name=count,proto3" json:"count,omitempty"`
+	Longest       int64                  `protobuf:"varint,4,opt,name=longest,proto3" json:"longest,omitempty"` // in microseconds
+	Stage         string                 `protobuf:"bytes,5,opt,name=stage,proto3" json:"stage,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Burst) Reset() {
+	*x = Burst{}
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Burst) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Burst) ProtoMessage() {}
+
+func (x *Burst) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Burst.ProtoReflect.Descriptor instead.
+func (*Burst) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_measurements_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *Burst) GetFirst() int64 {
+	if x != nil {
+		return x.First
+	}
+	return 0
+}
+
+func (x *Burst) GetLast() int64 {
+	if x != nil {
+		return x.Last
+	}
+	return 0
+}
+
+func (x *Burst) GetCount() uint64 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+func (x *Burst) GetLongest() int64 {
+	if x != nil {
+		return x.Longest
+	}
+	return 0
+}
+
+func (x *Burst) GetStage() string {
+	if x != nil {
+		return x.Stage
+	}
+	return ""
+}
+
 // Incident is a slo.Incident. Times are in milliseconds since 1970.
 type Incident struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -359,7 +444,7 @@ type Incident struct {
 
 func (x *Incident) Reset() {
 	*x = Incident{}
-	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[4]
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -371,7 +456,7 @@ func (x *Incident) String() string {
 func (*Incident) ProtoMessage() {}
 
 func (x *Incident) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[4]
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -384,7 +469,7 @@ func (x *Incident) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Incident.ProtoReflect.Descriptor instead.
 func (*Incident) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_measurements_proto_rawDescGZIP(), []int{4}
+	return file_region_commitlog_logpb_measurements_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Incident) GetStart() int64 {
@@ -463,7 +548,7 @@ type Heartbeat struct {
 
 func (x *Heartbeat) Reset() {
 	*x = Heartbeat{}
-	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[5]
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -475,7 +560,7 @@ func (x *Heartbeat) String() string {
 func (*Heartbeat) ProtoMessage() {}
 
 func (x *Heartbeat) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[5]
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -488,7 +573,7 @@ func (x *Heartbeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Heartbeat.ProtoReflect.Descriptor instead.
 func (*Heartbeat) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_measurements_proto_rawDescGZIP(), []int{5}
+	return file_region_commitlog_logpb_measurements_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Heartbeat) GetAt() int64 {
@@ -542,14 +627,21 @@ const file_region_commitlog_logpb_measurements_proto_rawDesc = "" +
 	"\theartbeat\x18\b \x01(\v2\x18.parley.log.v1.HeartbeatR\theartbeat\"P\n" +
 	"\x06Minute\x12\x16\n" +
 	"\x06minute\x18\x01 \x01(\x03R\x06minute\x12.\n" +
-	"\x05cells\x18\x02 \x03(\v2\x18.parley.log.v1.AggregateR\x05cells\"\x7f\n" +
+	"\x05cells\x18\x02 \x03(\v2\x18.parley.log.v1.AggregateR\x05cells\"\xad\x01\n" +
 	"\tAggregate\x12\x12\n" +
 	"\x04what\x18\x01 \x01(\tR\x04what\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\tR\x04from\x12\x0e\n" +
 	"\x02to\x18\x03 \x01(\tR\x02to\x12\x14\n" +
 	"\x05times\x18\x04 \x01(\fR\x05times\x12\x10\n" +
 	"\x03bad\x18\x05 \x01(\x04R\x03bad\x12\x12\n" +
-	"\x04skew\x18\x06 \x01(\x04R\x04skew\"\xd0\x01\n" +
+	"\x04skew\x18\x06 \x01(\x04R\x04skew\x12,\n" +
+	"\x06bursts\x18\x19 \x03(\v2\x14.parley.log.v1.BurstR\x06bursts\"w\n" +
+	"\x05Burst\x12\x14\n" +
+	"\x05first\x18\x01 \x01(\x03R\x05first\x12\x12\n" +
+	"\x04last\x18\x02 \x01(\x03R\x04last\x12\x14\n" +
+	"\x05count\x18\x03 \x01(\x04R\x05count\x12\x18\n" +
+	"\alongest\x18\x04 \x01(\x03R\alongest\x12\x14\n" +
+	"\x05stage\x18\x05 \x01(\tR\x05stage\"\xd0\x01\n" +
 	"\bIncident\x12\x14\n" +
 	"\x05start\x18\x01 \x01(\x03R\x05start\x12\x10\n" +
 	"\x03end\x18\x02 \x01(\x03R\x03end\x12\x16\n" +
@@ -578,25 +670,27 @@ func file_region_commitlog_logpb_measurements_proto_rawDescGZIP() []byte {
 	return file_region_commitlog_logpb_measurements_proto_rawDescData
 }
 
-var file_region_commitlog_logpb_measurements_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_region_commitlog_logpb_measurements_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
 var file_region_commitlog_logpb_measurements_proto_goTypes = []any{
 	(*DeliveryTrace)(nil), // 0: parley.log.v1.DeliveryTrace
 	(*Measurements)(nil),  // 1: parley.log.v1.Measurements
 	(*Minute)(nil),        // 2: parley.log.v1.Minute
 	(*Aggregate)(nil),     // 3: parley.log.v1.Aggregate
-	(*Incident)(nil),      // 4: parley.log.v1.Incident
-	(*Heartbeat)(nil),     // 5: parley.log.v1.Heartbeat
+	(*Burst)(nil),         // 4: parley.log.v1.Burst
+	(*Incident)(nil),      // 5: parley.log.v1.Incident
+	(*Heartbeat)(nil),     // 6: parley.log.v1.Heartbeat
 }
 var file_region_commitlog_logpb_measurements_proto_depIdxs = []int32{
 	2, // 0: parley.log.v1.Measurements.minutes:type_name -> parley.log.v1.Minute
-	4, // 1: parley.log.v1.Measurements.incidents:type_name -> parley.log.v1.Incident
-	5, // 2: parley.log.v1.Measurements.heartbeat:type_name -> parley.log.v1.Heartbeat
+	5, // 1: parley.log.v1.Measurements.incidents:type_name -> parley.log.v1.Incident
+	6, // 2: parley.log.v1.Measurements.heartbeat:type_name -> parley.log.v1.Heartbeat
 	3, // 3: parley.log.v1.Minute.cells:type_name -> parley.log.v1.Aggregate
-	4, // [4:4] is the sub-list for method output_type
-	4, // [4:4] is the sub-list for method input_type
-	4, // [4:4] is the sub-list for extension type_name
-	4, // [4:4] is the sub-list for extension extendee
-	0, // [0:4] is the sub-list for field type_name
+	4, // 4: parley.log.v1.Aggregate.bursts:type_name -> parley.log.v1.Burst
+	5, // [5:5] is the sub-list for method output_type
+	5, // [5:5] is the sub-list for method input_type
+	5, // [5:5] is the sub-list for extension type_name
+	5, // [5:5] is the sub-list for extension extendee
+	0, // [0:5] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_measurements_proto_init() }
@@ -610,7 +704,7 @@ func file_region_commitlog_logpb_measurements_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_measurements_proto_rawDesc), len(file_region_commitlog_logpb_measurements_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   6,
+			NumMessages:   7,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
