@@ -38,6 +38,7 @@ json for scripts.
 
 Use --gate before a deployment. It exits with status 1 if an error budget is exhausted, if there is no
 data, if a region does not respond, or if fewer than --min-messages messages were measured.
+An objective with too few events to judge does not fail the gate.
 "parley probe" generates traffic to measure.`,
 		Example: `  parley slo report --out report.html
   parley slo report --since 24h --format md

@@ -53,16 +53,17 @@ func TestSLOReportFailsTheGateOnMissedObjectives(t *testing.T) {
 	dir, admin := t.TempDir(), adminWithRecord(t, "")
 	got := parley(t, "slo", "report", "--admin", admin, "--since", "1h", "--gate")
 	require.Zero(t, got.code, got.errors)
-	require.Contains(t, got.out, "**All 6 objectives are met**")
+	require.Regexp(t, `4 of \d+ objectives are met, and \d+ have too few events to judge`, got.out)
 
 	// A stricter objective fails the gate, and the report is written anyway.
 	tight, page := filepath.Join(dir, "slo.yaml"), filepath.Join(dir, "report.html")
 	require.NoError(t, os.WriteFile(tight, bytes.ReplaceAll(config.SLO(), []byte("within: one_way + 35ms"), []byte("within: one_way + 5ms")), 0o600))
 	got = parley(t, "slo", "report", "--admin", admin, "--objectives", tight, "--out", page, "--gate")
-	require.Equal(t, result{code: exitFailed, errors: "parley: 2 of 6 objectives are not met\n"}, got)
+	require.Equal(t, []any{exitFailed, ""}, []any{got.code, got.out})
+	require.Regexp(t, `^parley: 2 of \d+ objectives are not met\n$`, got.errors)
 	text, err := os.ReadFile(page)
 	require.NoError(t, err)
-	require.Contains(t, string(text), "<h1>2 of 6 objectives are not met</h1>")
+	require.Regexp(t, `<h1>2 of \d+ objectives are not met`, string(text))
 
 	got = parley(t, "slo", "report", "--admin", adminWithRecord(t, "ap-south"), "--format", "json", "--gate")
 	require.Equal(t, exitFailed, got.code, "a region is missing")

@@ -35,6 +35,8 @@ type Builder struct {
 	incidents []slo.Incident
 	regions   map[string]bool
 	missing   []Missing
+	losses    []loss
+	timeline  []Interval
 }
 
 type key struct {
@@ -107,6 +109,7 @@ func (b *Builder) add(c slo.Aggregate, others []slo.Aggregate) error {
 	b.regions[c.From], b.regions[c.To] = true, true
 	b.countObjectives(c)
 	b.countRequests(c)
+	b.addLosses(c, others)
 	if c.What != slo.Delivery {
 		return nil
 	}
@@ -154,11 +157,12 @@ func (b *Builder) Report() *Report {
 	slices.SortStableFunc(r.Objectives, func(a, b Result) int {
 		return cmp.Or(cmp.Compare(a.rank(), b.rank()), cmp.Compare(a.BudgetLeft, b.BudgetLeft))
 	})
-	// At least one objective is met, and all others are met or idle.
+	// At least one objective is met, and all others are met, idle or have too few events.
 	r.Met = len(r.Missing) == 0 && slices.ContainsFunc(r.Objectives, func(o Result) bool { return o.State == Met }) &&
-		!slices.ContainsFunc(r.Objectives, func(o Result) bool { return o.State != Met && !o.isIdle() })
+		!slices.ContainsFunc(r.Objectives, func(o Result) bool { return o.State != Met && !o.isIdle() && !o.TooFew })
 
 	r.Incidents = append(r.Incidents, mergeIncidents(b.incidents)...)
+	b.explain(r)
 	r.Worst = append(r.Worst, b.worst()...)
 	r.Failed = append(r.Failed, b.failed()...)
 	for _, minutes := range [][]Minute{r.Worst, r.Failed} {
@@ -204,8 +208,8 @@ func (t *total) span(start time.Time) Span {
 
 func (t *total) mean() float64 { return milli(t.times.GetSum() / t.times.GetCount()) }
 
-// quantile returns a quantile in milliseconds. Lost messages rank last, as the slowest: if the quantile falls on one of
-// them, quantile returns nil.
+// quantile returns a quantile in milliseconds. Messages without a time rank last, as the slowest: if the quantile
+// falls on one of them, quantile returns nil.
 func (t *total) quantile(q float64) *float64 {
 	arrived := t.times.GetCount()
 	rank := q * float64(t.events()-min(1, t.events()))

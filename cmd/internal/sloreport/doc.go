@@ -2,7 +2,9 @@
 //
 // # Guarantees
 //
-//   - All events are counted. A lost message counts as slower than any limit, also in the percentiles. The report names regions that did not answer, and pairs without an objective or measurements.
+//   - All events are counted. A message without a time counts as slower than any limit, also in the percentiles. The
+//     report names regions that did not answer, and pairs without an objective or measurements.
+//   - Each bad event has one cause: an incident that was on its way at its time, or else the stage that took the time.
 //   - An objective for messages is not met if there are no measurements.
 //   - The same input results in the same report, byte for byte.
 //   - The HTML page loads no other files, and text from outside is escaped.

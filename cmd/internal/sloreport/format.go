@@ -31,10 +31,11 @@ func formatMS(v float64) string {
 	return strconv.FormatFloat(math.Round(v*10)/10, 'f', -1, 64) + "\u00a0ms"
 }
 
-// formatPercentile formats a percentile in milliseconds. A missing one falls on lost messages.
+// formatPercentile formats a percentile in milliseconds. A missing one falls on messages that a released
+// binary has counted without their time.
 func formatPercentile(v *float64) string {
 	if v == nil {
-		return "lost"
+		return "over " + formatMS(milli(releasedTimeout.Seconds()))
 	}
 	return formatMS(*v)
 }

@@ -103,6 +103,10 @@ func (b *Builder) results(pair Pair) (all []Result, distanceKnown bool) {
 			if used > 1+1e-9 { // the tolerance is for rounding: 1 bad event of 100 meets a target of 99 %
 				r.State = Spent
 			}
+			r.TooFew = o.Measure != config.Availability && isTooFew(t.bad, t.events, o.Target) // time is no sample
+			if r.TooFew && t.bad > 0 {
+				r.State = NoData
+			}
 			for i, d := range recent {
 				if d.Hours() < r.Hours {
 					r.Burn = append(r.Burn, Burn{Hours: d.Hours(), Events: t.recent[i].events, Rate: round(rate(t.recent[i].bad, t.recent[i].events, o.Target), 100)})
@@ -114,9 +118,28 @@ func (b *Builder) results(pair Pair) (all []Result, distanceKnown bool) {
 	return all, distanceKnown
 }
 
+// significance is how unlikely a small sample must be for a service that just meets its target to count as a miss. It
+// is strict because a report has dozens of objectives, and because one hiccup often delays several messages.
+const significance = 1e-4
+
+// isTooFew reports whether there are too few events to judge: the budget is less than one event, and a one-sided exact
+// binomial test does not show that the target is missed.
+func isTooFew(bad, events uint64, target float64) bool {
+	n, p := float64(events), 1-target
+	if n*p >= 1-1e-9 {
+		return false
+	}
+	tail, exactly := 1.0, math.Pow(target, n) // the probabilities of at least, and of exactly, k bad events
+	for k := 0.0; k < float64(bad) && tail >= significance; k++ {
+		tail -= exactly
+		exactly *= (n - k) / (k + 1) * p / target
+	}
+	return tail >= significance
+}
+
 // isIdle reports whether there were no requests of the objective's kind. Such an objective did not fail. Deliveries are
 // different: without measurements, their latency is unknown.
-func (o Result) isIdle() bool { return o.State == NoData && measureNames[o.Measure] != slo.Delivery }
+func (o Result) isIdle() bool { return o.Events == 0 && measureNames[o.Measure] != slo.Delivery }
 
 // rate returns the ratio of the bad events to those that the target allows.
 func rate(bad, events uint64, target float64) float64 {

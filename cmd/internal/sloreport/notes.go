@@ -11,30 +11,38 @@ import (
 
 // Verdict summarizes the report in one sentence.
 func (r *Report) Verdict() string {
-	missed, empty, all := 0, 0, 0
+	var met, missed, empty, few, events int
 	for _, o := range r.Objectives {
-		if o.isIdle() {
-			continue
+		if o.Events > 0 {
+			events++
 		}
-		all++
-		switch o.State {
-		case Spent:
+		switch {
+		case o.State == Spent:
 			missed++
-		case NoData:
+		case o.TooFew || o.isIdle():
+			few++
+		case o.State == NoData:
 			empty++
-		case Met:
+		default:
+			met++
 		}
 	}
+	all := len(r.Objectives)
 	switch {
 	case missed > 0:
 		return fmt.Sprintf("%d of %d objectives %s not met", missed, all, plural(missed, "is", "are"))
-	case empty == all:
+	case events == 0:
 		return "No data"
-	case empty > 0:
-		return fmt.Sprintf("%d of %d objectives %s no data; the rest are met", empty, all, plural(empty, "has", "have"))
 	case len(r.Missing) > 0:
-		return fmt.Sprintf("The objectives are met, but %d of %d regions did not respond",
+		return fmt.Sprintf("No objective is missed, but %d of %d regions did not respond",
 			len(r.Missing), len(r.Regions))
+	case empty > 0:
+		return fmt.Sprintf("No objective is missed, but %d of %d %s no data", empty, all, plural(empty, "has", "have"))
+	case met == 0:
+		return fmt.Sprintf("There are too few events to judge any of the %d objectives", all)
+	case few > 0:
+		return fmt.Sprintf("%d of %d objectives %s met, and %d %s too few events to judge",
+			met, all, plural(met, "is", "are"), few, plural(few, "has", "have"))
 	}
 	return fmt.Sprintf("All %d objectives are met", all)
 }
@@ -56,7 +64,7 @@ func (r *Report) Notes() []Note {
 	}
 	empty := make(map[string][]Pair)
 	var titles []string
-	spent, explained := 0, make(map[key]bool)
+	spent, few, explained := 0, 0, make(map[key]bool)
 	for _, o := range r.Objectives {
 		switch o.State {
 		case Spent:
@@ -70,7 +78,10 @@ func (r *Report) Notes() []Note {
 			}
 			notes = append(notes, Note{true, text})
 		case NoData:
-			if o.isIdle() || missing[o.To] {
+			if o.TooFew {
+				few++
+			}
+			if o.TooFew || o.isIdle() || missing[o.To] {
 				continue
 			}
 			if empty[o.Title] == nil {
@@ -87,6 +98,10 @@ func (r *Report) Notes() []Note {
 	}
 	if more := spent - maxSeparateRows; more > 0 {
 		notes = append(notes, Note{true, fmt.Sprintf("%d more %s not met.", more, plural(more, "is", "are"))})
+	}
+	if few > 0 {
+		notes = append(notes, Note{false, fmt.Sprintf("%d %s bad events, but too few events to judge. "+
+			"Report on a longer period.", few, plural(few, "objective has", "objectives have"))})
 	}
 	if doubt := r.clockDoubt(); doubt != "" {
 		notes = append(notes, Note{false, doubt})
@@ -117,11 +132,7 @@ func (r *Report) worstOf(o Result) string {
 	if i < 0 || measureNames[o.Measure] != slo.Delivery {
 		return ""
 	}
-	text := " The worst minute was " + r.at(r.Worst[i].Start)
-	if m := r.Worst[i]; m.Slowest != "" {
-		text += fmt.Sprintf(", when the %s step took up to %s", stepNames[m.Slowest], formatMS(m.SlowestMS))
-	}
-	return text + "."
+	return " The worst minute was " + r.at(r.Worst[i].Start) + "."
 }
 
 // missedText describes by how much an objective was missed.

@@ -16,7 +16,7 @@ type Report struct {
 	From    time.Time `json:"from"`
 	To      time.Time `json:"to"`
 	// Met is true if all regions have answered and all objectives are met. Objectives for requests do not count if there
-	// were no requests.
+	// were no requests, nor do objectives with too few events to judge.
 	Met         bool       `json:"met"`
 	Regions     []string   `json:"regions"`
 	Missing     []Missing  `json:"missing"`      // regions that did not answer
@@ -75,7 +75,7 @@ type Result struct {
 	WithinMS float64 `json:"within_ms,omitempty"` // missing if only success counts
 	Hours    float64 `json:"hours"`               // the evaluated period: the window of the objective, or the period of the report if that is shorter
 	Events   uint64  `json:"events"`
-	Bad      uint64  `json:"bad"`      // late, failed or lost
+	Bad      uint64  `json:"bad"`      // late or failed
 	BadSure  uint64  `json:"bad_sure"` // the bad events that remain if the clocks had the maximum error
 	// BudgetLeft is the unused share of the allowed bad events. It is 1 without bad events, and negative if there
 	// were more than allowed.
@@ -110,7 +110,7 @@ type Delivery struct {
 type Span struct {
 	Start  time.Time `json:"start"`
 	Events uint64    `json:"events"`
-	Lost   uint64    `json:"lost"` // messages that did not arrive before the timeout
+	Lost   uint64    `json:"lost"` // messages over 10 s that a released binary counted without their time
 	P50MS  *float64  `json:"p50_ms,omitempty"`
 	P90MS  *float64  `json:"p90_ms,omitempty"`
 	P99MS  *float64  `json:"p99_ms,omitempty"`

@@ -158,7 +158,7 @@ func TestLostMessagesCountAsSlowest(t *testing.T) {
 	require.False(t, r.Met)
 	require.Len(t, r.Worst, 1)
 
-	r = make1(t, Config{}, cells(morning.Add(-time.Minute), pair.From, pair.To, 1))
+	r = make1(t, Config{}, cells(morning.Add(-time.Minute), pair.From, pair.To, 3))
 	require.Equal(t, Spent, find(t, r, "between-regions", pair).State, "all were lost")
 }
 
@@ -265,11 +265,12 @@ func TestSummaryExplainsFailedRequests(t *testing.T) {
 
 // Where the clocks leave it open whether an objective is missed, the report says so.
 func TestReportNamesClockUncertainty(t *testing.T) {
-	record := cells(morning.Add(-time.Minute), "us-east", "eu-west", 0, 80*time.Millisecond)
+	record := cells(morning.Add(-time.Minute), "us-east", "eu-west", 0,
+		slices.Repeat([]time.Duration{80 * time.Millisecond}, 3)...)
 	record.Aggregates[0].Skew = 36 * time.Millisecond
 	r := make1(t, Config{}, record)
 	o := find(t, r, "between-regions", Pair{"us-east", "eu-west"})
-	require.Equal(t, []uint64{1, 0}, []uint64{o.Bad, o.BadSure})
+	require.Equal(t, []uint64{3, 0}, []uint64{o.Bad, o.BadSure})
 	require.Contains(t, r.Notes()[1].Text, "1 of these may actually be met: clocks are compared over the network, so latencies may be off by 36\u00a0ms ")
 }
 

@@ -1,6 +1,12 @@
 package sloreport
 
-import "time"
+import (
+	"fmt"
+	"time"
+
+	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/region/slo"
+)
 
 // Summary is what a report leads with: one sentence and three numbers. A number is missing if it is unknown.
 type Summary struct {
@@ -19,4 +25,57 @@ type Interval struct {
 	Messages uint64    `json:"messages"`
 	Late     uint64    `json:"late"`   // messages
 	Failed   uint64    `json:"failed"` // requests
+}
+
+// interval returns the step of the timeline that contains a time.
+func (b *Builder) interval(at time.Time) *Interval {
+	i := int(at.Sub(b.firstSpan()) / b.step)
+	for len(b.timeline) <= i {
+		b.timeline = append(b.timeline, Interval{Start: b.firstSpan().Add(time.Duration(len(b.timeline)) * b.step)})
+	}
+	return &b.timeline[i]
+}
+
+// explain adds the timeline, the causes and the summary to a report that has its objectives and incidents.
+func (b *Builder) explain(r *Report) {
+	b.interval(b.cfg.To.Add(-1))
+	r.Timeline = append([]Interval{}, b.timeline...)
+	s := &r.Summary
+	for _, step := range r.Timeline {
+		s.Messages, s.Late = s.Messages+step.Messages, s.Late+step.Late
+	}
+	all := newTotal()
+	for _, d := range r.Deliveries {
+		if t := b.totals[key{slo.Delivery, d.Pair}]; t != nil {
+			_ = all.add(slo.Aggregate{Times: t.times, Bad: t.lost}) // all totals have the same mapping
+		}
+	}
+	s.P99MS = all.quantile(.99)
+	var seconds, down uint64
+	for _, o := range r.Objectives {
+		if o.Measure == config.Availability {
+			seconds, down = seconds+o.Events, down+o.Bad
+		}
+		if o.State != NoData && !o.TooFew && (s.BudgetLeft == nil || o.BudgetLeft < *s.BudgetLeft) {
+			s.BudgetLeft, s.Objective = &o.BudgetLeft, o.Title+" "+o.Pair.String()
+		}
+	}
+	if seconds > 0 {
+		share := round(1-float64(down)/float64(seconds), 1e6)
+		s.Availability = &share
+	}
+	r.Causes = b.causes(r)
+	s.Text = r.lead()
+}
+
+// lead returns the verdict as a sentence. If budget is overspent, it names the first cause.
+func (r *Report) lead() string {
+	if left := r.Summary.BudgetLeft; left == nil || *left >= 0 || len(r.Causes) == 0 {
+		return r.Verdict() + "."
+	}
+	c := r.Causes[0]
+	if c.Incident == nil && c.Stage == "" {
+		return r.Verdict() + ", and no incident explains it."
+	}
+	return fmt.Sprintf("%s, and %s had one cause: %s.", r.Verdict(), c.Effects[0], c.Title)
 }

@@ -2,6 +2,7 @@ package sloreport
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -103,7 +104,10 @@ func (b *Builder) worst() []Minute {
 			Start: b.startOf(at.minute), Pair: at.Pair,
 			Events: b.minutes[at.Pair][at.minute], Bad: s.bad, P99MS: s.steps[slo.Delivery].quantile(.99),
 		}
-		most := 0.0 // the largest excess over the usual time
+		most := 0.0                               // the largest excess over the usual time
+		if 2*s.steps[slo.Delivery].lost > s.bad { // most of the late messages have no parts
+			most = math.Inf(1)
+		}
 		for _, what := range parts {
 			t, usual := s.steps[what], b.totals[key{what, at.Pair}]
 			if t == nil {

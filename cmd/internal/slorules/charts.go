@@ -36,7 +36,7 @@ func sections() []section {
 			lineChart("Burn rate (1 hour)", "none",
 				"How fast the error budget is being spent. At 1, it lasts exactly one SLO window.",
 				line{"{{slo}}: " + pair, selectRegions("parley:slo_burn:1h") + " > 0"}),
-			lineChart("Bad events", "cps", "Late, failed or lost.", line{"{{slo}}: " + pair, selectRegions("parley:slo_bad:rate5m") + " > 0"}),
+			lineChart("Bad events", "cps", "Late or failed.", line{"{{slo}}: " + pair, selectRegions("parley:slo_bad:rate5m") + " > 0"}),
 		}},
 		{"Messages", []chart{
 			lineChart("Delivery latency (p99)", "s",

@@ -3,7 +3,7 @@
 //
 // # Guarantees
 //
-//   - The rules use the same limits and budgets as package sloreport, and count lost messages as bad.
+//   - The rules use the same limits and budgets as package sloreport, and count unconfirmed deliveries as bad.
 //   - Each alert combines a long and a short period. So it fires soon if many events are bad and later if few are, and it ends soon after the problem.
 //   - The same objectives result in the same files, byte for byte.
 //
