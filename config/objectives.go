@@ -24,6 +24,7 @@ type Objectives struct {
 	List []Objective
 	// OneWay has the one-way delays between regions. A missing one equals that of the opposite direction.
 	OneWay map[string]map[string]time.Duration
+	Prices Prices // of the traffic between regions
 }
 
 // The subjects of objectives.

@@ -33,6 +33,7 @@ type sloSource struct {
 		Type              string `yaml:"type"`
 		ConnectionDetails struct {
 			OneWay map[string]map[string]time.Duration `yaml:"one_way"`
+			Prices sloPrices                           `yaml:"price_per_gb"`
 		} `yaml:"connectionDetails"`
 	} `yaml:"spec"`
 }
@@ -110,6 +111,7 @@ func (r *objectivesReader) readDocument(doc ast.Node) {
 		if len(r.errors) == before {
 			r.checkHead(d.APIVersion, d.Metadata)
 			r.readNetwork(d)
+			r.readPrices(d.Spec.ConnectionDetails.Prices)
 		}
 	case "SLO":
 		var d sloObjective

@@ -19,6 +19,13 @@ spec:
     one_way:
       us-east: { eu-west: 35ms, ap-south: 93ms }
       eu-west: { ap-south: 60ms }
+    # With a price per GB (10^9 bytes) of traffic between regions, the report estimates the monthly cost. The most
+    # specific price applies: that of the pair, that of the sending region, or the default.
+    # price_per_gb:
+    #   currency: USD
+    #   default: 0.02
+    #   from: { ap-south: 0.086 }
+    #   pairs: { us-east: { eu-west: 0.01 } }   # from us-east to eu-west only
 
 ---
 # The time from accepting a message in one region to delivering it to all online users in another region.

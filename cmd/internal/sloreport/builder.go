@@ -13,6 +13,7 @@ import (
 	"github.com/DataDog/sketches-go/ddsketch"
 
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/slo"
 )
 
@@ -37,6 +38,9 @@ type Builder struct {
 	missing   []Missing
 	losses    []loss
 	timeline  []Interval
+
+	slowestOfPair map[Pair]*logpb.Exemplar
+	traffic       trafficSums
 }
 
 type key struct {
@@ -170,6 +174,8 @@ func (b *Builder) Report() *Report {
 			minutes[i].Incidents = r.incidentsDuring(minutes[i])
 		}
 	}
+	r.Traffic, r.Cost = b.traffic.report(b.cfg.Objectives.Prices)
+	b.addTraces(r)
 	return r
 }
 

@@ -1,6 +1,8 @@
 package sloreport
 
 import (
+	"time"
+
 	"github.com/parley-chat/parley/cluster/latency/latencypb"
 	"github.com/parley-chat/parley/region/slo"
 )
@@ -15,6 +17,10 @@ func (b *Builder) AddPart(p *latencypb.RecordPart) error {
 		}
 		if err := b.Add(aggregates); err != nil {
 			return err
+		}
+		if start := time.Unix(m.GetMinute()*60, 0); b.cfg.From.Sub(start) < time.Minute && start.Before(b.cfg.To) {
+			b.addExemplars(start, m.GetExemplars())
+			b.traffic.add(p.GetRegion(), m.GetTraffic())
 		}
 	}
 	for _, i := range p.GetMeasured().GetIncidents() {

@@ -29,6 +29,10 @@ type Report struct {
 
 	Availability []RegionAvailability `json:"availability"` // of each region
 
+	Traces  []Trace   `json:"traces"`         // a selection of slow deliveries, the slowest first
+	Traffic []Traffic `json:"traffic"`        // for each direction between two regions
+	Cost    *Cost     `json:"cost,omitempty"` // of the traffic; missing without prices
+
 	Summary  Summary    `json:"summary"`
 	Causes   []Cause    `json:"causes"` // ordered by their share of the spent budget, the largest first
 	Timeline []Interval `json:"timeline"`
@@ -134,6 +138,8 @@ type Minute struct {
 	Slowest   string     `json:"slowest,omitempty"`    // the part with the largest excess over its usual time
 	SlowestMS float64    `json:"slowest_ms,omitempty"` // the duration of that part
 	Incidents []Incident `json:"incidents"`            // the incidents during the minute
+
+	Traces []string `json:"traces,omitempty"` // the IDs of its slowest deliveries in Report.Traces
 }
 
 // Incident is an event that can explain slow minutes.

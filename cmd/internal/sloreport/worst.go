@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/slo"
 )
 
@@ -27,6 +28,8 @@ type minuteKey struct {
 type slowMinute struct {
 	bad   uint64
 	steps map[string]*total // by the kind in package slo; slo.Delivery is the sum of the parts
+
+	exemplars []*logpb.Exemplar // the slowest deliveries, the slowest first
 }
 
 func (b *Builder) minuteKeyOf(c slo.Aggregate) minuteKey {

@@ -1508,6 +1508,7 @@ type Command struct {
 	MailQuota           *MailQuota             `protobuf:"bytes,650,opt,name=mail_quota,json=mailQuota,proto3" json:"mail_quota,omitempty"`                               // from version 3 on
 	Joins               *Joins                 `protobuf:"bytes,800,opt,name=joins,proto3" json:"joins,omitempty"`                                                        // from version 4 on
 	SetPlacement        *Placement             `protobuf:"bytes,1100,opt,name=set_placement,json=setPlacement,proto3" json:"set_placement,omitempty"`                     // from version 4 on, in shard 0: its revision must follow that of the stored table
+	AcceptedBy          string                 `protobuf:"bytes,32,opt,name=accepted_by,json=acceptedBy,proto3" json:"accepted_by,omitempty"`                             // the node that received the request, for the traces of its events; from version 4 on
 	RequestId           []byte                 `protobuf:"bytes,60,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`                                // the same for each attempt of a request, at most 16 bytes
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
@@ -1828,6 +1829,13 @@ func (x *Command) GetSetPlacement() *Placement {
 		return x.SetPlacement
 	}
 	return nil
+}
+
+func (x *Command) GetAcceptedBy() string {
+	if x != nil {
+		return x.AcceptedBy
+	}
+	return ""
 }
 
 func (x *Command) GetRequestId() []byte {
@@ -5782,7 +5790,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\aversion\x18\x05 \x01(\rR\aversion\x12\x15\n" +
 	"\x06in_use\x18Z \x01(\rR\x05inUse\x12%\n" +
 	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12F\n" +
-	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\x9c\x13\n" +
+	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\xbd\x13\n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
@@ -5835,7 +5843,9 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"mail_quota\x18\x8a\x05 \x01(\v2\x18.parley.log.v1.MailQuotaR\tmailQuota\x12+\n" +
 	"\x05joins\x18\xa0\x06 \x01(\v2\x14.parley.log.v1.JoinsR\x05joins\x12>\n" +
-	"\rset_placement\x18\xcc\b \x01(\v2\x18.parley.log.v1.PlacementR\fsetPlacement\x12\x1d\n" +
+	"\rset_placement\x18\xcc\b \x01(\v2\x18.parley.log.v1.PlacementR\fsetPlacement\x12\x1f\n" +
+	"\vaccepted_by\x18  \x01(\tR\n" +
+	"acceptedBy\x12\x1d\n" +
 	"\n" +
 	"request_id\x18< \x01(\fR\trequestId\"i\n" +
 	"\n" +

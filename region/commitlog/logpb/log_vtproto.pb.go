@@ -1757,6 +1757,15 @@ func (m *Command) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 			dAtA[i] = 0x92
 		}
 	}
+	if len(m.AcceptedBy) > 0 {
+		i -= len(m.AcceptedBy)
+		copy(dAtA[i:], m.AcceptedBy)
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.AcceptedBy)))
+		i--
+		dAtA[i] = 0x2
+		i--
+		dAtA[i] = 0x82
+	}
 	if m.Upgrade {
 		i--
 		if m.Upgrade {
@@ -6253,6 +6262,10 @@ func (m *Command) SizeVT() (n int) {
 	}
 	if m.Upgrade {
 		n += 3
+	}
+	l = len(m.AcceptedBy)
+	if l > 0 {
+		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
 	if len(m.ReadMarks) > 0 {
 		for _, e := range m.ReadMarks {
@@ -12163,6 +12176,38 @@ func (m *Command) UnmarshalVT(dAtA []byte) error {
 				}
 			}
 			m.Upgrade = bool(v != 0)
+		case 32:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field AcceptedBy", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.AcceptedBy = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
 		case 50:
 			if wireType != 2 {
 				return fmt.Errorf("proto: wrong wireType = %d for field ReadMarks", wireType)

@@ -31,6 +31,10 @@ type DeliveryTrace struct {
 	Link          uint64                 `protobuf:"varint,3,opt,name=link,proto3" json:"link,omitempty"`                               // until this region had read it
 	Write         uint64                 `protobuf:"varint,4,opt,name=write,proto3" json:"write,omitempty"`                             // until a majority had it on disk here
 	Skew          uint64                 `protobuf:"varint,5,opt,name=skew,proto3" json:"skew,omitempty"`                               // the uncertainty of accepted_at
+	AcceptedBy    string                 `protobuf:"bytes,30,opt,name=accepted_by,json=acceptedBy,proto3" json:"accepted_by,omitempty"` // the node that received it from the sender; from version 4 on
+	Leader        string                 `protobuf:"bytes,31,opt,name=leader,proto3" json:"leader,omitempty"`                           // the node that committed it in the sender's region; like commit, not in stored rows there
+	Source        string                 `protobuf:"bytes,32,opt,name=source,proto3" json:"source,omitempty"`                           // the node there from which this region read it
+	Via           string                 `protobuf:"bytes,33,opt,name=via,proto3" json:"via,omitempty"`                                 // the region that carried it, if the link took a detour
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -100,6 +104,265 @@ func (x *DeliveryTrace) GetSkew() uint64 {
 	return 0
 }
 
+func (x *DeliveryTrace) GetAcceptedBy() string {
+	if x != nil {
+		return x.AcceptedBy
+	}
+	return ""
+}
+
+func (x *DeliveryTrace) GetLeader() string {
+	if x != nil {
+		return x.Leader
+	}
+	return ""
+}
+
+func (x *DeliveryTrace) GetSource() string {
+	if x != nil {
+		return x.Source
+	}
+	return ""
+}
+
+func (x *DeliveryTrace) GetVia() string {
+	if x != nil {
+		return x.Via
+	}
+	return ""
+}
+
+// Exemplar is one of the slowest deliveries of a minute. Durations are in microseconds since its acceptance.
+type Exemplar struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	From          string                 `protobuf:"bytes,1,opt,name=from,proto3" json:"from,omitempty"`
+	To            string                 `protobuf:"bytes,2,opt,name=to,proto3" json:"to,omitempty"`
+	Trace         *DeliveryTrace         `protobuf:"bytes,3,opt,name=trace,proto3" json:"trace,omitempty"`
+	Total         uint64                 `protobuf:"varint,4,opt,name=total,proto3" json:"total,omitempty"`
+	Unfinished    bool                   `protobuf:"varint,5,opt,name=unfinished,proto3" json:"unfinished,omitempty"`                        // a node had not delivered it when the measurement ended, after total
+	Leader        string                 `protobuf:"bytes,6,opt,name=leader,proto3" json:"leader,omitempty"`                                 // of the shard in the region to
+	Nodes         []*NodeDelivery        `protobuf:"bytes,7,rep,name=nodes,proto3" json:"nodes,omitempty"`                                   // the nodes that delivered it last, the latest first
+	WaitingNodes  []string               `protobuf:"bytes,8,rep,name=waiting_nodes,json=waitingNodes,proto3" json:"waiting_nodes,omitempty"` // the nodes that had not delivered it
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Exemplar) Reset() {
+	*x = Exemplar{}
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Exemplar) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Exemplar) ProtoMessage() {}
+
+func (x *Exemplar) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Exemplar.ProtoReflect.Descriptor instead.
+func (*Exemplar) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_measurements_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *Exemplar) GetFrom() string {
+	if x != nil {
+		return x.From
+	}
+	return ""
+}
+
+func (x *Exemplar) GetTo() string {
+	if x != nil {
+		return x.To
+	}
+	return ""
+}
+
+func (x *Exemplar) GetTrace() *DeliveryTrace {
+	if x != nil {
+		return x.Trace
+	}
+	return nil
+}
+
+func (x *Exemplar) GetTotal() uint64 {
+	if x != nil {
+		return x.Total
+	}
+	return 0
+}
+
+func (x *Exemplar) GetUnfinished() bool {
+	if x != nil {
+		return x.Unfinished
+	}
+	return false
+}
+
+func (x *Exemplar) GetLeader() string {
+	if x != nil {
+		return x.Leader
+	}
+	return ""
+}
+
+func (x *Exemplar) GetNodes() []*NodeDelivery {
+	if x != nil {
+		return x.Nodes
+	}
+	return nil
+}
+
+func (x *Exemplar) GetWaitingNodes() []string {
+	if x != nil {
+		return x.WaitingNodes
+	}
+	return nil
+}
+
+// NodeDelivery says when the last client of a node received an event.
+type NodeDelivery struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Node          string                 `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
+	After         uint64                 `protobuf:"varint,2,opt,name=after,proto3" json:"after,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *NodeDelivery) Reset() {
+	*x = NodeDelivery{}
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *NodeDelivery) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*NodeDelivery) ProtoMessage() {}
+
+func (x *NodeDelivery) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use NodeDelivery.ProtoReflect.Descriptor instead.
+func (*NodeDelivery) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_measurements_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *NodeDelivery) GetNode() string {
+	if x != nil {
+		return x.Node
+	}
+	return ""
+}
+
+func (x *NodeDelivery) GetAfter() uint64 {
+	if x != nil {
+		return x.After
+	}
+	return 0
+}
+
+// Traffic has the bytes that went from one region to another on the connections that one node has dialed.
+type Traffic struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	From          string                 `protobuf:"bytes,1,opt,name=from,proto3" json:"from,omitempty"`
+	To            string                 `protobuf:"bytes,2,opt,name=to,proto3" json:"to,omitempty"`
+	Bytes         uint64                 `protobuf:"varint,3,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	Start         int64                  `protobuf:"varint,4,opt,name=start,proto3" json:"start,omitempty"` // the period of the count, in seconds since 1970
+	End           int64                  `protobuf:"varint,5,opt,name=end,proto3" json:"end,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Traffic) Reset() {
+	*x = Traffic{}
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Traffic) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Traffic) ProtoMessage() {}
+
+func (x *Traffic) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Traffic.ProtoReflect.Descriptor instead.
+func (*Traffic) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_measurements_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Traffic) GetFrom() string {
+	if x != nil {
+		return x.From
+	}
+	return ""
+}
+
+func (x *Traffic) GetTo() string {
+	if x != nil {
+		return x.To
+	}
+	return ""
+}
+
+func (x *Traffic) GetBytes() uint64 {
+	if x != nil {
+		return x.Bytes
+	}
+	return 0
+}
+
+func (x *Traffic) GetStart() int64 {
+	if x != nil {
+		return x.Start
+	}
+	return 0
+}
+
+func (x *Traffic) GetEnd() int64 {
+	if x != nil {
+		return x.End
+	}
+	return 0
+}
+
 // Measurements has counts of a node for some minutes.
 type Measurements struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -119,7 +382,7 @@ type Measurements struct {
 
 func (x *Measurements) Reset() {
 	*x = Measurements{}
-	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[1]
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -131,7 +394,7 @@ func (x *Measurements) String() string {
 func (*Measurements) ProtoMessage() {}
 
 func (x *Measurements) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[1]
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -144,7 +407,7 @@ func (x *Measurements) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Measurements.ProtoReflect.Descriptor instead.
 func (*Measurements) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_measurements_proto_rawDescGZIP(), []int{1}
+	return file_region_commitlog_logpb_measurements_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Measurements) GetBy() string {
@@ -205,16 +468,19 @@ func (x *Measurements) GetHeartbeat() *Heartbeat {
 
 // Minute has the counts of what began in a minute.
 type Minute struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Minute        int64                  `protobuf:"varint,1,opt,name=minute,proto3" json:"minute,omitempty"` // since 1970
-	Cells         []*Aggregate           `protobuf:"bytes,2,rep,name=cells,proto3" json:"cells,omitempty"`
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Minute int64                  `protobuf:"varint,1,opt,name=minute,proto3" json:"minute,omitempty"` // since 1970
+	Cells  []*Aggregate           `protobuf:"bytes,2,rep,name=cells,proto3" json:"cells,omitempty"`
+	// Voters that do not know these fields store them all the same.
+	Exemplars     []*Exemplar `protobuf:"bytes,30,rep,name=exemplars,proto3" json:"exemplars,omitempty"`
+	Traffic       []*Traffic  `protobuf:"bytes,31,rep,name=traffic,proto3" json:"traffic,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Minute) Reset() {
 	*x = Minute{}
-	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[2]
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -226,7 +492,7 @@ func (x *Minute) String() string {
 func (*Minute) ProtoMessage() {}
 
 func (x *Minute) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[2]
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -239,7 +505,7 @@ func (x *Minute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Minute.ProtoReflect.Descriptor instead.
 func (*Minute) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_measurements_proto_rawDescGZIP(), []int{2}
+	return file_region_commitlog_logpb_measurements_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Minute) GetMinute() int64 {
@@ -252,6 +518,20 @@ func (x *Minute) GetMinute() int64 {
 func (x *Minute) GetCells() []*Aggregate {
 	if x != nil {
 		return x.Cells
+	}
+	return nil
+}
+
+func (x *Minute) GetExemplars() []*Exemplar {
+	if x != nil {
+		return x.Exemplars
+	}
+	return nil
+}
+
+func (x *Minute) GetTraffic() []*Traffic {
+	if x != nil {
+		return x.Traffic
 	}
 	return nil
 }
@@ -272,7 +552,7 @@ type Aggregate struct {
 
 func (x *Aggregate) Reset() {
 	*x = Aggregate{}
-	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[3]
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -284,7 +564,7 @@ func (x *Aggregate) String() string {
 func (*Aggregate) ProtoMessage() {}
 
 func (x *Aggregate) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[3]
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -297,7 +577,7 @@ func (x *Aggregate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Aggregate.ProtoReflect.Descriptor instead.
 func (*Aggregate) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_measurements_proto_rawDescGZIP(), []int{3}
+	return file_region_commitlog_logpb_measurements_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Aggregate) GetWhat() string {
@@ -363,7 +643,7 @@ type Burst struct {
 
 func (x *Burst) Reset() {
 	*x = Burst{}
-	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[4]
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -375,7 +655,7 @@ func (x *Burst) String() string {
 func (*Burst) ProtoMessage() {}
 
 func (x *Burst) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[4]
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -388,7 +668,7 @@ func (x *Burst) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Burst.ProtoReflect.Descriptor instead.
 func (*Burst) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_measurements_proto_rawDescGZIP(), []int{4}
+	return file_region_commitlog_logpb_measurements_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Burst) GetFirst() int64 {
@@ -444,7 +724,7 @@ type Incident struct {
 
 func (x *Incident) Reset() {
 	*x = Incident{}
-	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[5]
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -456,7 +736,7 @@ func (x *Incident) String() string {
 func (*Incident) ProtoMessage() {}
 
 func (x *Incident) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[5]
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -469,7 +749,7 @@ func (x *Incident) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Incident.ProtoReflect.Descriptor instead.
 func (*Incident) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_measurements_proto_rawDescGZIP(), []int{5}
+	return file_region_commitlog_logpb_measurements_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Incident) GetStart() int64 {
@@ -548,7 +828,7 @@ type Heartbeat struct {
 
 func (x *Heartbeat) Reset() {
 	*x = Heartbeat{}
-	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[6]
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -560,7 +840,7 @@ func (x *Heartbeat) String() string {
 func (*Heartbeat) ProtoMessage() {}
 
 func (x *Heartbeat) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[6]
+	mi := &file_region_commitlog_logpb_measurements_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -573,7 +853,7 @@ func (x *Heartbeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Heartbeat.ProtoReflect.Descriptor instead.
 func (*Heartbeat) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_measurements_proto_rawDescGZIP(), []int{6}
+	return file_region_commitlog_logpb_measurements_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Heartbeat) GetAt() int64 {
@@ -608,14 +888,39 @@ var File_region_commitlog_logpb_measurements_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_measurements_proto_rawDesc = "" +
 	"\n" +
-	")region/commitlog/logpb/measurements.proto\x12\rparley.log.v1\"\x86\x01\n" +
+	")region/commitlog/logpb/measurements.proto\x12\rparley.log.v1\"\xe9\x01\n" +
 	"\rDeliveryTrace\x12\x1f\n" +
 	"\vaccepted_at\x18\x01 \x01(\x03R\n" +
 	"acceptedAt\x12\x16\n" +
 	"\x06commit\x18\x02 \x01(\x04R\x06commit\x12\x12\n" +
 	"\x04link\x18\x03 \x01(\x04R\x04link\x12\x14\n" +
 	"\x05write\x18\x04 \x01(\x04R\x05write\x12\x12\n" +
-	"\x04skew\x18\x05 \x01(\x04R\x04skew\"\xa1\x02\n" +
+	"\x04skew\x18\x05 \x01(\x04R\x04skew\x12\x1f\n" +
+	"\vaccepted_by\x18\x1e \x01(\tR\n" +
+	"acceptedBy\x12\x16\n" +
+	"\x06leader\x18\x1f \x01(\tR\x06leader\x12\x16\n" +
+	"\x06source\x18  \x01(\tR\x06source\x12\x10\n" +
+	"\x03via\x18! \x01(\tR\x03via\"\x88\x02\n" +
+	"\bExemplar\x12\x12\n" +
+	"\x04from\x18\x01 \x01(\tR\x04from\x12\x0e\n" +
+	"\x02to\x18\x02 \x01(\tR\x02to\x122\n" +
+	"\x05trace\x18\x03 \x01(\v2\x1c.parley.log.v1.DeliveryTraceR\x05trace\x12\x14\n" +
+	"\x05total\x18\x04 \x01(\x04R\x05total\x12\x1e\n" +
+	"\n" +
+	"unfinished\x18\x05 \x01(\bR\n" +
+	"unfinished\x12\x16\n" +
+	"\x06leader\x18\x06 \x01(\tR\x06leader\x121\n" +
+	"\x05nodes\x18\a \x03(\v2\x1b.parley.log.v1.NodeDeliveryR\x05nodes\x12#\n" +
+	"\rwaiting_nodes\x18\b \x03(\tR\fwaitingNodes\"8\n" +
+	"\fNodeDelivery\x12\x12\n" +
+	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
+	"\x05after\x18\x02 \x01(\x04R\x05after\"k\n" +
+	"\aTraffic\x12\x12\n" +
+	"\x04from\x18\x01 \x01(\tR\x04from\x12\x0e\n" +
+	"\x02to\x18\x02 \x01(\tR\x02to\x12\x14\n" +
+	"\x05bytes\x18\x03 \x01(\x04R\x05bytes\x12\x14\n" +
+	"\x05start\x18\x04 \x01(\x03R\x05start\x12\x10\n" +
+	"\x03end\x18\x05 \x01(\x03R\x03end\"\xa1\x02\n" +
 	"\fMeasurements\x12\x0e\n" +
 	"\x02by\x18\x01 \x01(\tR\x02by\x12\x12\n" +
 	"\x04rows\x18\x02 \x01(\bR\x04rows\x12\x14\n" +
@@ -624,10 +929,12 @@ const file_region_commitlog_logpb_measurements_proto_rawDesc = "" +
 	"\aminutes\x18\x05 \x03(\v2\x15.parley.log.v1.MinuteR\aminutes\x125\n" +
 	"\tincidents\x18\x06 \x03(\v2\x17.parley.log.v1.IncidentR\tincidents\x12#\n" +
 	"\rremove_before\x18\a \x01(\x03R\fremoveBefore\x126\n" +
-	"\theartbeat\x18\b \x01(\v2\x18.parley.log.v1.HeartbeatR\theartbeat\"P\n" +
+	"\theartbeat\x18\b \x01(\v2\x18.parley.log.v1.HeartbeatR\theartbeat\"\xb9\x01\n" +
 	"\x06Minute\x12\x16\n" +
 	"\x06minute\x18\x01 \x01(\x03R\x06minute\x12.\n" +
-	"\x05cells\x18\x02 \x03(\v2\x18.parley.log.v1.AggregateR\x05cells\"\xad\x01\n" +
+	"\x05cells\x18\x02 \x03(\v2\x18.parley.log.v1.AggregateR\x05cells\x125\n" +
+	"\texemplars\x18\x1e \x03(\v2\x17.parley.log.v1.ExemplarR\texemplars\x120\n" +
+	"\atraffic\x18\x1f \x03(\v2\x16.parley.log.v1.TrafficR\atraffic\"\xad\x01\n" +
 	"\tAggregate\x12\x12\n" +
 	"\x04what\x18\x01 \x01(\tR\x04what\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\tR\x04from\x12\x0e\n" +
@@ -670,27 +977,34 @@ func file_region_commitlog_logpb_measurements_proto_rawDescGZIP() []byte {
 	return file_region_commitlog_logpb_measurements_proto_rawDescData
 }
 
-var file_region_commitlog_logpb_measurements_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
+var file_region_commitlog_logpb_measurements_proto_msgTypes = make([]protoimpl.MessageInfo, 10)
 var file_region_commitlog_logpb_measurements_proto_goTypes = []any{
 	(*DeliveryTrace)(nil), // 0: parley.log.v1.DeliveryTrace
-	(*Measurements)(nil),  // 1: parley.log.v1.Measurements
-	(*Minute)(nil),        // 2: parley.log.v1.Minute
-	(*Aggregate)(nil),     // 3: parley.log.v1.Aggregate
-	(*Burst)(nil),         // 4: parley.log.v1.Burst
-	(*Incident)(nil),      // 5: parley.log.v1.Incident
-	(*Heartbeat)(nil),     // 6: parley.log.v1.Heartbeat
+	(*Exemplar)(nil),      // 1: parley.log.v1.Exemplar
+	(*NodeDelivery)(nil),  // 2: parley.log.v1.NodeDelivery
+	(*Traffic)(nil),       // 3: parley.log.v1.Traffic
+	(*Measurements)(nil),  // 4: parley.log.v1.Measurements
+	(*Minute)(nil),        // 5: parley.log.v1.Minute
+	(*Aggregate)(nil),     // 6: parley.log.v1.Aggregate
+	(*Burst)(nil),         // 7: parley.log.v1.Burst
+	(*Incident)(nil),      // 8: parley.log.v1.Incident
+	(*Heartbeat)(nil),     // 9: parley.log.v1.Heartbeat
 }
 var file_region_commitlog_logpb_measurements_proto_depIdxs = []int32{
-	2, // 0: parley.log.v1.Measurements.minutes:type_name -> parley.log.v1.Minute
-	5, // 1: parley.log.v1.Measurements.incidents:type_name -> parley.log.v1.Incident
-	6, // 2: parley.log.v1.Measurements.heartbeat:type_name -> parley.log.v1.Heartbeat
-	3, // 3: parley.log.v1.Minute.cells:type_name -> parley.log.v1.Aggregate
-	4, // 4: parley.log.v1.Aggregate.bursts:type_name -> parley.log.v1.Burst
-	5, // [5:5] is the sub-list for method output_type
-	5, // [5:5] is the sub-list for method input_type
-	5, // [5:5] is the sub-list for extension type_name
-	5, // [5:5] is the sub-list for extension extendee
-	0, // [0:5] is the sub-list for field type_name
+	0, // 0: parley.log.v1.Exemplar.trace:type_name -> parley.log.v1.DeliveryTrace
+	2, // 1: parley.log.v1.Exemplar.nodes:type_name -> parley.log.v1.NodeDelivery
+	5, // 2: parley.log.v1.Measurements.minutes:type_name -> parley.log.v1.Minute
+	8, // 3: parley.log.v1.Measurements.incidents:type_name -> parley.log.v1.Incident
+	9, // 4: parley.log.v1.Measurements.heartbeat:type_name -> parley.log.v1.Heartbeat
+	6, // 5: parley.log.v1.Minute.cells:type_name -> parley.log.v1.Aggregate
+	1, // 6: parley.log.v1.Minute.exemplars:type_name -> parley.log.v1.Exemplar
+	3, // 7: parley.log.v1.Minute.traffic:type_name -> parley.log.v1.Traffic
+	7, // 8: parley.log.v1.Aggregate.bursts:type_name -> parley.log.v1.Burst
+	9, // [9:9] is the sub-list for method output_type
+	9, // [9:9] is the sub-list for method input_type
+	9, // [9:9] is the sub-list for extension type_name
+	9, // [9:9] is the sub-list for extension extendee
+	0, // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_measurements_proto_init() }
@@ -704,7 +1018,7 @@ func file_region_commitlog_logpb_measurements_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_measurements_proto_rawDesc), len(file_region_commitlog_logpb_measurements_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   7,
+			NumMessages:   10,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -17,7 +17,7 @@ func everyCommand(t *testing.T) map[string]*logpb.Command {
 	for i := range fields.Len() {
 		f, cmd := fields.Get(i), &logpb.Command{}
 		switch m := cmd.ProtoReflect(); {
-		case f.Name() == "request_id":
+		case f.Name() == "request_id" || f.Name() == "accepted_by":
 			continue
 		case f.IsList():
 			elements := m.Mutable(f).List()
