@@ -141,6 +141,7 @@ func appendMeasurements(ctx context.Context, shard shard.Shard, m *logpb.Measure
 // writeRequestMeasurements writes the measurements of this node's requests, and incidents, until the recorder is closed.
 func (rec *Recorder) writeRequestMeasurements() {
 	var waiting []*logpb.Measurements
+	traffic := trafficRecord{take: rec.cfg.Traffic, since: rec.cfg.Now()}
 	for {
 		pause := time.NewTimer(rec.nextWrite().Sub(rec.cfg.Now()))
 		select {
@@ -149,6 +150,7 @@ func (rec *Recorder) writeRequestMeasurements() {
 		}
 		pause.Stop()
 		m := &logpb.Measurements{By: rec.cfg.Node + " " + rec.cfg.Now().UTC().Format(time.RFC3339Nano), Minutes: slo.Pack(rec.requests.Drain())}
+		traffic.addTo(m, rec.cfg.Now())
 		if len(m.GetMinutes()) > 0 {
 			waiting = append(waiting, m)
 		}

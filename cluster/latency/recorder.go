@@ -15,6 +15,7 @@ import (
 	"github.com/parley-chat/parley/cluster/latency/latencypb"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/slo"
 )
@@ -42,6 +43,8 @@ type Config struct {
 	WriteInterval time.Duration
 	// Bounds returns additional bounds for the histogram of events from a region, in seconds. It may be nil.
 	Bounds func(from string) []float64
+	// Traffic returns the bytes between regions that this node has counted since the last call. It may be nil.
+	Traffic func() []*logpb.Traffic
 	// Metrics is where the recorder's metrics are registered; nil for none.
 	Metrics prometheus.Registerer
 	Logger  *slog.Logger

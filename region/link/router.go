@@ -43,6 +43,7 @@ type router struct {
 	to      string
 	links   *Links
 	log     *slog.Logger
+	meter   *meter // dials all connections that lead straight to the region
 	direct  *path
 	current atomic.Pointer[route]
 	// hasSearched means that a search has found no detour since the present route broke.
@@ -57,11 +58,12 @@ type router struct {
 
 // newRouter returns a router that uses the direct link. It works until ctx ends, and then close must be called.
 func newRouter(ctx context.Context, l *Links, to string, addresses []string) (*router, error) {
-	direct, err := newPath(l.cfg.Network, to, "", addresses)
+	meter := &meter{network: l.cfg.Network}
+	direct, err := newPath(meter.secured(), to, "", addresses)
 	if err != nil {
 		return nil, err
 	}
-	r := &router{to: to, links: l, log: l.cfg.Logger.With("link", to), direct: direct}
+	r := &router{to: to, links: l, log: l.cfg.Logger.With("link", to), meter: meter, direct: direct}
 	r.current.Store(newRoute(ctx, direct))
 	r.running.Go(func() { direct.keepProbing(ctx, l.probeSender) })
 	r.running.Go(func() { r.run(ctx) })
@@ -189,7 +191,7 @@ func (r *router) search(ctx context.Context, detours []detour) *path {
 	}
 	addresses, timeout := r.direct.addresses.fromConnected(), minSearchTime
 	for _, address := range addresses {
-		add(newPath(r.links.cfg.Network, r.to, "", []string{address}))
+		add(newPath(r.meter.secured(), r.to, "", []string{address}))
 	}
 	for _, d := range detours[:min(len(detours), maxRacingDetours)] {
 		add(d.newPath(r.to, len(addresses)))

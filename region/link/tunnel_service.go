@@ -141,7 +141,8 @@ func (l *Links) dialForTunnel(ctx context.Context, q *linkpb.TunnelRequest) (net
 	defer cancel()
 	addresses := p.conn.direct.addresses.fromConnected()
 	first := int(q.GetSkip() % uint32(len(addresses))) //nolint:gosec // a small count
-	return (&addressRotation{network: transport.WithoutTLS(l.cfg.Network), addresses: addresses, next: first}).Dial(ctx, "")
+	network := transport.DialFunc(p.conn.meter.dial)
+	return (&addressRotation{network: network, addresses: addresses, next: first}).Dial(ctx, "")
 }
 
 // carry copies bytes between a stream and a connection until one of them ends, or the tunnel is silent or no longer

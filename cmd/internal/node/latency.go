@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/cluster/latency"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
 // latencyPart measures delivery times, and records the incidents that may explain slow minutes.
@@ -18,6 +19,7 @@ func latencyPart(n *Node) part {
 				Members:       n.members,
 				Bounds:        func(from string) []float64 { return n.loaded.objectives.Bounds(from, n.cfg.Region) },
 				WriteInterval: n.dev.MeasureInterval,
+				Traffic:       func() []*logpb.Traffic { return n.links.TakeTraffic() },
 				Metrics:       n.metrics.labeled,
 				Now:           n.now,
 				Logger:        n.log,

@@ -1,0 +1,39 @@
+package latency
+
+import (
+	"slices"
+	"time"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+)
+
+// trafficRecord adds a node's counts of the bytes between regions to its measurements.
+type trafficRecord struct {
+	take  func() []*logpb.Traffic // Config.Traffic
+	since time.Time               // when the present counts began
+}
+
+// addTo adds the counts up to now to m, in the minute that has the middle of their period.
+func (t *trafficRecord) addTo(m *logpb.Measurements, now time.Time) {
+	if t.take == nil {
+		return
+	}
+	counts, elapsed := t.take(), now.Sub(t.since) // monotonic, so a clock that is set does not stretch the period
+	t.since = now
+	if len(counts) == 0 {
+		return
+	}
+	for _, c := range counts {
+		c.Start, c.End = now.Add(-elapsed).Unix(), now.Unix()
+	}
+	minuteOf(m, now.Add(-elapsed/2).Unix()/60).Traffic = counts
+}
+
+// minuteOf returns a minute of m, which it adds if necessary. The log stores only one record per minute and command.
+func minuteOf(m *logpb.Measurements, minute int64) *logpb.Minute {
+	i := slices.IndexFunc(m.GetMinutes(), func(x *logpb.Minute) bool { return x.GetMinute() == minute })
+	if i < 0 {
+		i, m.Minutes = len(m.GetMinutes()), append(m.Minutes, &logpb.Minute{Minute: minute})
+	}
+	return m.GetMinutes()[i]
+}

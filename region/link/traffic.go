@@ -1,0 +1,74 @@
+package link
+
+import (
+	"context"
+	"maps"
+	"net"
+	"slices"
+	"sync/atomic"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/transport"
+)
+
+// meter counts the bytes on the connections that this node dials to one other region, in both directions and below TLS.
+// Accepted connections are not counted, because the region that dialed them does that. A tunnel needs no count of its
+// own: its first leg is part of a connection to the third region, which dials the second.
+type meter struct {
+	network        transport.Network
+	sent, received atomic.Uint64
+}
+
+// dial connects without TLS.
+func (m *meter) dial(ctx context.Context, addr string) (net.Conn, error) {
+	conn, err := transport.WithoutTLS(m.network).Dial(ctx, addr)
+	if err != nil {
+		return nil, err
+	}
+	return &meteredConn{conn, m}, nil
+}
+
+// secured returns a network that connects with dial, and adds TLS if the node uses it.
+func (m *meter) secured() transport.Network { return transport.Through(m.network, m.dial) }
+
+// meteredConn is a connection of a meter.
+type meteredConn struct {
+	net.Conn
+
+	meter *meter
+}
+
+// Read implements net.Conn.
+func (c *meteredConn) Read(p []byte) (int, error) {
+	n, err := c.Conn.Read(p)
+	c.meter.received.Add(uint64(max(0, n))) //nolint:gosec // not below 0
+	return n, err
+}
+
+// Write implements net.Conn.
+func (c *meteredConn) Write(p []byte) (int, error) {
+	n, err := c.Conn.Write(p)
+	c.meter.sent.Add(uint64(max(0, n))) //nolint:gosec // not below 0
+	return n, err
+}
+
+// NetConn returns the connection below, for transport.IdentityOf.
+func (c *meteredConn) NetConn() net.Conn { return c.Conn }
+
+// TakeTraffic returns the bytes to and from each other region since the last call, on the connections that this node
+// has dialed. The sum over the nodes of all regions has each byte once. It returns nothing before Follow.
+func (l *Links) TakeTraffic() []*logpb.Traffic {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.region == nil {
+		return nil
+	}
+	var all []*logpb.Traffic
+	for _, name := range slices.Sorted(maps.Keys(l.peers)) {
+		m := l.peers[name].conn.meter
+		all = append(all,
+			&logpb.Traffic{From: l.region.Name(), To: name, Bytes: m.sent.Swap(0)},
+			&logpb.Traffic{From: name, To: l.region.Name(), Bytes: m.received.Swap(0)})
+	}
+	return all
+}
