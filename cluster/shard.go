@@ -80,6 +80,9 @@ func askLeader[T any](ctx context.Context, s *routedShard, request func(shard.Cl
 
 // Append implements shard.Client.
 func (s *routedShard) Append(ctx context.Context, cmd *logpb.Command, onResult commitlog.ResultFunc) error {
+	if cmd.GetPostEvent() != nil && cmd.GetAcceptedBy() == "" {
+		cmd.AcceptedBy = s.cluster.cfg.Node
+	}
 	return s.queue.append(ctx, cmd, onResult)
 }
 
@@ -89,6 +92,7 @@ func (s *routedShard) AppendSync(ctx context.Context, cmd *logpb.Command) (state
 	if len(cmd.GetRequestId()) == 0 {
 		cmd.RequestId = make([]byte, 16)
 		_, _ = rand.Read(cmd.RequestId) // never fails
+		cmd.AcceptedBy = s.cluster.cfg.Node
 	}
 	return askLeader(ctx, s, func(l shard.Client) (state.Result, error) { return l.AppendSync(ctx, cmd) })
 }

@@ -26,6 +26,7 @@ type collector struct {
 	countedUpTo   uint64            // the last row whose measurements are in the aggregator
 	rows          []row             // the rows after countedUpTo
 	nodes         map[string]uint64 // by name: the last row that the node has reported
+	exemplars     exemplars
 	aggregator    *slo.Aggregator
 	fastestLinks  map[string]int64 // by region, in microseconds
 }
@@ -33,6 +34,8 @@ type collector struct {
 // row is a row that is not counted yet. All values are in microseconds. acceptedAt and deliveredAt are times by this
 // node's wall clock, to which the times of other nodes are converted. The others are durations.
 type row struct {
+	path deliveryPath
+
 	origin                                string // the region where the event was written; "" for a row that is not measured
 	acceptedAt, commit, link, write, skew int64
 	readAt                                int64 // when this node read the row, since the collector was started
@@ -45,6 +48,7 @@ type row struct {
 func (c *collector) start(persistedUpTo uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.exemplars = make(exemplars)
 	c.startedAt, c.persistedUpTo, c.countedUpTo, c.rows, c.nodes, c.aggregator = c.recorder.cfg.Now(), persistedUpTo, persistedUpTo, nil, make(map[string]uint64), slo.NewAggregator()
 	c.aggregator.SlowAbove, c.fastestLinks = c.recorder.cfg.slowAbove, make(map[string]int64)
 }
@@ -73,6 +77,7 @@ func rowOf(r *state.Row, read int64) row {
 	}
 	trace := added.Trace
 	return row{
+		path:   deliveryPath{trace: trace},
 		origin: event.RegionOf(added.Event.Origin), acceptedAt: trace.GetAcceptedAt(), readAt: read,
 		commit: micros(trace.GetCommit()), link: micros(trace.GetLink()), write: micros(trace.GetWrite()), skew: micros(trace.GetSkew()),
 	}
@@ -102,7 +107,9 @@ func (c *collector) addReport(q *latencypb.TellRequest) (*latencypb.TellReply, b
 				}
 				deliveredAt += difference
 				if at >= c.countedUpTo {
-					if r := &c.rows[at-c.countedUpTo]; deliveredAt > r.deliveredAt {
+					r := &c.rows[at-c.countedUpTo]
+					r.path.addDelivery(q.GetNode(), deliveredAt)
+					if deliveredAt > r.deliveredAt {
 						r.deliveredAt, r.deliveredSkew = deliveredAt, micros(q.GetSkew())
 					}
 				}
@@ -188,6 +195,7 @@ func (c *collector) countLocked(r *row, isReported bool) {
 	case r.origin == region:
 		known = 3 // the event has not passed a link
 	}
+	c.keepExemplarLocked(r, elapsed, isReported)
 	c.aggregator.Add(start, r.origin, region, duration(r.skew+r.deliveredSkew), all[:known]...)
 }
 
@@ -223,7 +231,11 @@ func duration(micros int64) time.Duration { return time.Duration(micros) * time.
 func (c *collector) takeMeasurements() *logpb.Measurements {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return &logpb.Measurements{Rows: true, After: c.persistedUpTo, Upto: c.countedUpTo, Minutes: slo.Pack(c.aggregator.Drain())}
+	m := &logpb.Measurements{
+		Rows: true, After: c.persistedUpTo, Upto: c.countedUpTo, Minutes: slo.Pack(c.aggregator.Drain()),
+	}
+	c.exemplars.moveTo(m)
+	return m
 }
 
 // markPersisted records that the measurements up to a row are in the log.

@@ -14,6 +14,7 @@
 //   - An event counts with its real delay, however long. If a node does not report it within a minute, it counts with
 //     the time until then. The metrics wait only for MaxDelivery, so that alerts are not delayed.
 //   - Differences between the clocks of nodes are corrected. The remaining uncertainty is stored.
+//   - The slowest deliveries of each minute are stored as exemplars, with times and nodes, and nothing of the event.
 //
 // # Left to others
 //

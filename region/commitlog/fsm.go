@@ -90,7 +90,7 @@ func (s *Shard) recordWriteTimes(rows []*state.Row) {
 		trace := added.Trace
 		elapsed := uint64(max(1, now-trace.GetAcceptedAt()-int64(trace.GetCommit()+trace.GetLink()))) //nolint:gosec // far from the limits
 		if event.RegionOf(added.Event.Origin) == s.region {
-			trace.Commit = elapsed
+			trace.Commit, trace.Leader = elapsed, s.name
 		} else {
 			trace.Write = elapsed
 		}

@@ -167,7 +167,7 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *time.Timer,
 	silenceTimer.Reset(maxSilence)
 	readCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	sentAt := r.peer.now()
+	sentAt, via := r.peer.now(), r.peer.conn.route().via // the stream ends when the route changes
 	stream, err := r.peer.client.Read(readCtx, &linkpb.ReadRequest{
 		Region: r.region.Name(), Shard: uint32(r.shard), Shards: uint32(len(r.region.Shards())), //nolint:gosec // small counts
 		Origin: position.GetOrigin(), After: position.GetRow(), Zones: r.zones,
@@ -180,6 +180,7 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *time.Timer,
 		return err
 	}
 	r.peer.compareClock(sentAt, rows.GetClock())
+	source := rows.GetClock().GetNode()
 	r.log.Info("link established", "origin", rows.GetOrigin(), "position", rows.GetAfter())
 	onConnected()
 	isSameLog := rows.GetOrigin() == position.GetOrigin() // otherwise another log, or the rows after the position were removed
@@ -205,6 +206,7 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *time.Timer,
 		}
 		silenceTimer.Stop()
 		r.peer.addLinkTimes(rows.GetItems())
+		addLinkNodes(rows.GetItems(), source, via)
 		if err := r.replicate(ctx, rows); err != nil || slices.ContainsFunc(rows.GetItems(), (*logpb.ReplicationItem).GetReconcile) {
 			return err
 		}

@@ -36,7 +36,10 @@ func (s *Service) traceOf(shard int, r *state.EventAdded) *logpb.DeliveryTrace {
 	if r.Trace == nil || event.RegionOf(r.Event.Origin) != s.region.Name() {
 		return nil
 	}
-	trace := &logpb.DeliveryTrace{AcceptedAt: r.Trace.GetAcceptedAt(), Commit: r.Trace.GetCommit()}
+	trace := &logpb.DeliveryTrace{
+		AcceptedAt: r.Trace.GetAcceptedAt(), Commit: r.Trace.GetCommit(),
+		AcceptedBy: r.Trace.GetAcceptedBy(), Leader: r.Trace.GetLeader(),
+	}
 	if s.LeaderClockAhead != nil {
 		ahead, uncertainty := s.LeaderClockAhead(shard)
 		trace.AcceptedAt -= ahead.Microseconds()
@@ -81,5 +84,14 @@ func (p *peer) addLinkTimes(items []*logpb.ReplicationItem) {
 		trace.AcceptedAt -= ahead.Microseconds()
 		trace.Link = uint64(max(0, now.UnixMicro()-trace.GetAcceptedAt()-int64(trace.GetCommit()))) //nolint:gosec // far from the limits
 		trace.Skew += uint64(uncertainty.Microseconds())                                            //nolint:gosec // not below 0
+	}
+}
+
+// addLinkNodes adds to the traces of items the node that has sent them, and the region of a detour.
+func addLinkNodes(items []*logpb.ReplicationItem, source, via string) {
+	for _, item := range items {
+		if trace := item.GetTrace(); trace != nil {
+			trace.Source, trace.Via = source, via
+		}
 	}
 }

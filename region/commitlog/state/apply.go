@@ -136,10 +136,14 @@ func (t *txn) applyEntry(e *logpb.Entry) ([]Result, error) {
 	}
 	results := make([]Result, len(e.GetCommands()))
 	for i, cmd := range e.GetCommands() {
+		if t.version >= 4 {
+			t.acceptedBy = cmd.GetAcceptedBy()
+		}
 		var err error
 		if results[i], err = t.applyOnce(cmd); err != nil {
 			return nil, err
 		}
+		t.acceptedBy = ""
 	}
 	return results, t.writeReadMarkRows()
 }

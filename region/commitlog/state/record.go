@@ -79,7 +79,7 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 		c.lastListed, c.lastListedAt = e.ID(), e.Place()
 	}
 	if row.Event = e; source.region == "" && !source.isBackfilled && t.receivedAt != 0 {
-		row.Trace = &logpb.DeliveryTrace{AcceptedAt: t.receivedAt}
+		row.Trace = &logpb.DeliveryTrace{AcceptedAt: t.receivedAt, AcceptedBy: t.acceptedBy}
 	}
 	return t.addRow(row, destinations...)
 }

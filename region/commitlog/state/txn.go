@@ -20,6 +20,8 @@ type txn struct {
 	b          *pebble.Batch
 	now        int64 // the entry's clock reading
 	receivedAt int64 // when the entry's commands reached the leader, in Unix microseconds; 0 if that is not measured
+	// acceptedBy is the node that received the command being applied; "" if that is unknown.
+	acceptedBy string
 	// version is the version of the entry. All voters must reach the same state, also those that run an earlier
 	// program.
 	version uint32

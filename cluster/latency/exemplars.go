@@ -1,0 +1,112 @@
+package latency
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+)
+
+const (
+	// maxExemplars is how many deliveries a shard keeps for each minute and each region of senders.
+	maxExemplars = 3
+	// maxExemplarNodes bounds the nodes of an exemplar that have delivered its event, and those that have not.
+	maxExemplarNodes = 3
+)
+
+// deliveryPath is what a row needs to become an exemplar. It takes no allocation, because few rows do.
+type deliveryPath struct {
+	trace *logpb.DeliveryTrace
+	last  [maxExemplarNodes]nodeDelivery // the latest first; zero for fewer nodes
+}
+
+// nodeDelivery says when the last client of a node received a row, in Unix microseconds.
+type nodeDelivery struct {
+	node string
+	at   int64
+}
+
+// addDelivery records the time that a node has reported, which may be noClient.
+func (p *deliveryPath) addDelivery(node string, at int64) {
+	for i := range p.last {
+		if at > p.last[i].at {
+			copy(p.last[i+1:], p.last[i:])
+			p.last[i] = nodeDelivery{node, at}
+			return
+		}
+	}
+}
+
+// exemplarKey is a minute since 1970, and the region of the senders.
+type exemplarKey struct {
+	minute int64
+	from   string
+}
+
+// exemplars has the slowest deliveries that are not written yet, the slowest first.
+type exemplars map[exemplarKey][]*logpb.Exemplar
+
+// keepExemplarLocked keeps the row that is being counted, if it is among the slowest of its minute. Unless isReported,
+// some nodes have not delivered it after elapsed.
+func (c *collector) keepExemplarLocked(r *row, elapsed time.Duration, isReported bool) {
+	key, total := exemplarKey{r.acceptedAt / time.Minute.Microseconds(), r.origin}, unsigned(elapsed.Microseconds())
+	kept := c.exemplars[key]
+	if len(kept) == maxExemplars && total <= kept[maxExemplars-1].GetTotal() {
+		return
+	}
+	// Events that were accepted together have the same way, so one stands for all.
+	same := slices.IndexFunc(kept, func(x *logpb.Exemplar) bool { return x.GetTrace().GetAcceptedAt() == r.acceptedAt })
+	if same >= 0 {
+		if total <= kept[same].GetTotal() {
+			return
+		}
+		kept = slices.Delete(kept, same, same+1)
+	}
+	kept = append(kept[:min(len(kept), maxExemplars-1)], c.newExemplarLocked(r, total, isReported))
+	slices.SortStableFunc(kept, func(x, y *logpb.Exemplar) int { return cmp.Compare(y.GetTotal(), x.GetTotal()) })
+	c.exemplars[key] = kept
+}
+
+func (c *collector) newExemplarLocked(r *row, total uint64, isReported bool) *logpb.Exemplar {
+	cfg, t := &c.recorder.cfg, r.path.trace
+	x := &logpb.Exemplar{
+		From: r.origin, To: cfg.Region, Total: total, Unfinished: !isReported, Leader: cfg.Node,
+		Trace: &logpb.DeliveryTrace{ // a copy, because other readers of the log share the row
+			AcceptedAt: t.GetAcceptedAt(), Commit: t.GetCommit(), Link: t.GetLink(), Write: t.GetWrite(),
+			AcceptedBy: t.GetAcceptedBy(), Leader: t.GetLeader(), Source: t.GetSource(), Via: t.GetVia(),
+			Skew: unsigned(r.skew + r.deliveredSkew),
+		},
+	}
+	for _, d := range r.path.last {
+		if d.at != noClient {
+			x.Nodes = append(x.Nodes, &logpb.NodeDelivery{Node: d.node, After: unsigned(d.at - r.acceptedAt)})
+		}
+	}
+	if !isReported {
+		for node, reportedUpTo := range c.nodes {
+			if reportedUpTo <= c.countedUpTo {
+				x.WaitingNodes = append(x.WaitingNodes, node)
+			}
+		}
+		slices.Sort(x.GetWaitingNodes())
+		x.WaitingNodes = x.GetWaitingNodes()[:min(len(x.GetWaitingNodes()), maxExemplarNodes)]
+	}
+	return x
+}
+
+// moveTo adds the exemplars to m, and removes them.
+func (e exemplars) moveTo(m *logpb.Measurements) {
+	keys := slices.SortedFunc(maps.Keys(e), func(a, b exemplarKey) int {
+		return cmp.Or(cmp.Compare(a.minute, b.minute), strings.Compare(a.from, b.from))
+	})
+	for _, key := range keys {
+		minute := minuteOf(m, key.minute)
+		minute.Exemplars = append(minute.Exemplars, e[key]...)
+	}
+	clear(e)
+}
+
+func unsigned(n int64) uint64 { return uint64(max(0, n)) } //nolint:gosec // not below 0
