@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strconv"
@@ -23,7 +24,7 @@ Objectives are defined in an OpenSLO file. "parley slo objectives" prints the bu
   parley slo rules > parley.rules.yml`,
 		Args: cobra.NoArgs,
 	}
-	c.AddCommand(newSLOCheck(), newSLODashboard(), newSLOObjectives(), newSLOReport(), newSLORules())
+	c.AddCommand(newSLOCheck(), newSLODashboard(), newSLOObjectives(), newSLOReport(), newSLORules(), newSLOTrace())
 	return c
 }
 
@@ -31,8 +32,8 @@ func newSLOCheck() *cobra.Command {
 	return &cobra.Command{
 		Use:   "check [FILE]",
 		Short: "Validate an objectives file and print its objectives",
-		Long: `Validate an objectives file and print its objectives, one line per region or pair of regions. Each
-error is printed on its own line. Without FILE, print the built-in objectives.`,
+		Long: `Validate an objectives file and print its objectives, one line per region or pair of regions, and
+its prices for traffic. Each error is printed on its own line. Without FILE, print the built-in objectives.`,
 		Example: "  parley slo check slo.yaml",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -44,7 +45,10 @@ error is printed on its own line. Without FILE, print the built-in objectives.`,
 			if err != nil {
 				return err
 			}
-			return printObjectives(cmd.OutOrStdout(), o)
+			if err := printObjectives(cmd.OutOrStdout(), o); err != nil {
+				return err
+			}
+			return printPrices(cmd.OutOrStdout(), o.Prices)
 		},
 	}
 }
@@ -90,6 +94,24 @@ func printObjectives(out io.Writer, o *config.Objectives) error {
 				}
 			}
 		}
+	}
+	return w.Flush()
+}
+
+// printPrices prints the prices of traffic, if there are any.
+func printPrices(out io.Writer, prices config.Prices) error {
+	if len(prices.List) == 0 {
+		return nil
+	}
+	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
+	fmt.Fprint(w, "\nTraffic between regions has the first price that matches (1 GB is 10^9 bytes):\n")
+	fmt.Fprint(w, "FROM\tTO\tPRICE PER GB\n")
+	for _, p := range prices.List {
+		fmt.Fprintf(w, "%s\t%s\t%s %s\n", cmp.Or(p.From, "any region"), cmp.Or(p.To, "any region"),
+			strconv.FormatFloat(p.PerGB, 'f', -1, 64), prices.Currency)
+	}
+	if _, hasDefault := prices.PerGB("", ""); !hasDefault {
+		fmt.Fprint(w, "any region\tany region\tnone: left out of the cost\n")
 	}
 	return w.Flush()
 }

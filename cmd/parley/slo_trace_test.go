@@ -1,0 +1,143 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"google.golang.org/protobuf/encoding/protodelim"
+
+	"github.com/parley-chat/parley/cluster/latency/latencypb"
+	"github.com/parley-chat/parley/cmd/internal/dev"
+	"github.com/parley-chat/parley/cmd/internal/sloreport"
+	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// adminWithTraces returns the URL of an admin listener with two traces in eu-west. ap-south does not respond.
+func adminWithTraces(t *testing.T) string {
+	start := time.Date(2026, 3, 14, 22, 0, 0, 0, time.UTC)
+	minute := &logpb.Minute{Minute: start.Unix() / 60, Exemplars: []*logpb.Exemplar{{
+		From: "us-east", To: "eu-west", Total: 300_000, Leader: "eu-west-1",
+		Trace: &logpb.DeliveryTrace{
+			AcceptedAt: start.Add(12 * time.Second).UnixMicro(), Commit: 20_000, Link: 160_000, Write: 2000, Skew: 400,
+			AcceptedBy: "us-east-3", Leader: "us-east-1", Source: "us-east-2", Via: "ap-south",
+		},
+		Nodes: []*logpb.NodeDelivery{{Node: "eu-west-3", After: 300_000}, {Node: "eu-west-1", After: 183_000}},
+	}, {
+		From: "eu-west", To: "eu-west", Total: 12_000_000, Unfinished: true, WaitingNodes: []string{"eu-west-2"},
+		Trace: &logpb.DeliveryTrace{AcceptedAt: start.Add(40 * time.Second).UnixMicro(), Commit: 1000},
+	}}}
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		for _, p := range []*latencypb.RecordPart{
+			{Region: "us-east"},
+			{Region: "eu-west", Measured: &logpb.Measurements{Minutes: []*logpb.Minute{minute}}},
+			{Region: "ap-south", Missing: "no node responds"},
+		} {
+			_, _ = protodelim.MarshalTo(w, p)
+		}
+	}))
+	t.Cleanup(s.Close)
+	return s.URL
+}
+
+func TestSLOTraceListsAndDrawsSlowDeliveries(t *testing.T) {
+	admin := adminWithTraces(t)
+	trace := func(args ...string) result {
+		return parley(t, append([]string{"slo", "trace", "--admin", admin}, args...)...)
+	}
+	list := func(args ...string) []sloreport.Trace {
+		got := trace(append(args, "--since", "2026-03-14T22:00:00Z", "--json")...)
+		var found sloreport.TraceList
+		require.NoError(t, json.Unmarshal([]byte(got.out), &found), got.errors)
+		return found.Traces
+	}
+	all := list()
+	require.Len(t, all, 2)
+	require.Equal(t, all[:1], list("--limit", "1"))
+	require.Equal(t, all[1:], list("--from", "us-east", "--to", "eu-west"))
+	require.Equal(t, all[1:], list("--until", "2026-03-14T22:00:30Z"))
+	require.Empty(t, list("--to", "us-east"))
+
+	got := trace("--since", "2026-03-14T22:00:30Z")
+	require.Contains(t, got.out, "2026-03-14 22:00:40   eu-west   eu-west   over 12 s   delivery (eu-west-2)\n")
+	require.NotContains(t, got.out, "us-east")
+	require.Contains(t, got.errors, "warning: traces of deliveries in ap-south are missing: no node responds\n")
+
+	require.Equal(t, result{out: `Trace 69b5da6c9a8ef475: us-east to eu-west in 300 ms (clock uncertainty: 0.4 ms)
+Accepted at 2026-03-14 22:00:12.000 UTC by us-east-3
+
+STAGE           NODE                                  START    DURATION   TIMELINE
+commit          us-east-1                             0 ms     20 ms      ██····························
+link            us-east-2 to eu-west-1 via ap-south   20 ms    160 ms     ··████████████████············
+remote commit   eu-west-1                             180 ms   2 ms       ··················█···········
+delivery        eu-west-1                             182 ms   1 ms       ··················█···········
+delivery        eu-west-3                             182 ms   118 ms     ··················████████████
+`}, trace("69b5da6c9a8ef475"))
+
+	got = trace("69b5da6c00000000")
+	require.Equal(t, exitFailed, got.code)
+	require.Contains(t, got.errors, "not found")
+	for _, wrong := range [][]string{
+		{"69b5"}, {all[0].ID, "--to", "eu-west"}, {"--since", "yesterday"}, {"--until", "2d"}, {"--limit", "0"},
+		{"--from", "mars"},
+	} {
+		got := trace(wrong...)
+		require.Equal(t, exitUsage, got.code, wrong)
+		require.Contains(t, got.errors, ": want ", wrong)
+	}
+}
+
+func TestSLOCheckExplainsPrices(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "slo.yaml")
+	prices := "    price_per_gb: { from: { ap-south: 0.086 }, pairs: { us-east: { eu-west: 0.01 } } }\n    one_way:\n"
+	require.NoError(t, os.WriteFile(file, bytes.Replace(config.SLO(), []byte("    one_way:\n"), []byte(prices), 1), 0o600))
+	require.Contains(t, strings.Join(strings.Fields(parley(t, "slo", "check", file).out), " "),
+		"us-east eu-west 0.01 USD ap-south any region 0.086 USD any region any region none")
+}
+
+func TestTracesAndTrafficComeFromRunningRegions(t *testing.T) {
+	d, secret := startMeasured(t, 5*time.Millisecond, dev.Config{Regions: []string{"us-east", "eu-west"}, Nodes: 1})
+	here, there := d.Regions[0].Nodes[0], d.Regions[1].Nodes[0]
+	alice, bob := connect(t, secret, "alice", "", here.URL), connect(t, secret, "bob", "", there.URL)
+	room, err := alice.Create(t.Context(), wire.Create{Kind: event.ConvRoom, Members: []string{"bob"}})
+	require.NoError(t, err)
+	bob.waitFor(room.ID, 1)
+	alice.say(room.ID, "hello")
+	bob.waitFor(room.ID, 2)
+
+	want := "us-east-1: commit us-east-1, link us-east-1 to eu-west-1, remote commit eu-west-1, delivery eu-west-1,"
+	until(t, func() string {
+		var found sloreport.TraceList
+		require.NoError(t, json.Unmarshal([]byte(parley(t, "slo", "trace", "--admin", here.Admin, "--json").out), &found))
+		ways := ""
+		for _, trace := range found.Traces {
+			ways += "\n" + trace.AcceptedBy + ":"
+			for _, s := range trace.Stages {
+				ways += " " + s.Name() + " " + s.Where() + ","
+			}
+		}
+		if !strings.Contains(ways, want) {
+			return "no trace has all stages:" + ways
+		}
+		var r sloreport.Report
+		report := parley(t, "slo", "report", "--admin", here.Admin, "--since", "1h", "--format", "json")
+		require.NoError(t, json.Unmarshal([]byte(report.out), &r))
+		isIncomplete := func(x sloreport.Traffic) bool { return x.Partial || x.Bytes == 0 }
+		if len(r.Traffic) != 2 || slices.ContainsFunc(r.Traffic, isIncomplete) {
+			return fmt.Sprintf("the traffic is incomplete: %+v", r.Traffic)
+		}
+		return ""
+	})
+}
