@@ -63,7 +63,8 @@ func (b *Builder) slowMinuteAt(start time.Time, pair Pair) *slowMinute {
 // addTraces selects the traces of a report, and refers to them.
 func (b *Builder) addTraces(r *Report) {
 	selected := slices.Collect(maps.Values(b.slowestOfPair))
-	refer := func(exemplars []*logpb.Exemplar) (ids []string) {
+	refer := func(exemplars []*logpb.Exemplar) []string {
+		ids := []string{}
 		for _, x := range exemplars {
 			selected, ids = append(selected, x), append(ids, traceID(x))
 		}
@@ -74,8 +75,36 @@ func (b *Builder) addTraces(r *Report) {
 			r.Worst[i].Traces = refer(s.exemplars)
 		}
 	}
+	for i, exemplars := range b.exemplarsOf(r.Causes) {
+		r.Causes[i].Traces = refer(exemplars)
+	}
 	slices.SortFunc(selected, compareExemplars)
 	r.Traces = tracesOf(slices.Compact(selected))
+}
+
+// exemplarsOf returns the slowest exemplars for each cause. An exemplar belongs to the first cause whose incident it
+// met, or else to that of its slowest stage.
+func (b *Builder) exemplarsOf(causes []Cause) [][]*logpb.Exemplar {
+	all := make([][]*logpb.Exemplar, len(causes))
+	for at, minute := range b.slow {
+		concerns := func(c Cause) bool {
+			return slices.Contains(c.Pairs, at.Pair) &&
+				slices.ContainsFunc(c.Effects, func(e Effect) bool { return e.What == LateMessages })
+		}
+		distance, _ := b.cfg.Objectives.Distance(at.From, at.To)
+		for _, x := range minute.exemplars {
+			t := traceOf(x)
+			i := slices.IndexFunc(causes, func(c Cause) bool { return concerns(c) && t.overlaps(c.Incident) })
+			if i < 0 {
+				stage := t.slowestStage(milli(distance.Seconds())).What
+				i = slices.IndexFunc(causes, func(c Cause) bool { return concerns(c) && c.Stage != "" && c.Stage == stage })
+			}
+			if i >= 0 {
+				all[i] = keepSlowest(all[i], x, linkedTraces)
+			}
+		}
+	}
+	return all
 }
 
 // TraceSearch finds the slowest traces in the measurements that a node's admin API streams. Set its fields before the

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"hash/crc32"
+	"math"
 	"strconv"
 	"time"
 
@@ -53,6 +54,27 @@ func (s Stage) Where() string {
 		where += " via " + s.Via
 	}
 	return where
+}
+
+// slowestStage returns the longest stage, or a zero one if there is none. A link counts without networkMS.
+func (t Trace) slowestStage(networkMS float64) (slowest Stage) {
+	longest := math.Inf(-1)
+	for _, s := range t.Stages {
+		ms := s.DurationMS
+		if s.What == slo.Link {
+			ms -= networkMS
+		}
+		if ms > longest {
+			slowest, longest = s, ms
+		}
+	}
+	return slowest
+}
+
+// overlaps reports whether the message was on its way during an incident, which may be nil.
+func (t Trace) overlaps(i *Incident) bool {
+	end := t.Start.Add(time.Duration(t.TotalMS * float64(time.Millisecond)))
+	return i != nil && !end.Before(i.Start) && (i.End == nil || !t.Start.After(*i.End))
 }
 
 // traceID returns the ID of an exemplar: the second of its start, which says where to look for it, and a checksum.

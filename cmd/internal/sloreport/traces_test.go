@@ -76,3 +76,32 @@ func TestReportHasTheTracesThatItRefersTo(t *testing.T) {
 		require.Equal(t, 2000.0, byID[m.Traces[1]].TotalMS)
 	}
 }
+
+func TestCausesReferToTheTracesThatShowThem(t *testing.T) {
+	o, err := config.LoadObjectives("")
+	require.NoError(t, err)
+	b := New(Config{Objectives: o, From: morning.Add(-time.Hour), To: morning})
+	add := func(start time.Time, took time.Duration, commit, link uint64) []string {
+		part := slowPart(start, took)
+		x := part.GetMeasured().GetMinutes()[0].GetExemplars()[0]
+		x.Trace.Commit, x.Trace.Link = commit, link
+		require.NoError(t, b.AddPart(part))
+		return []string{traceID(x)}
+	}
+	cut, restored := morning.Add(-30*time.Minute), morning.Add(-29*time.Minute)
+	duringCut := add(cut, 39*time.Second, 1000, 38e6)
+	slowCommit := add(morning.Add(-40*time.Minute), 80*time.Millisecond, 34_000, 36_000) // the link is as usual
+	pairs, late := []Pair{{"us-east", "eu-west"}}, []Effect{{What: LateMessages}}
+	incident := &Incident{Start: cut, End: &restored}
+	r := &Report{Causes: []Cause{
+		{Stage: slo.Link, Pairs: pairs, Effects: late},
+		{Incident: incident, Pairs: []Pair{{"eu-west", "us-east"}}, Effects: late},
+		{Incident: incident, Pairs: pairs, Effects: late},
+		{Stage: slo.Commit, Pairs: pairs, Effects: late},
+	}}
+	b.addTraces(r)
+	for i, want := range [][]string{{}, {}, duringCut, slowCommit} {
+		require.Equal(t, want, r.Causes[i].Traces, i)
+	}
+	require.Len(t, r.Traces, 2)
+}

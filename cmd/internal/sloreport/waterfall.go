@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -20,8 +19,7 @@ func (l TraceList) Table(out io.Writer) error {
 	fmt.Fprint(w, "ID\tTIME (UTC)\tFROM\tTO\tTOTAL\tSLOWEST STAGE\n")
 	for _, t := range l.Traces {
 		slowest := "unknown"
-		if len(t.Stages) > 0 {
-			s := slices.MaxFunc(t.Stages, func(a, b Stage) int { return cmp.Compare(a.DurationMS, b.DurationMS) })
+		if s := t.slowestStage(0); s.What != "" {
 			if slowest = s.Name(); s.Where() != "" {
 				slowest += " (" + s.Where() + ")"
 			}
