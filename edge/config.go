@@ -72,6 +72,8 @@ func (l *Limits) rates() limits.Rates {
 // Rules are the settings for clients that can change while the server runs.
 type Rules struct {
 	Verifier *auth.Verifier
+	// ProbeKeys are the keys whose ProbeToken is accepted.
+	ProbeKeys []auth.Key
 	// Issuer signs people in and verifies its own tokens; nil for none.
 	Issuer *signin.Issuer
 	Limits Limits

@@ -34,6 +34,10 @@ func (s *Server) serve(conn connection.Conn, entry entryPoint, release func()) {
 	for cancelTimeout := conn.SetReadTimeout(helloTimeout); ; cancelTimeout = conn.SetReadTimeout(policy.Timeout) {
 		h, err := s.readHello(conn, entry)
 		cancelTimeout()
+		if err == nil && h.isProbe {
+			end(s.serveProbe(conn, entry, h))
+			return
+		}
 		if err == nil {
 			refusal := s.route(conn, entry, h, end)
 			if refusal == nil {

@@ -32,6 +32,7 @@ type clientHello struct {
 	validity   *tokens.Validity // route closes it
 	home       string           // the user's home region
 	receivedAt time.Time        // by the clock of the latency recorder
+	isProbe    bool             // nothing was checked; serveProbe does that
 }
 
 // requestType returns the request type under which the latency recorder counts the hello.
@@ -106,6 +107,9 @@ func (s *Server) readHello(conn connection.Conn, entry entryPoint) (h clientHell
 			})
 		}
 		h = clientHello{hello: hello, receivedAt: s.cfg.Latency.Now()}
+		if h.isProbe = isProbe(conn, hello); h.isProbe {
+			return errHelloRead
+		}
 		msg = resolveCookie(entry.cookie, hello, msg)
 		ctx, cancel := context.WithTimeout(s.ctx, policy.Timeout)
 		defer cancel()
