@@ -41,6 +41,7 @@ type Builder struct {
 
 	slowestOfPair map[Pair]*logpb.Exemplar
 	traffic       trafficSums
+	probes        probeCounts
 }
 
 type key struct {
@@ -69,7 +70,7 @@ func (t *total) events() uint64 { return count(t.times.GetCount()) + t.lost }
 // New returns a Builder. It expects measurements that began between cfg.From and cfg.To.
 func New(cfg Config) *Builder {
 	return &Builder{
-		cfg: cfg, step: stepOf(cfg.To.Sub(cfg.From)),
+		cfg: cfg, step: stepOf(cfg.To.Sub(cfg.From)), probes: make(probeCounts),
 		totals: make(map[key]*total), counts: make(map[objectiveKey]*objectiveCount), minutes: make(map[Pair][]uint64), slow: make(map[minuteKey]*slowMinute), requests: make(map[key][]requestCount), regions: make(map[string]bool),
 	}
 }
@@ -101,6 +102,10 @@ func (b *Builder) Add(aggregates []slo.Aggregate) error {
 }
 
 func (b *Builder) add(c slo.Aggregate, others []slo.Aggregate) error {
+	if slo.IsProbe(c.What) {
+		b.regions[c.From], b.regions[c.To] = true, true
+		return b.probes.add(c)
+	}
 	at := key{c.What, Pair{c.From, c.To}}
 	t := b.totals[at]
 	if t == nil {
@@ -147,6 +152,7 @@ func (b *Builder) Report() *Report {
 		Version: Version, From: b.cfg.From, To: b.cfg.To, Regions: slices.Sorted(maps.Keys(b.regions)), Missing: append([]Missing{}, b.missing...),
 		NoObjective: []Pair{}, Objectives: []Result{}, Deliveries: []Delivery{}, Incidents: []Incident{}, Worst: []Minute{}, Failed: []Minute{},
 	}
+	r.Probes = b.probes.report(r.Regions)
 	for _, from := range r.Regions {
 		for _, to := range r.Regions {
 			pair := Pair{from, to}

@@ -28,6 +28,7 @@ type Report struct {
 	Incidents   []Incident `json:"incidents"`      // the latest is first
 
 	Availability []RegionAvailability `json:"availability"` // of each region
+	Probes       []Probes             `json:"probes"`       // by region; empty for a single one
 
 	Traces  []Trace   `json:"traces"`         // a selection of slow deliveries, the slowest first
 	Traffic []Traffic `json:"traffic"`        // for each direction between two regions
