@@ -74,6 +74,9 @@ func (r *reader) check(c *Config) {
 	checkOneOf(r, "log.format", c.Log.Format, LogText, LogJSON)
 	checkOneOf(r, "log.level", c.Log.Level, "debug", "info", "warn", "error")
 	checkRange(r, "auth.leeway", c.Auth.Leeway, 0, 5*time.Minute)
+	if c.Probes.Every != 0 && (c.Probes.Every < time.Second || c.Probes.Every > time.Minute) {
+		r.fail("probes.every", "%v: want 1s to 1m, or 0s to turn probes off", c.Probes.Every)
+	}
 	if c.Auth.MaxLife != 0 {
 		checkRange(r, "auth.max_life", c.Auth.MaxLife, time.Minute, 100*365*24*time.Hour)
 	}

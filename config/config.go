@@ -22,6 +22,7 @@ type Config struct {
 	Log     Log                 `yaml:"log"`
 	Links   map[string][]string `yaml:"links"` // peer addresses in each other region, tried in turn
 	Detours Detours             `yaml:"detours"`
+	Probes  Probes              `yaml:"probes"`
 	// Standby is the region that serves this region's users while this region is lost, or "" for none.
 	Standby string `yaml:"standby"`
 	// StandbyAfter is after how long without an answer a region counts as lost. Its standby then serves its users, and new
@@ -41,6 +42,12 @@ type Config struct {
 	Auth   Auth   `yaml:"auth"`
 	Users  Users  `yaml:"users"`
 	Limits Limits `yaml:"limits"`
+}
+
+// Probes has the settings for measuring the availability of the other regions at their client URLs.
+type Probes struct {
+	Every  time.Duration `yaml:"every"`   // 0 turns them off
+	CAFile string        `yaml:"ca_file"` // certificate authorities to trust besides the system's
 }
 
 // Edge is the listener for clients.
@@ -275,6 +282,7 @@ func Defaults() *Config {
 	return &Config{
 		StandbyAfter: 10 * time.Second,
 		Detours:      Detours{Enabled: true},
+		Probes:       Probes{Every: 10 * time.Second},
 
 		Admin: Admin{Listen: "127.0.0.1:9080"},
 		Log: Log{
@@ -368,7 +376,7 @@ func (c *Config) directories() []*string {
 // files are the settings that name a file.
 func (c *Config) files() []*string {
 	files := []*string{
-		&c.Edge.TLS.CertFile, &c.Edge.TLS.KeyFile,
+		&c.Edge.TLS.CertFile, &c.Edge.TLS.KeyFile, &c.Probes.CAFile,
 		&c.Peer.TLS.CAFile, &c.Peer.TLS.CertFile, &c.Peer.TLS.KeyFile, &c.Gossip.KeyFile, &c.Admin.ObjectivesFile,
 		&c.Admin.CredentialsFile, &c.Admin.ReadCredentialsFile, &c.Backup.CredentialsFile, &c.Files.CredentialsFile, &c.Auth.OIDC.SecretFile,
 		&c.Notifications.PushKeyFile, &c.Notifications.SMTP.SecretFile, &c.Notifications.Webhook.SecretFile,

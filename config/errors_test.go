@@ -64,6 +64,7 @@ func TestEachErrorNamesItsLineOrVariable(t *testing.T) {
 		"standby_after: 5s\nstandby: b\nlinks: { b: [\"127.0.0.1:1\"] }\nlog: { election_timeout: 2s }\n": "5: standby_after: 5s: want at least 6s",
 		"detours: { via: [eu-west] }\n":                                                       `5: detours.via[0]: "eu-west": want this node's region or one of the regions in links`,
 		"detours: { via: [us-east, us-east] }\n":                                              `5: detours.via[1]: "us-east": duplicate region`,
+		"probes: { every: 5m }\n":                                                             "5: probes.every: 5m0s: want 1s to 1m, or 0s",
 		"standby_after: 1s\n":                                                                 "5: standby_after: 1s: want 2s to 24h",
 		"links: [a]\n":                                                                        "5: links: want a map of regions to addresses",
 		"links:\n  eu:\n  - \"[::1]:1\"\n  - \":1\"":                                          `8: links.eu[1]: ":1": want the host:port`,
@@ -109,9 +110,9 @@ func TestEachErrorNamesItsLineOrVariable(t *testing.T) {
 		"PARLEY_AUTH_KEYS=[{alg: none, secret_file: a}]":                                      `PARLEY_AUTH_KEYS: auth.keys[0].alg: "none": want HS256`,
 		"PARLEY_AUTH_KEYS=[{id: k}]":                                                          "PARLEY_AUTH_KEYS: auth.keys[0].secret_file: missing: want a file of at least 32 bytes",
 		"PARLEY_AUTH_KEYS=[{id: k, secret_file: a}, {id: k, secret_file: a}]":                 `PARLEY_AUTH_KEYS: auth.keys[1].id: "k": want a unique ID for each key`,
-		"PARLEY_LINKS={":                "PARLEY_LINKS: invalid YAML: ",
-		"PARLEY_LIMIT_SEND_BURST=1":     "PARLEY_LIMIT_SEND_BURST: unknown setting: want one of PARLEY_LIMITS_SEND_BURST",
-		"PARLEY_EDGE_TLS_CERT=edge.pem": "PARLEY_EDGE_TLS_CERT: unknown setting: want one of PARLEY_EDGE_LISTEN, ",
+		"PARLEY_LINKS={":                                                                      "PARLEY_LINKS: invalid YAML: ",
+		"PARLEY_LIMIT_SEND_BURST=1":                                                           "PARLEY_LIMIT_SEND_BURST: unknown setting: want one of PARLEY_LIMITS_SEND_BURST",
+		"PARLEY_EDGE_TLS_CERT=edge.pem":                                                       "PARLEY_EDGE_TLS_CERT: unknown setting: want one of PARLEY_EDGE_LISTEN, ",
 	} {
 		t.Run(text, func(t *testing.T) {
 			var environ []string

@@ -34,6 +34,7 @@ func TestMinimalConfigurationHasDefaults(t *testing.T) {
 		Region: "us-east", Node: "us-east-1", DataDir: filepath.Join(dir, "data"),
 		StandbyAfter: 10 * time.Second,
 		Detours:      Detours{Enabled: true},
+		Probes:       Probes{Every: 10 * time.Second},
 
 		Edge:          Edge{Listen: "127.0.0.1:8080", Advertise: "http://127.0.0.1:8080"},
 		Admin:         Admin{Listen: "127.0.0.1:9080"},
@@ -72,6 +73,7 @@ search: false
 standby: eu-west
 standby_after: 20s
 detours: { enabled: false, via: [us-east] }
+probes: { every: 30s, ca_file: clients.pem }
 zones: { eu: [eu-west, eu-central] }
 notifications: { push_key_file: push.key, contact: ops@example.net, push_hosts: ["push.example.net:8443"], content: false, smtp: { url: "smtps://parley@mail.example.net", secret_file: mail, from: chat@example.net, after: 1h }, webhook: { url: "https://example.net/notify", secret_file: hook } }
 auth:   { keys: [ { id: k1, alg: HS256, secret_file: /secret } ], leeway: 1m, oidc: { issuer: "https://accounts.example.net", client_id: parley, secret_file: client, scopes: [email], user_claim: email, audiences: [chat], session_life: 24h,
@@ -102,8 +104,9 @@ func TestEveryKey(t *testing.T) {
 		Backup:  Backup{To: "s3://backups/us-east", Every: 6 * time.Hour, Keep: 48 * time.Hour, Endpoint: "https://s3.example.net", CredentialsFile: at("s3")},
 		Export:  []ExportTarget{{Name: "data", URL: "kafkas://parley@a.example.net:9093,b.example.net:9093", Topic: "chat", SecretFile: at("kafka"), CAFile: at("kafka.pem")}},
 		Standby: "eu-west", StandbyAfter: 20 * time.Second, Detours: Detours{Via: []string{"us-east"}},
-		Zones: map[string][]string{"eu": {"eu-west", "eu-central"}},
-		Files: Files{To: at("files"), FileBytes: 1000, UserBytes: 3_000_000, Types: []string{"image/*", "application/pdf"}, CopyBytes: 2_000_000, CDNURL: "https://files.example.net"},
+		Probes: Probes{Every: 30 * time.Second, CAFile: at("clients.pem")},
+		Zones:  map[string][]string{"eu": {"eu-west", "eu-central"}},
+		Files:  Files{To: at("files"), FileBytes: 1000, UserBytes: 3_000_000, Types: []string{"image/*", "application/pdf"}, CopyBytes: 2_000_000, CDNURL: "https://files.example.net"},
 		Notifications: Notifications{
 			PushKeyFile: at("push.key"), Contact: "ops@example.net", PushHosts: []string{"push.example.net:8443"},
 			SMTP:    SMTP{URL: "smtps://parley@mail.example.net", SecretFile: at("mail"), From: "chat@example.net", After: time.Hour},

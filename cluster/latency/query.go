@@ -53,23 +53,31 @@ func receiveRecord(ctx context.Context, conn grpc.ClientConnInterface, q *latenc
 // from one (inclusive) to another (exclusive), from the leader of one shard after the other.
 func (rec *Recorder) ReadLocalMeasurements(ctx context.Context, from, before int64, handle func(*logpb.Measurements) error) error {
 	for shard := range rec.collectors {
-		leader, err := rec.cluster.Leader(ctx, shard)
-		if err != nil {
-			return err
-		}
-		if leader == rec.cfg.Node {
-			err = rec.readShard(shard, from, before, handle)
-		} else {
-			var conn grpc.ClientConnInterface
-			if conn, err = rec.cluster.Conn(leader); err == nil {
-				err = receiveRecord(ctx, conn, &latencypb.RecordRequest{From: from, Upto: before, SingleShard: true, Shard: uint32(shard)}, handle) //nolint:gosec // a small number
-			}
-		}
-		if err != nil {
+		if err := rec.readFromLeader(ctx, shard, from, before, handle); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// readFromLeader reads the measurements of one shard.
+func (rec *Recorder) readFromLeader(
+	ctx context.Context, shard int, from, before int64, handle func(*logpb.Measurements) error,
+) error {
+	leader, err := rec.cluster.Leader(ctx, shard)
+	if err != nil {
+		return err
+	}
+	if leader == rec.cfg.Node {
+		return rec.readShard(shard, from, before, handle)
+	}
+	conn, err := rec.cluster.Conn(leader)
+	if err != nil {
+		return err
+	}
+	q := &latencypb.RecordRequest{From: from, Upto: before, SingleShard: true}
+	q.Shard = uint32(shard) //nolint:gosec // a small number
+	return receiveRecord(ctx, conn, q, handle)
 }
 
 // readShard reads the measurements of a shard that this node leads.

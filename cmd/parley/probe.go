@@ -36,7 +36,8 @@ func newProbe() *cobra.Command {
 		Short: "Send a test message between every pair of regions",
 		Long: `Send a message from each region to every other region, as a client would, and wait for it to arrive.
 This gives every region something to measure when there is no user traffic. The command exits with
-status 1 if a message does not arrive.
+status 1 if a message does not arrive. Unlike the probes with which regions measure each other's
+availability, these messages are stored, and count as deliveries.
 
 It gets the regions and their public URLs from a node. In each region, it signs in as the user
 parley-probe.REGION, who shares a room with the other probe users. No other user can see them.

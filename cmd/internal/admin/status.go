@@ -8,6 +8,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/region/homes"
+	"github.com/parley-chat/parley/region/slo"
 )
 
 var statusRoute = route{"/status", readAccess, jsonHandler((*Backend).status)}
@@ -37,6 +38,8 @@ type LinkStatus struct {
 	RoundTripMS float64 `json:"round_trip_ms,omitempty"`
 	LagRows     *uint64 `json:"lag_rows,omitempty"` // rows there that have not been read yet; nil if unknown
 	Why         string  `json:"why,omitempty"`      // the reason for missing data
+	// NotProbed says why this region's latest probes of it were skipped.
+	NotProbed string `json:"not_probed,omitempty"`
 }
 
 // FailoverStatus is the state of a region whose standby this region is.
@@ -58,6 +61,9 @@ type StorageProblem struct {
 // StatusTimeout is how long a node waits for the status of other nodes and regions.
 const StatusTimeout = 1500 * time.Millisecond
 
+// probesWithin is how old the stored probes may be that the status reports on. They are written once a minute.
+const probesWithin = 2 * time.Minute
+
 // Status returns the state of the node's region.
 func (c *Client) Status(ctx context.Context) (Status, error) {
 	return call[Status](ctx, c, statusRoute, struct{}{})
@@ -78,7 +84,12 @@ func (b *Backend) status(ctx context.Context, _ struct{}) (Status, error) {
 			s.NewUsersHome = home
 		}
 	})
+	var probes map[string]string
+	queries.Go(func() { probes, _ = b.Latency.LatestProbes(ctx, probesWithin) }) // s.Region shows why it fails
 	queries.Wait()
+	for i, l := range s.Links {
+		s.Links[i].NotProbed = slo.SkipReason(probes[l.Region])
+	}
 	s.ServedBy = b.Region.Failovers.Lost()[b.RegionName]
 	for _, f := range b.Region.Failovers.Decisions() {
 		s.Failovers = append(s.Failovers, FailoverStatus{

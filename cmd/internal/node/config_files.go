@@ -3,6 +3,7 @@ package node
 import (
 	"crypto/sha256"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -23,6 +24,7 @@ import (
 
 // configFiles has the content of the files that a configuration names.
 type configFiles struct {
+	keys          []auth.Key
 	verifier      *auth.Verifier
 	issuer        *signin.Issuer        // not started; nil without auth.oidc
 	peerNetwork   transport.Network     // to other nodes, with mutual TLS if that is configured
@@ -34,6 +36,7 @@ type configFiles struct {
 	exportTargets []export.Target
 	notifications notify.Config // Push, Mail, Webhook and HidesContent
 	objectives    *config.Objectives
+	probeRoots    *x509.CertPool // nil for the system's
 
 	edgeCertificate atomic.Pointer[tls.Certificate] // nil without TLS
 	digests         map[string][sha256.Size]byte    // of the files, by the setting that names them
@@ -67,6 +70,8 @@ func readConfigFiles(c *config.Config, network transport.Network, log *slog.Logg
 	errs = append(errs, err)
 	f.objectives, err = config.LoadObjectives(c.Admin.ObjectivesFile)
 	errs = append(errs, settingError("admin.objectives_file", err))
+	f.probeRoots, err = readProbeRoots(c.Probes.CAFile)
+	errs = append(errs, settingError("probes.ca_file", err))
 	return f, errors.Join(errs...)
 }
 

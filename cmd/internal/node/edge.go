@@ -67,6 +67,7 @@ func edgePart(n *Node) part {
 func rulesOf(c *config.Config, f *configFiles) edge.Rules {
 	return edge.Rules{
 		Verifier:  f.verifier,
+		ProbeKeys: f.keys,
 		Issuer:    f.issuer,
 		Limits:    edge.Limits(c.Limits),
 		Origins:   c.Edge.Origins,

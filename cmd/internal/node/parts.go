@@ -37,6 +37,7 @@ var parts = []func(*Node) part{
 	replicationPart,
 
 	maintenancePart,
+	probesPart,
 }
 
 // part is a feature of a node. All hooks are optional, so a feature that is turned off is the zero part. State that no

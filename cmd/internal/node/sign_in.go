@@ -68,6 +68,7 @@ func (f *configFiles) readAuth(c config.Auth, log *slog.Logger) (err error) {
 		keys[i], err = auth.ReadKey(k.ID, k.SecretFile)
 		errs = append(errs, settingError(fmt.Sprintf("auth.keys[%d].secret_file", i), err))
 	}
+	f.keys = keys
 	keysErr := errors.Join(errs...)
 	if keysErr == nil {
 		f.verifier, err = auth.New(auth.Config{Keys: keys, Leeway: c.Leeway, MaxLife: c.MaxLife})

@@ -172,6 +172,8 @@ func (l *problemList) addLinks(s *admin.Status) {
 	for _, link := range s.Links {
 		if link.Why != "" {
 			l.add(link.Region, "%s", link.Why)
+		} else if link.NotProbed != "" {
+			l.add(link.Region, "not probed: %s", link.NotProbed)
 		}
 		if link.Via != "" {
 			l.add(link.Region, "the direct link is down or slow, so traffic takes a detour via %s: check the network",
