@@ -159,6 +159,16 @@ func TestConsequencesFailuresAndWaitsGoToTheFault(t *testing.T) {
 	require.Equal(t, "3% of failed requests: no known cause in us-east", r.Causes[1].Text)
 }
 
+func TestLeadNamesLongWaitsEvenIfNoObjectiveIsMissed(t *testing.T) {
+	s := newScene()
+	s.deliver(Pair{"us-east", "us-east"}, 100, 0, time.Millisecond, "")
+	for range 30 {
+		s.Add(sceneTime(10), "us-east", "us-east", 0, slo.Timing{What: slo.Wait, Time: 40 * time.Second})
+	}
+	r := s.report(t, incidentIn("us-east", slo.KindNodeCutOff, "node us-east-1 cut off", 10, 50))
+	require.Contains(t, r.Summary.Text, "; clients reported 30 long waits: node us-east-1 cut off for 40\u00a0s")
+}
+
 func TestDowntimeIsDividedAmongOutages(t *testing.T) {
 	r := &Report{From: morning.Add(-time.Hour), To: morning, Incidents: []Incident{
 		incidentIn("us-east", slo.KindOutage, "region us-east down", 300, 310),

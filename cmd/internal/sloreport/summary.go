@@ -68,12 +68,20 @@ func (b *Builder) explain(r *Report) {
 	s.Text = r.lead()
 }
 
-// lead returns the verdict as a sentence. If budget is overspent, it names the first cause.
+// lead returns the verdict as a sentence. If budget is overspent, it names the first cause. Otherwise it names that
+// cause if its main effect was long waits, which no objective covers.
 func (r *Report) lead() string {
-	if left := r.Summary.BudgetLeft; left == nil || *left >= 0 || len(r.Causes) == 0 {
+	if len(r.Causes) == 0 {
 		return r.Verdict() + "."
 	}
 	c := r.Causes[0]
+	if left := r.Summary.BudgetLeft; left == nil || *left >= 0 {
+		if e := c.Effects[0]; e.What == LongWaits && c.Incident != nil {
+			return fmt.Sprintf("%s; clients reported %s long %s: %s.",
+				r.Verdict(), formatNumber(e.Bad), plural(int(min(e.Bad, 2)), "wait", "waits"), c.Title)
+		}
+		return r.Verdict() + "."
+	}
 	if c.Incident == nil && c.Stage == "" {
 		return r.Verdict() + ", and no incident explains it."
 	}
