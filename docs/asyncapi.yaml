@@ -1033,6 +1033,13 @@ components:
         t: { const: unwatch }
         id: { $ref: '#/components/schemas/id' }
         users: { $ref: '#/components/schemas/users' }
+    wait:
+      description: How long a message waited for `sent`, retries and reconnects included. It is reported once.
+      type: object
+      required: [ms]
+      properties:
+        ms: { type: integer, minimum: 0, maximum: 9007199254740991, description: The server ignores less than 1000. }
+        node: { type: string, maxLength: 63, description: The `node` of the latest `welcome` when the wait began. }
     client.ping:
       type: object
       required: [t, id]
@@ -1040,6 +1047,7 @@ components:
         t: { const: ping }
         id: { $ref: '#/components/schemas/id' }
         rtt: { type: object, propertyNames: { $ref: '#/components/schemas/region' }, additionalProperties: { type: number, minimum: 0 } }
+        waits: { type: array, maxItems: 100, items: { $ref: '#/components/schemas/wait' } }
         away: { type: boolean }
 
     # ---- frames from the server

@@ -15,6 +15,8 @@
 //     the time until then. The metrics wait only for MaxDelivery, so that alerts are not delayed.
 //   - Differences between the clocks of nodes are corrected. The remaining uncertainty is stored.
 //   - The slowest deliveries of each minute are stored as exemplars, with times and nodes, and nothing of the event.
+//   - The waits that clients report are bounded in length and number, and one user's count only as far as another
+//     user's confirm them (waitFilter).
 //
 // # Left to others
 //

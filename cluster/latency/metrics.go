@@ -19,6 +19,7 @@ type metrics struct {
 	cfg            Config
 	requests       *prometheus.HistogramVec // requests of clients
 	failedRequests *prometheus.CounterVec
+	waits          prometheus.Histogram
 
 	mu         sync.Mutex
 	deliveries map[string]prometheus.Histogram // events, by the region where they were written
@@ -36,6 +37,11 @@ func newMetrics(cfg Config) *metrics {
 			Name: "parley_request_failures_total",
 			Help: "Client requests that failed because of a server-side problem.",
 		}, []string{"what"}),
+		waits: with.NewHistogram(prometheus.HistogramOpts{
+			Name:    "parley_client_wait_seconds",
+			Help:    "Waits of a second or more for a message's acknowledgment, as clients report them.",
+			Buckets: []float64{2, 5, 10, 30, 60, 300},
+		}),
 	}
 	for _, what := range []string{slo.Send, slo.Connect, slo.Resume} {
 		m.requests.WithLabelValues(what)

@@ -74,6 +74,7 @@ type Recorder struct {
 
 	cfg      Config
 	requests *slo.Aggregator // requests of clients
+	waits    waitFilter
 	metrics  *metrics
 	started  chan struct{}
 	running  sync.WaitGroup
@@ -126,6 +127,7 @@ func (rec *Recorder) Start(r *region.Region, c Cluster) {
 		rec.reporting.Go(func() { rec.reporters[shardNum].run(reportCtx) })
 	}
 	rec.running.Go(rec.writeRequestMeasurements)
+	rec.running.Go(rec.rememberNodes)
 }
 
 // Close writes the remaining measurements, if that is possible at once. It must be called after the clients are

@@ -45,6 +45,7 @@ type Client struct {
 	lastErr  error         // why there is no connection
 	online   chan struct{} // closed when there is a connection
 	queue    queue
+	waits    waits
 	watched  map[string]struct{}         // watched users; restored in the next session
 	marked   map[event.Conv]event.Cursor // read marks that the server has not confirmed yet
 	isAway   bool                        // as in the latest Ping

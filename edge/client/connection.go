@@ -344,7 +344,9 @@ func (l *connection) read() error {
 		if goaway, ok := f.(*wire.Goaway); ok {
 			l.handleGoaway(goaway)
 		}
+		start := time.Now()
 		l.c.handle(f)
+		l.c.noteHandled(start)
 	}
 }
 

@@ -31,6 +31,7 @@ func TestHungNodeIsLeftForAnotherWithinFourSeconds(t *testing.T) {
 			require.Equal(t, []string{other, sent.Key}, []string{p.host, again.Key})
 			require.Less(t, time.Since(start), 4*time.Second)
 			p.send(accepted(again, 1))
+			p.answerWaits(1)
 		}
 	})
 }
@@ -50,6 +51,7 @@ func TestConnectionLastsWhileProbesAreAnswered(t *testing.T) {
 			p.send(&wire.Pong{Re: ping.ID})
 		}
 		p.send(accepted(sent, 1))
+		p.answerWaits(1)
 		time.Sleep(time.Minute) // virtual time
 		require.Empty(t, p.frames)
 		require.Len(t, s.addrs(), 1)
@@ -69,6 +71,7 @@ func TestOverloadedNodeCausesNoReconnectLoop(t *testing.T) {
 			next[*wire.Ping](p)
 			time.Sleep(8 * time.Second) // virtual time
 			p.send(accepted(sent, 1))
+			p.answerWaits(1)
 			require.NoError(t, c.Post(wire.Send{Conv: convA, Text: "hi"}, nil))
 		}
 		require.Len(t, s.addrs(), 3)

@@ -38,6 +38,8 @@ type request struct {
 	isInFlight  bool      // sent on this connection and not answered
 	wasSent     bool      // sent at least once
 	sentAt      time.Time // the latest time
+	queuedAt    time.Time
+	node        string // of the latest welcome at queuedAt
 	// answer is called once, by the goroutine of run, unless the request is given up.
 	answer func(wire.ServerFrame, error)
 }

@@ -29,6 +29,7 @@ func (c *Client) put(r *request) error {
 	if len(c.queue.list) >= c.cfg.MaxWaiting {
 		return ErrBusy
 	}
+	r.queuedAt, r.node = time.Now(), c.waits.node
 	c.queue.list = append(c.queue.list, r)
 	c.wakeWriter()
 	return nil
@@ -68,6 +69,7 @@ func (c *Client) handleAnswer(f wire.ServerFrame) {
 	if r != nil && r.isMessage() && time.Since(r.sentAt) < probeAfter {
 		c.patience = minPatience
 	}
+	c.noteWaitLocked(r, f)
 	c.mu.Unlock()
 	c.wakeWriter() // requests that waited for this answer may be sent now
 	if r == nil || r.answer == nil {

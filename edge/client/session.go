@@ -1,6 +1,8 @@
 package client
 
 import (
+	"time"
+
 	"golang.org/x/time/rate"
 
 	"github.com/parley-chat/parley/edge/wire"
@@ -12,6 +14,7 @@ func (c *Client) startSession(url string, w *wire.Welcome) {
 	c.user, c.isIncomplete = w.User, w.Incomplete
 	c.mu.Lock()
 	c.queue.outage.Incomplete = w.Incomplete
+	c.waits.noteWelcome(w.Node, !c.hasConnectedBefore, time.Now())
 	c.mu.Unlock()
 	if w.Incomplete && !c.hasConnectedBefore { // the missing conversations may have later events than the listed ones
 		c.firstWelcomeStamp = event.Stamp{TS: w.Now}

@@ -241,6 +241,8 @@ type Ping struct {
 	ID   uint64
 	RTT  map[string]float64 // round-trip times that the client has measured, in milliseconds by region
 	Away bool               // the user is not looking at this client
+	// Waits are those of the messages that were acknowledged late, and are not reported yet.
+	Waits []Wait
 }
 
 // Type returns "ping".
@@ -264,6 +266,9 @@ func (f *Ping) appendTo(dst []byte) []byte {
 		dst = append(dst, '}')
 	}
 	dst = optBoolField(dst, "away", f.Away)
+	if len(f.Waits) > 0 {
+		dst = listField(dst, "waits", f.Waits, appendWait)
+	}
 	return append(dst, '}')
 }
 
@@ -271,6 +276,7 @@ func (f *Ping) decode(r reader) *Error {
 	f.ID = r.positive("id")
 	f.RTT = r.rtt()
 	f.Away = r.boolean("away")
+	f.Waits = r.waits()
 	return r.err
 }
 

@@ -42,6 +42,7 @@ type Builder struct {
 	slowestOfPair map[Pair]*logpb.Exemplar
 	traffic       trafficSums
 	probes        probeCounts
+	waits         waitCounts
 }
 
 type key struct {
@@ -119,6 +120,9 @@ func (b *Builder) add(c slo.Aggregate, others []slo.Aggregate) error {
 	b.countObjectives(c)
 	b.countRequests(c)
 	b.addLosses(c, others)
+	if err := b.waits.add(c); err != nil {
+		return err
+	}
 	if c.What != slo.Delivery {
 		return nil
 	}
@@ -172,6 +176,7 @@ func (b *Builder) Report() *Report {
 		!slices.ContainsFunc(r.Objectives, func(o Result) bool { return o.State != Met && !o.isIdle() && !o.TooFew })
 
 	r.Incidents = append(r.Incidents, mergeIncidents(b.incidents)...)
+	r.Waits = b.waits.report(r.Regions)
 	b.explain(r)
 	r.Worst = append(r.Worst, b.worst()...)
 	r.Failed = append(r.Failed, b.failed()...)

@@ -37,6 +37,8 @@ type Report struct {
 	Summary  Summary    `json:"summary"`
 	Causes   []Cause    `json:"causes"` // ordered by their share of the spent budget, the largest first
 	Timeline []Interval `json:"timeline"`
+
+	Waits []Waits `json:"waits"` // one for each region
 }
 
 // RegionAvailability is the share of time in which a region could commit messages.

@@ -59,7 +59,7 @@ func (s *server) serve(w http.ResponseWriter, r *http.Request) {
 	if err != nil {
 		return
 	}
-	p := &peer{server: s, ws: ws, frames: make(chan frame, 1000)}
+	p := &peer{server: s, ws: ws, frames: make(chan frame, 1000), waits: make(chan any, 1000)}
 	s.peers <- p
 	p.read()
 }
@@ -117,6 +117,7 @@ type peer struct {
 	server    *server
 	ws        *websocket.Conn
 	frames    chan frame
+	waits     chan any     // of pings
 	mu        sync.Mutex   // held while writing
 	pongDelay atomic.Int64 // how long the answer to a ping takes, as a time.Duration
 }
@@ -131,6 +132,9 @@ func (p *peer) read() {
 		}
 		switch f["t"] {
 		case "ping":
+			if f["waits"] != nil {
+				p.waits <- f["waits"]
+			}
 			pong := func() { p.send(frame{"t": "pong", "re": f["id"]}) }
 			if delay := time.Duration(p.pongDelay.Load()); delay == 0 {
 				pong()

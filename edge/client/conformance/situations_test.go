@@ -100,6 +100,25 @@ var situations = map[string]func(*testing.T, *server, *client){
 		c.writes("sent", us+"/4")
 		c.writes("sent", us+"/5")
 	},
+	"reports how long a message waited": func(t *testing.T, s *server, c *client) {
+		p, _ := s.welcome()
+		p.send(messageEvent(us, 4))
+		c.receives(us + "/4")
+		at := time.Now()
+		c.write(frame{"send": frame{"conv": conv, "text": "hello"}})
+		p.send(frame{"t": "error", "re": p.next("send")["id"], "code": "unavailable", "retry_ms": 1100, "message": "later"})
+		p.sent(p.next("send"), 5)
+		select {
+		case waits := <-p.waits:
+			require.Len(t, waits, 1)
+			wait := waits.([]any)[0].(frame)
+			require.Equal(t, "us-east-1", wait["node"])
+			require.GreaterOrEqual(t, wait["ms"], 1000.0)
+			require.LessOrEqual(t, wait["ms"], float64(time.Since(at).Milliseconds()+1))
+		case <-time.After(patience):
+			require.FailNow(t, "the client does not report the wait")
+		}
+	},
 
 	// Connections.
 	"goes to another region as goaway says": func(t *testing.T, s *server, c *client) {

@@ -113,18 +113,22 @@ export class Client {
   send(message) {
     const frame = { t: 'send', key: uuid(), ...message };
     const before = this.#sends.get(frame.conv) ?? Promise.resolve();
-    const sent = before.catch(() => {}).then(() => this.#sendOnce(frame));
+    const start = { at: this.env.now(), node: this.connection.waits.node };
+    const sent = before.catch(() => {}).then(() => this.#sendOnce(frame, start));
     this.#sends.set(frame.conv, sent);
     const forget = () => { if (this.#sends.get(frame.conv) === sent) this.#sends.delete(frame.conv); };
     sent.then(forget, forget);
     return sent;
   }
 
-  async #sendOnce(frame) {
+  async #sendOnce(frame, start) {
     for (;;) {
       await this.connected();
       try {
-        return await this.connection.request(frame);
+        const sentAt = this.env.now();
+        const sent = await this.connection.request(frame);
+        this.connection.acknowledged(this.env.now() - start.at, this.env.now() - sentAt, start.node);
+        return sent;
       } catch (error) {
         if (LATER.has(error.code)) await this.#pause(error);
         else if (error.code !== 'lost') throw error;

@@ -14,6 +14,7 @@ import { ServerClock } from './clock.mjs';
 import { isCookie } from './cookie.mjs';
 import { isNearer, Places } from './places.mjs';
 import { OPEN_WITHIN, Transport } from './transport.mjs';
+import { Waits } from './waits.mjs';
 
 const PING_EVERY = 15_000;
 const PING_FIRST = 400; // between the first few pings, which measure the server's clock
@@ -57,6 +58,8 @@ export class Connection {
     Object.assign(this, { token, device, cursors, away, on, env });
     this.places = new Places(url);
     this.clock = new ServerClock();
+    this.waits = new Waits(() => env.now());
+    this.isReporting = false; // a ping with waits is unanswered
     this.state = 'closed';
     this.offline = false;
     this.lostAt = null; // local time at which the last connection was lost, or the first one was tried
@@ -123,6 +126,7 @@ export class Connection {
   // network records whether this device has a network. Without one, the connection ends at once instead of after a ping, and
   // failures do not count against the regions.
   network(isAvailable) {
+    if (isAvailable && this.offline) this.waits.noteOnline();
     this.offline = !isAvailable;
     if (isAvailable && this.state === 'online') this.#trySocket(SOCKET_AFTER);
     else if (isAvailable) this.retryNow();
@@ -154,6 +158,24 @@ export class Connection {
   request(frame) {
     if (this.state !== 'online') return Promise.reject(new RequestError({ code: 'lost', message: 'Not connected' }));
     return this.#request(frame);
+  }
+
+  // acknowledged reports the wait of a message, if it was long. The parameters are those of Waits.add.
+  acknowledged(waited, attempt, node) {
+    this.waits.add(waited, attempt, node);
+    this.#reportWaits();
+  }
+
+  // reportWaits sends the unreported waits, one ping at a time. A ping that is lost with its connection is not
+  // repeated, so that no wait counts twice.
+  async #reportWaits() {
+    if (this.isReporting || this.state !== 'online') return;
+    const waits = this.waits.take();
+    if (waits.length === 0) return;
+    this.isReporting = true;
+    await this.#request({ t: 'ping', away: this.away() || undefined, waits }).catch(() => {});
+    this.isReporting = false;
+    this.#reportWaits();
   }
 
   #request(frame) {
@@ -197,7 +219,7 @@ export class Connection {
     if (this.state === 'online') this.#clear('answer');
     if (this.sends.size > 0) {
       if (this.sends.has(frame.re) && this.env.now() - this.sends.get(frame.re) < PROBE_AFTER) this.patience = PATIENCE_LEAST;
-      this.sends.delete(frame.re);
+      if (this.sends.delete(frame.re) && frame.code === 'unavailable') this.waits.noteUnavailable();
       this.#watchSends();
     }
     if (frame.t === 'goaway') {
@@ -228,6 +250,8 @@ export class Connection {
     this.clock = new ServerClock();
     this.pings = 0;
     this.#ping();
+    this.waits.noteWelcome(welcome.node);
+    this.#reportWaits();
     this.#timer('stable', STABLE_AFTER, () => {
       if (!this.places.away) this.homeEvery = HOME_EVERY;
     });

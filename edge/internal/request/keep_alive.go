@@ -15,11 +15,14 @@ var keepAliveRecords = []declaration{
 	declare(renewToken, serial, controlPolicy),
 }
 
-// ping tells the client that its connection works. The frame also has the user's status and the client's distances to
-// regions.
+// ping tells the client that its connection works. The frame also has the user's status, the client's distances to
+// regions, and the waits of its messages.
 func ping(_ context.Context, s *Session, f *wire.Ping) (wire.ServerFrame, error) {
 	s.Status.SetAway(f.Away)
 	s.Distances.Report(f.RTT)
+	for _, w := range f.Waits {
+		s.Latency.AddWait(s.Scope.Account(s.User), w.MS, w.Node)
+	}
 	return &wire.Pong{Re: f.ID, Now: time.Now().UnixMilli()}, nil
 }
 

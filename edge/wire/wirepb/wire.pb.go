@@ -2413,6 +2413,7 @@ type Ping struct {
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
 	Rtt           []*RegionRTT           `protobuf:"bytes,2,rep,name=rtt,proto3" json:"rtt,omitempty"`
 	Away          *bool                  `protobuf:"varint,3,opt,name=away,proto3,oneof" json:"away,omitempty"`
+	Waits         []*Wait                `protobuf:"bytes,4,rep,name=waits,proto3" json:"waits,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2468,6 +2469,65 @@ func (x *Ping) GetAway() bool {
 	return false
 }
 
+func (x *Ping) GetWaits() []*Wait {
+	if x != nil {
+		return x.Waits
+	}
+	return nil
+}
+
+type Wait struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Ms            uint64                 `protobuf:"varint,1,opt,name=ms,proto3" json:"ms,omitempty"`
+	Node          *string                `protobuf:"bytes,2,opt,name=node,proto3,oneof" json:"node,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Wait) Reset() {
+	*x = Wait{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Wait) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Wait) ProtoMessage() {}
+
+func (x *Wait) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Wait.ProtoReflect.Descriptor instead.
+func (*Wait) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{23}
+}
+
+func (x *Wait) GetMs() uint64 {
+	if x != nil {
+		return x.Ms
+	}
+	return 0
+}
+
+func (x *Wait) GetNode() string {
+	if x != nil && x.Node != nil {
+		return *x.Node
+	}
+	return ""
+}
+
 // RegionRTT is an entry of an object in JSON.
 type RegionRTT struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -2479,7 +2539,7 @@ type RegionRTT struct {
 
 func (x *RegionRTT) Reset() {
 	*x = RegionRTT{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2491,7 +2551,7 @@ func (x *RegionRTT) String() string {
 func (*RegionRTT) ProtoMessage() {}
 
 func (x *RegionRTT) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2504,7 +2564,7 @@ func (x *RegionRTT) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionRTT.ProtoReflect.Descriptor instead.
 func (*RegionRTT) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{23}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *RegionRTT) GetRegion() string {
@@ -2534,7 +2594,7 @@ type AddBot struct {
 
 func (x *AddBot) Reset() {
 	*x = AddBot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2546,7 +2606,7 @@ func (x *AddBot) String() string {
 func (*AddBot) ProtoMessage() {}
 
 func (x *AddBot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2559,7 +2619,7 @@ func (x *AddBot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddBot.ProtoReflect.Descriptor instead.
 func (*AddBot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{24}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *AddBot) GetId() uint64 {
@@ -2606,7 +2666,7 @@ type ListBots struct {
 
 func (x *ListBots) Reset() {
 	*x = ListBots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2618,7 +2678,7 @@ func (x *ListBots) String() string {
 func (*ListBots) ProtoMessage() {}
 
 func (x *ListBots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2631,7 +2691,7 @@ func (x *ListBots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListBots.ProtoReflect.Descriptor instead.
 func (*ListBots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{25}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ListBots) GetId() uint64 {
@@ -2651,7 +2711,7 @@ type RemoveBot struct {
 
 func (x *RemoveBot) Reset() {
 	*x = RemoveBot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2663,7 +2723,7 @@ func (x *RemoveBot) String() string {
 func (*RemoveBot) ProtoMessage() {}
 
 func (x *RemoveBot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2676,7 +2736,7 @@ func (x *RemoveBot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveBot.ProtoReflect.Descriptor instead.
 func (*RemoveBot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{26}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *RemoveBot) GetId() uint64 {
@@ -2704,7 +2764,7 @@ type SetProfile struct {
 
 func (x *SetProfile) Reset() {
 	*x = SetProfile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2716,7 +2776,7 @@ func (x *SetProfile) String() string {
 func (*SetProfile) ProtoMessage() {}
 
 func (x *SetProfile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2729,7 +2789,7 @@ func (x *SetProfile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetProfile.ProtoReflect.Descriptor instead.
 func (*SetProfile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{27}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *SetProfile) GetId() uint64 {
@@ -2764,7 +2824,7 @@ type Find struct {
 
 func (x *Find) Reset() {
 	*x = Find{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2776,7 +2836,7 @@ func (x *Find) String() string {
 func (*Find) ProtoMessage() {}
 
 func (x *Find) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2789,7 +2849,7 @@ func (x *Find) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Find.ProtoReflect.Descriptor instead.
 func (*Find) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{28}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Find) GetId() uint64 {
@@ -2825,7 +2885,7 @@ type Invite struct {
 
 func (x *Invite) Reset() {
 	*x = Invite{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2837,7 +2897,7 @@ func (x *Invite) String() string {
 func (*Invite) ProtoMessage() {}
 
 func (x *Invite) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2850,7 +2910,7 @@ func (x *Invite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invite.ProtoReflect.Descriptor instead.
 func (*Invite) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{29}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Invite) GetId() uint64 {
@@ -2892,7 +2952,7 @@ type Uninvite struct {
 
 func (x *Uninvite) Reset() {
 	*x = Uninvite{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2904,7 +2964,7 @@ func (x *Uninvite) String() string {
 func (*Uninvite) ProtoMessage() {}
 
 func (x *Uninvite) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2917,7 +2977,7 @@ func (x *Uninvite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Uninvite.ProtoReflect.Descriptor instead.
 func (*Uninvite) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{30}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Uninvite) GetId() uint64 {
@@ -2951,7 +3011,7 @@ type Join struct {
 
 func (x *Join) Reset() {
 	*x = Join{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2963,7 +3023,7 @@ func (x *Join) String() string {
 func (*Join) ProtoMessage() {}
 
 func (x *Join) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2976,7 +3036,7 @@ func (x *Join) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Join.ProtoReflect.Descriptor instead.
 func (*Join) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{31}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Join) GetId() uint64 {
@@ -3007,7 +3067,7 @@ type Search struct {
 
 func (x *Search) Reset() {
 	*x = Search{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3019,7 +3079,7 @@ func (x *Search) String() string {
 func (*Search) ProtoMessage() {}
 
 func (x *Search) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3032,7 +3092,7 @@ func (x *Search) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Search.ProtoReflect.Descriptor instead.
 func (*Search) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{32}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Search) GetId() uint64 {
@@ -3087,7 +3147,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3099,7 +3159,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3112,7 +3172,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{33}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Push) GetId() uint64 {
@@ -3139,7 +3199,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3151,7 +3211,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3164,7 +3224,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{34}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -3191,7 +3251,7 @@ type PushKeys struct {
 
 func (x *PushKeys) Reset() {
 	*x = PushKeys{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3203,7 +3263,7 @@ func (x *PushKeys) String() string {
 func (*PushKeys) ProtoMessage() {}
 
 func (x *PushKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3216,7 +3276,7 @@ func (x *PushKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushKeys.ProtoReflect.Descriptor instead.
 func (*PushKeys) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{35}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *PushKeys) GetP256Dh() string {
@@ -3243,7 +3303,7 @@ type Unpush struct {
 
 func (x *Unpush) Reset() {
 	*x = Unpush{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3255,7 +3315,7 @@ func (x *Unpush) String() string {
 func (*Unpush) ProtoMessage() {}
 
 func (x *Unpush) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3268,7 +3328,7 @@ func (x *Unpush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unpush.ProtoReflect.Descriptor instead.
 func (*Unpush) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{36}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Unpush) GetId() uint64 {
@@ -3301,7 +3361,7 @@ type Notify struct {
 
 func (x *Notify) Reset() {
 	*x = Notify{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3313,7 +3373,7 @@ func (x *Notify) String() string {
 func (*Notify) ProtoMessage() {}
 
 func (x *Notify) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3326,7 +3386,7 @@ func (x *Notify) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notify.ProtoReflect.Descriptor instead.
 func (*Notify) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{37}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Notify) GetId() uint64 {
@@ -3396,7 +3456,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3408,7 +3468,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3421,7 +3481,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{38}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *QuietHours) GetFrom() string {
@@ -3458,7 +3518,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3470,7 +3530,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3483,7 +3543,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{39}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Found) GetRe() uint64 {
@@ -3531,7 +3591,7 @@ type FoundMessage struct {
 
 func (x *FoundMessage) Reset() {
 	*x = FoundMessage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3543,7 +3603,7 @@ func (x *FoundMessage) String() string {
 func (*FoundMessage) ProtoMessage() {}
 
 func (x *FoundMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3556,7 +3616,7 @@ func (x *FoundMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundMessage.ProtoReflect.Descriptor instead.
 func (*FoundMessage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{40}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *FoundMessage) GetEvent() *Event {
@@ -3584,7 +3644,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3596,7 +3656,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3609,7 +3669,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{41}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Span) GetStart() uint64 {
@@ -3643,7 +3703,7 @@ type Notifications struct {
 
 func (x *Notifications) Reset() {
 	*x = Notifications{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3655,7 +3715,7 @@ func (x *Notifications) String() string {
 func (*Notifications) ProtoMessage() {}
 
 func (x *Notifications) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3668,7 +3728,7 @@ func (x *Notifications) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notifications.ProtoReflect.Descriptor instead.
 func (*Notifications) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{42}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Notifications) GetRe() uint64 {
@@ -3745,7 +3805,7 @@ type LevelOfConv struct {
 
 func (x *LevelOfConv) Reset() {
 	*x = LevelOfConv{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3757,7 +3817,7 @@ func (x *LevelOfConv) String() string {
 func (*LevelOfConv) ProtoMessage() {}
 
 func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3770,7 +3830,7 @@ func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LevelOfConv.ProtoReflect.Descriptor instead.
 func (*LevelOfConv) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{43}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *LevelOfConv) GetConv() string {
@@ -3798,7 +3858,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3810,7 +3870,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3823,7 +3883,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{44}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Profile) GetUser() string {
@@ -3857,7 +3917,7 @@ type Profiles struct {
 
 func (x *Profiles) Reset() {
 	*x = Profiles{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3869,7 +3929,7 @@ func (x *Profiles) String() string {
 func (*Profiles) ProtoMessage() {}
 
 func (x *Profiles) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3882,7 +3942,7 @@ func (x *Profiles) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profiles.ProtoReflect.Descriptor instead.
 func (*Profiles) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{45}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Profiles) GetRe() uint64 {
@@ -3915,7 +3975,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3927,7 +3987,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3940,7 +4000,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{46}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Invitation) GetRe() uint64 {
@@ -4010,7 +4070,7 @@ type Invitations struct {
 
 func (x *Invitations) Reset() {
 	*x = Invitations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4022,7 +4082,7 @@ func (x *Invitations) String() string {
 func (*Invitations) ProtoMessage() {}
 
 func (x *Invitations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4035,7 +4095,7 @@ func (x *Invitations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitations.ProtoReflect.Descriptor instead.
 func (*Invitations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Invitations) GetRe() uint64 {
@@ -4074,7 +4134,7 @@ type Bot struct {
 
 func (x *Bot) Reset() {
 	*x = Bot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4086,7 +4146,7 @@ func (x *Bot) String() string {
 func (*Bot) ProtoMessage() {}
 
 func (x *Bot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4099,7 +4159,7 @@ func (x *Bot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bot.ProtoReflect.Descriptor instead.
 func (*Bot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Bot) GetRe() uint64 {
@@ -4161,7 +4221,7 @@ type Bots struct {
 
 func (x *Bots) Reset() {
 	*x = Bots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4173,7 +4233,7 @@ func (x *Bots) String() string {
 func (*Bots) ProtoMessage() {}
 
 func (x *Bots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4186,7 +4246,7 @@ func (x *Bots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bots.ProtoReflect.Descriptor instead.
 func (*Bots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Bots) GetRe() uint64 {
@@ -4226,7 +4286,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4238,7 +4298,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4251,7 +4311,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Welcome) GetRe() uint64 {
@@ -4373,7 +4433,7 @@ type Limits struct {
 
 func (x *Limits) Reset() {
 	*x = Limits{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4385,7 +4445,7 @@ func (x *Limits) String() string {
 func (*Limits) ProtoMessage() {}
 
 func (x *Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4398,7 +4458,7 @@ func (x *Limits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limits.ProtoReflect.Descriptor instead.
 func (*Limits) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Limits) GetFrameBytes() uint64 {
@@ -4453,7 +4513,7 @@ type Place struct {
 
 func (x *Place) Reset() {
 	*x = Place{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4465,7 +4525,7 @@ func (x *Place) String() string {
 func (*Place) ProtoMessage() {}
 
 func (x *Place) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4478,7 +4538,7 @@ func (x *Place) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Place.ProtoReflect.Descriptor instead.
 func (*Place) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Place) GetName() string {
@@ -4507,7 +4567,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4519,7 +4579,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4532,7 +4592,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Conversations) GetRe() uint64 {
@@ -4585,7 +4645,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4597,7 +4657,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4610,7 +4670,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Conversation) GetRe() uint64 {
@@ -4723,7 +4783,7 @@ type Unread struct {
 
 func (x *Unread) Reset() {
 	*x = Unread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4735,7 +4795,7 @@ func (x *Unread) String() string {
 func (*Unread) ProtoMessage() {}
 
 func (x *Unread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4748,7 +4808,7 @@ func (x *Unread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unread.ProtoReflect.Descriptor instead.
 func (*Unread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Unread) GetMessages() uint64 {
@@ -4790,7 +4850,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4802,7 +4862,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4815,7 +4875,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Member) GetUser() string {
@@ -4851,7 +4911,7 @@ type Members struct {
 
 func (x *Members) Reset() {
 	*x = Members{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4863,7 +4923,7 @@ func (x *Members) String() string {
 func (*Members) ProtoMessage() {}
 
 func (x *Members) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4876,7 +4936,7 @@ func (x *Members) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Members.ProtoReflect.Descriptor instead.
 func (*Members) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Members) GetRe() uint64 {
@@ -4932,7 +4992,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4944,7 +5004,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4957,7 +5017,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Event) GetConv() string {
@@ -5094,7 +5154,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5106,7 +5166,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5119,7 +5179,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *File) GetId() string {
@@ -5187,7 +5247,7 @@ type Sent struct {
 
 func (x *Sent) Reset() {
 	*x = Sent{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5199,7 +5259,7 @@ func (x *Sent) String() string {
 func (*Sent) ProtoMessage() {}
 
 func (x *Sent) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5212,7 +5272,7 @@ func (x *Sent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sent.ProtoReflect.Descriptor instead.
 func (*Sent) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Sent) GetRe() uint64 {
@@ -5283,7 +5343,7 @@ type Page struct {
 
 func (x *Page) Reset() {
 	*x = Page{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5295,7 +5355,7 @@ func (x *Page) String() string {
 func (*Page) ProtoMessage() {}
 
 func (x *Page) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5308,7 +5368,7 @@ func (x *Page) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Page.ProtoReflect.Descriptor instead.
 func (*Page) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Page) GetRe() uint64 {
@@ -5349,7 +5409,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5361,7 +5421,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5374,7 +5434,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Gap) GetConv() string {
@@ -5404,7 +5464,7 @@ type MarkNotice struct {
 
 func (x *MarkNotice) Reset() {
 	*x = MarkNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5416,7 +5476,7 @@ func (x *MarkNotice) String() string {
 func (*MarkNotice) ProtoMessage() {}
 
 func (x *MarkNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5429,7 +5489,7 @@ func (x *MarkNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MarkNotice.ProtoReflect.Descriptor instead.
 func (*MarkNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *MarkNotice) GetConv() string {
@@ -5477,7 +5537,7 @@ type DmSettings struct {
 
 func (x *DmSettings) Reset() {
 	*x = DmSettings{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5489,7 +5549,7 @@ func (x *DmSettings) String() string {
 func (*DmSettings) ProtoMessage() {}
 
 func (x *DmSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5502,7 +5562,7 @@ func (x *DmSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DmSettings.ProtoReflect.Descriptor instead.
 func (*DmSettings) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *DmSettings) GetLeft() bool {
@@ -5529,7 +5589,7 @@ type MemberMark struct {
 
 func (x *MemberMark) Reset() {
 	*x = MemberMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5541,7 +5601,7 @@ func (x *MemberMark) String() string {
 func (*MemberMark) ProtoMessage() {}
 
 func (x *MemberMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5554,7 +5614,7 @@ func (x *MemberMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberMark.ProtoReflect.Descriptor instead.
 func (*MemberMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *MemberMark) GetFrom() string {
@@ -5581,7 +5641,7 @@ type TypingNotice struct {
 
 func (x *TypingNotice) Reset() {
 	*x = TypingNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5593,7 +5653,7 @@ func (x *TypingNotice) String() string {
 func (*TypingNotice) ProtoMessage() {}
 
 func (x *TypingNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5606,7 +5666,7 @@ func (x *TypingNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingNotice.ProtoReflect.Descriptor instead.
 func (*TypingNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *TypingNotice) GetConv() string {
@@ -5635,7 +5695,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5647,7 +5707,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5660,7 +5720,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Presence) GetUser() string {
@@ -5701,7 +5761,7 @@ type OK struct {
 
 func (x *OK) Reset() {
 	*x = OK{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5713,7 +5773,7 @@ func (x *OK) String() string {
 func (*OK) ProtoMessage() {}
 
 func (x *OK) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5726,7 +5786,7 @@ func (x *OK) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OK.ProtoReflect.Descriptor instead.
 func (*OK) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *OK) GetRe() uint64 {
@@ -5756,7 +5816,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5768,7 +5828,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5781,7 +5841,7 @@ func (x *Error) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Error.ProtoReflect.Descriptor instead.
 func (*Error) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Error) GetRe() uint64 {
@@ -5830,7 +5890,7 @@ type Goaway struct {
 
 func (x *Goaway) Reset() {
 	*x = Goaway{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5842,7 +5902,7 @@ func (x *Goaway) String() string {
 func (*Goaway) ProtoMessage() {}
 
 func (x *Goaway) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5855,7 +5915,7 @@ func (x *Goaway) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goaway.ProtoReflect.Descriptor instead.
 func (*Goaway) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Goaway) GetReason() string {
@@ -5888,7 +5948,7 @@ type Outage struct {
 
 func (x *Outage) Reset() {
 	*x = Outage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5900,7 +5960,7 @@ func (x *Outage) String() string {
 func (*Outage) ProtoMessage() {}
 
 func (x *Outage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5913,7 +5973,7 @@ func (x *Outage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outage.ProtoReflect.Descriptor instead.
 func (*Outage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Outage) GetConvs() []string {
@@ -6122,12 +6182,17 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x04conv\x18\x01 \x01(\tR\x04conv\"-\n" +
 	"\x05Watch\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x14\n" +
-	"\x05users\x18\x02 \x03(\tR\x05users\"g\n" +
+	"\x05users\x18\x02 \x03(\tR\x05users\"\x95\x01\n" +
 	"\x04Ping\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12-\n" +
 	"\x03rtt\x18\x02 \x03(\v2\x1b.parley.client.v1.RegionRTTR\x03rtt\x12\x17\n" +
-	"\x04away\x18\x03 \x01(\bH\x00R\x04away\x88\x01\x01B\a\n" +
-	"\x05_away\"3\n" +
+	"\x04away\x18\x03 \x01(\bH\x00R\x04away\x88\x01\x01\x12,\n" +
+	"\x05waits\x18\x04 \x03(\v2\x16.parley.client.v1.WaitR\x05waitsB\a\n" +
+	"\x05_away\"8\n" +
+	"\x04Wait\x12\x0e\n" +
+	"\x02ms\x18\x01 \x01(\x04R\x02ms\x12\x17\n" +
+	"\x04node\x18\x02 \x01(\tH\x00R\x04node\x88\x01\x01B\a\n" +
+	"\x05_node\"3\n" +
 	"\tRegionRTT\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x0e\n" +
 	"\x02ms\x18\x02 \x01(\x01R\x02ms\"\x90\x01\n" +
@@ -6504,7 +6569,7 @@ func file_edge_wire_wirepb_wire_proto_rawDescGZIP() []byte {
 	return file_edge_wire_wirepb_wire_proto_rawDescData
 }
 
-var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 72)
+var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 73)
 var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*FromClient)(nil),       // 0: parley.client.v1.FromClient
 	(*FromServer)(nil),       // 1: parley.client.v1.FromServer
@@ -6529,55 +6594,56 @@ var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*Typing)(nil),           // 20: parley.client.v1.Typing
 	(*Watch)(nil),            // 21: parley.client.v1.Watch
 	(*Ping)(nil),             // 22: parley.client.v1.Ping
-	(*RegionRTT)(nil),        // 23: parley.client.v1.RegionRTT
-	(*AddBot)(nil),           // 24: parley.client.v1.AddBot
-	(*ListBots)(nil),         // 25: parley.client.v1.ListBots
-	(*RemoveBot)(nil),        // 26: parley.client.v1.RemoveBot
-	(*SetProfile)(nil),       // 27: parley.client.v1.SetProfile
-	(*Find)(nil),             // 28: parley.client.v1.Find
-	(*Invite)(nil),           // 29: parley.client.v1.Invite
-	(*Uninvite)(nil),         // 30: parley.client.v1.Uninvite
-	(*Join)(nil),             // 31: parley.client.v1.Join
-	(*Search)(nil),           // 32: parley.client.v1.Search
-	(*Push)(nil),             // 33: parley.client.v1.Push
-	(*PushSubscription)(nil), // 34: parley.client.v1.PushSubscription
-	(*PushKeys)(nil),         // 35: parley.client.v1.PushKeys
-	(*Unpush)(nil),           // 36: parley.client.v1.Unpush
-	(*Notify)(nil),           // 37: parley.client.v1.Notify
-	(*QuietHours)(nil),       // 38: parley.client.v1.QuietHours
-	(*Found)(nil),            // 39: parley.client.v1.Found
-	(*FoundMessage)(nil),     // 40: parley.client.v1.FoundMessage
-	(*Span)(nil),             // 41: parley.client.v1.Span
-	(*Notifications)(nil),    // 42: parley.client.v1.Notifications
-	(*LevelOfConv)(nil),      // 43: parley.client.v1.LevelOfConv
-	(*Profile)(nil),          // 44: parley.client.v1.Profile
-	(*Profiles)(nil),         // 45: parley.client.v1.Profiles
-	(*Invitation)(nil),       // 46: parley.client.v1.Invitation
-	(*Invitations)(nil),      // 47: parley.client.v1.Invitations
-	(*Bot)(nil),              // 48: parley.client.v1.Bot
-	(*Bots)(nil),             // 49: parley.client.v1.Bots
-	(*Welcome)(nil),          // 50: parley.client.v1.Welcome
-	(*Limits)(nil),           // 51: parley.client.v1.Limits
-	(*Place)(nil),            // 52: parley.client.v1.Place
-	(*Conversations)(nil),    // 53: parley.client.v1.Conversations
-	(*Conversation)(nil),     // 54: parley.client.v1.Conversation
-	(*Unread)(nil),           // 55: parley.client.v1.Unread
-	(*Member)(nil),           // 56: parley.client.v1.Member
-	(*Members)(nil),          // 57: parley.client.v1.Members
-	(*Event)(nil),            // 58: parley.client.v1.Event
-	(*File)(nil),             // 59: parley.client.v1.File
-	(*Sent)(nil),             // 60: parley.client.v1.Sent
-	(*Page)(nil),             // 61: parley.client.v1.Page
-	(*Gap)(nil),              // 62: parley.client.v1.Gap
-	(*MarkNotice)(nil),       // 63: parley.client.v1.MarkNotice
-	(*DmSettings)(nil),       // 64: parley.client.v1.DmSettings
-	(*MemberMark)(nil),       // 65: parley.client.v1.MemberMark
-	(*TypingNotice)(nil),     // 66: parley.client.v1.TypingNotice
-	(*Presence)(nil),         // 67: parley.client.v1.Presence
-	(*OK)(nil),               // 68: parley.client.v1.OK
-	(*Error)(nil),            // 69: parley.client.v1.Error
-	(*Goaway)(nil),           // 70: parley.client.v1.Goaway
-	(*Outage)(nil),           // 71: parley.client.v1.Outage
+	(*Wait)(nil),             // 23: parley.client.v1.Wait
+	(*RegionRTT)(nil),        // 24: parley.client.v1.RegionRTT
+	(*AddBot)(nil),           // 25: parley.client.v1.AddBot
+	(*ListBots)(nil),         // 26: parley.client.v1.ListBots
+	(*RemoveBot)(nil),        // 27: parley.client.v1.RemoveBot
+	(*SetProfile)(nil),       // 28: parley.client.v1.SetProfile
+	(*Find)(nil),             // 29: parley.client.v1.Find
+	(*Invite)(nil),           // 30: parley.client.v1.Invite
+	(*Uninvite)(nil),         // 31: parley.client.v1.Uninvite
+	(*Join)(nil),             // 32: parley.client.v1.Join
+	(*Search)(nil),           // 33: parley.client.v1.Search
+	(*Push)(nil),             // 34: parley.client.v1.Push
+	(*PushSubscription)(nil), // 35: parley.client.v1.PushSubscription
+	(*PushKeys)(nil),         // 36: parley.client.v1.PushKeys
+	(*Unpush)(nil),           // 37: parley.client.v1.Unpush
+	(*Notify)(nil),           // 38: parley.client.v1.Notify
+	(*QuietHours)(nil),       // 39: parley.client.v1.QuietHours
+	(*Found)(nil),            // 40: parley.client.v1.Found
+	(*FoundMessage)(nil),     // 41: parley.client.v1.FoundMessage
+	(*Span)(nil),             // 42: parley.client.v1.Span
+	(*Notifications)(nil),    // 43: parley.client.v1.Notifications
+	(*LevelOfConv)(nil),      // 44: parley.client.v1.LevelOfConv
+	(*Profile)(nil),          // 45: parley.client.v1.Profile
+	(*Profiles)(nil),         // 46: parley.client.v1.Profiles
+	(*Invitation)(nil),       // 47: parley.client.v1.Invitation
+	(*Invitations)(nil),      // 48: parley.client.v1.Invitations
+	(*Bot)(nil),              // 49: parley.client.v1.Bot
+	(*Bots)(nil),             // 50: parley.client.v1.Bots
+	(*Welcome)(nil),          // 51: parley.client.v1.Welcome
+	(*Limits)(nil),           // 52: parley.client.v1.Limits
+	(*Place)(nil),            // 53: parley.client.v1.Place
+	(*Conversations)(nil),    // 54: parley.client.v1.Conversations
+	(*Conversation)(nil),     // 55: parley.client.v1.Conversation
+	(*Unread)(nil),           // 56: parley.client.v1.Unread
+	(*Member)(nil),           // 57: parley.client.v1.Member
+	(*Members)(nil),          // 58: parley.client.v1.Members
+	(*Event)(nil),            // 59: parley.client.v1.Event
+	(*File)(nil),             // 60: parley.client.v1.File
+	(*Sent)(nil),             // 61: parley.client.v1.Sent
+	(*Page)(nil),             // 62: parley.client.v1.Page
+	(*Gap)(nil),              // 63: parley.client.v1.Gap
+	(*MarkNotice)(nil),       // 64: parley.client.v1.MarkNotice
+	(*DmSettings)(nil),       // 65: parley.client.v1.DmSettings
+	(*MemberMark)(nil),       // 66: parley.client.v1.MemberMark
+	(*TypingNotice)(nil),     // 67: parley.client.v1.TypingNotice
+	(*Presence)(nil),         // 68: parley.client.v1.Presence
+	(*OK)(nil),               // 69: parley.client.v1.OK
+	(*Error)(nil),            // 70: parley.client.v1.Error
+	(*Goaway)(nil),           // 71: parley.client.v1.Goaway
+	(*Outage)(nil),           // 72: parley.client.v1.Outage
 }
 var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	2,  // 0: parley.client.v1.FromClient.hello:type_name -> parley.client.v1.Hello
@@ -6598,82 +6664,83 @@ var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	18, // 15: parley.client.v1.FromClient.role:type_name -> parley.client.v1.Role
 	10, // 16: parley.client.v1.FromClient.block:type_name -> parley.client.v1.Info
 	10, // 17: parley.client.v1.FromClient.unblock:type_name -> parley.client.v1.Info
-	24, // 18: parley.client.v1.FromClient.add_bot:type_name -> parley.client.v1.AddBot
-	25, // 19: parley.client.v1.FromClient.list_bots:type_name -> parley.client.v1.ListBots
-	26, // 20: parley.client.v1.FromClient.remove_bot:type_name -> parley.client.v1.RemoveBot
+	25, // 18: parley.client.v1.FromClient.add_bot:type_name -> parley.client.v1.AddBot
+	26, // 19: parley.client.v1.FromClient.list_bots:type_name -> parley.client.v1.ListBots
+	27, // 20: parley.client.v1.FromClient.remove_bot:type_name -> parley.client.v1.RemoveBot
 	7,  // 21: parley.client.v1.FromClient.file:type_name -> parley.client.v1.OpenFile
-	27, // 22: parley.client.v1.FromClient.profile:type_name -> parley.client.v1.SetProfile
+	28, // 22: parley.client.v1.FromClient.profile:type_name -> parley.client.v1.SetProfile
 	21, // 23: parley.client.v1.FromClient.users:type_name -> parley.client.v1.Watch
-	28, // 24: parley.client.v1.FromClient.find:type_name -> parley.client.v1.Find
-	29, // 25: parley.client.v1.FromClient.invite:type_name -> parley.client.v1.Invite
+	29, // 24: parley.client.v1.FromClient.find:type_name -> parley.client.v1.Find
+	30, // 25: parley.client.v1.FromClient.invite:type_name -> parley.client.v1.Invite
 	10, // 26: parley.client.v1.FromClient.invitations:type_name -> parley.client.v1.Info
-	30, // 27: parley.client.v1.FromClient.uninvite:type_name -> parley.client.v1.Uninvite
-	31, // 28: parley.client.v1.FromClient.join:type_name -> parley.client.v1.Join
-	32, // 29: parley.client.v1.FromClient.search:type_name -> parley.client.v1.Search
-	33, // 30: parley.client.v1.FromClient.push:type_name -> parley.client.v1.Push
-	36, // 31: parley.client.v1.FromClient.unpush:type_name -> parley.client.v1.Unpush
-	37, // 32: parley.client.v1.FromClient.notify:type_name -> parley.client.v1.Notify
+	31, // 27: parley.client.v1.FromClient.uninvite:type_name -> parley.client.v1.Uninvite
+	32, // 28: parley.client.v1.FromClient.join:type_name -> parley.client.v1.Join
+	33, // 29: parley.client.v1.FromClient.search:type_name -> parley.client.v1.Search
+	34, // 30: parley.client.v1.FromClient.push:type_name -> parley.client.v1.Push
+	37, // 31: parley.client.v1.FromClient.unpush:type_name -> parley.client.v1.Unpush
+	38, // 32: parley.client.v1.FromClient.notify:type_name -> parley.client.v1.Notify
 	15, // 33: parley.client.v1.FromClient.topic:type_name -> parley.client.v1.Topic
 	16, // 34: parley.client.v1.FromClient.pin:type_name -> parley.client.v1.Pin
 	16, // 35: parley.client.v1.FromClient.unpin:type_name -> parley.client.v1.Pin
 	17, // 36: parley.client.v1.FromClient.pins:type_name -> parley.client.v1.Pins
-	50, // 37: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
-	53, // 38: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
-	54, // 39: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
-	57, // 40: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
-	58, // 41: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
-	60, // 42: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
-	61, // 43: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
-	62, // 44: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
-	63, // 45: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
-	66, // 46: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
-	67, // 47: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
-	68, // 48: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
-	68, // 49: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
-	69, // 50: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
-	70, // 51: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
-	71, // 52: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
-	48, // 53: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
-	49, // 54: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
-	44, // 55: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
-	45, // 56: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
-	46, // 57: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
-	47, // 58: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
-	39, // 59: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
-	42, // 60: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
+	51, // 37: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
+	54, // 38: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
+	55, // 39: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
+	58, // 40: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
+	59, // 41: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
+	61, // 42: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
+	62, // 43: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
+	63, // 44: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
+	64, // 45: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
+	67, // 46: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
+	68, // 47: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
+	69, // 48: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
+	69, // 49: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
+	70, // 50: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
+	71, // 51: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
+	72, // 52: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
+	49, // 53: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
+	50, // 54: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
+	45, // 55: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
+	46, // 56: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
+	47, // 57: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
+	48, // 58: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
+	40, // 59: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
+	43, // 60: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
 	3,  // 61: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
 	6,  // 62: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
 	5,  // 63: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
-	23, // 64: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
-	34, // 65: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
-	35, // 66: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
-	38, // 67: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
-	40, // 68: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
-	58, // 69: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
-	41, // 70: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
-	43, // 71: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
-	38, // 72: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
-	44, // 73: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
-	46, // 74: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
-	48, // 75: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
-	54, // 76: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
-	51, // 77: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
-	52, // 78: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
-	54, // 79: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
-	56, // 80: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
-	58, // 81: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
-	55, // 82: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
-	56, // 83: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
-	59, // 84: parley.client.v1.Event.files:type_name -> parley.client.v1.File
-	58, // 85: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
-	65, // 86: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
-	64, // 87: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
-	52, // 88: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
-	89, // [89:89] is the sub-list for method output_type
-	89, // [89:89] is the sub-list for method input_type
-	89, // [89:89] is the sub-list for extension type_name
-	89, // [89:89] is the sub-list for extension extendee
-	0,  // [0:89] is the sub-list for field type_name
+	24, // 64: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
+	23, // 65: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
+	35, // 66: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
+	36, // 67: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
+	39, // 68: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
+	41, // 69: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
+	59, // 70: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
+	42, // 71: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
+	44, // 72: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
+	39, // 73: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
+	45, // 74: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
+	47, // 75: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
+	49, // 76: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
+	55, // 77: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
+	52, // 78: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
+	53, // 79: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
+	55, // 80: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
+	57, // 81: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
+	59, // 82: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
+	56, // 83: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
+	57, // 84: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
+	60, // 85: parley.client.v1.Event.files:type_name -> parley.client.v1.File
+	59, // 86: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
+	66, // 87: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
+	65, // 88: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
+	53, // 89: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
+	90, // [90:90] is the sub-list for method output_type
+	90, // [90:90] is the sub-list for method input_type
+	90, // [90:90] is the sub-list for extension type_name
+	90, // [90:90] is the sub-list for extension extendee
+	0,  // [0:90] is the sub-list for field type_name
 }
 
 func init() { file_edge_wire_wirepb_wire_proto_init() }
@@ -6754,38 +6821,39 @@ func file_edge_wire_wirepb_wire_proto_init() {
 	file_edge_wire_wirepb_wire_proto_msgTypes[12].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[17].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[22].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[24].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[27].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[23].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[25].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[28].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[29].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[32].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[37].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[30].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[33].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[38].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[39].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[42].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[44].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[46].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[48].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[50].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[40].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[43].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[45].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[47].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[49].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[51].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[53].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[52].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[54].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[55].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[56].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[58].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[57].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[59].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[60].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[63].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[67].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[61].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[64].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[68].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[69].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[70].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_edge_wire_wirepb_wire_proto_rawDesc), len(file_edge_wire_wirepb_wire_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   72,
+			NumMessages:   73,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

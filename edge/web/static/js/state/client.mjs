@@ -42,7 +42,14 @@ export class Client {
     this.conversations = new Map();
     this.open = null; // id of the conversation in view
     this.thread = null; // the Thread in view, of this conversation
-    this.outbox = new Outbox({ now: env.now, date: env.date, uuid: env.uuid, store });
+    this.outbox = new Outbox({
+      now: env.now,
+      date: env.date,
+      uuid: env.uuid,
+      store,
+      node: () => this.connection.waits.node,
+      onAcknowledged: (...wait) => this.connection.acknowledged(...wait),
+    });
     this.store = store;
     this.directory = new Directory(this);
     this.pages = new Pages(this);
@@ -375,7 +382,7 @@ export class Client {
   #event(c, event) {
     if (c.direct) c.member = true; // one that the user has left comes back
     const mine = event.from === this.me;
-    const took = mine ? this.outbox.settle(event.key) : undefined;
+    const took = mine ? this.outbox.acknowledge(event.key) : undefined;
     Object.assign(event, { fresh: !mine, own: took !== undefined, took: took ?? this.#took(event) });
     if (!c.log.deliver(event)) {
       // The server has left something out, against its promise. The newest page has it.

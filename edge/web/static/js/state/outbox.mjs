@@ -9,14 +9,18 @@ const MOST = 500;
 // A region remembers a key for 24 hours. After that a repeat could be a second message.
 const REMEMBERED = 23 * 3_600_000;
 const TIMER_SLACK = 5; // ms by which a timer may fire early
+// An older item that a page takes up has waited for the user to come back, and not for the server.
+const ABANDONED = 600_000;
 const LATER = new Set(['rate_limited', 'unavailable']);
 
 export class Outbox {
-  constructor({ now, date, uuid, store }) {
-    Object.assign(this, { now, date, uuid, store });
+  // node() returns the node of the latest connection. onAcknowledged is Connection.acknowledged.
+  constructor({ now, date, uuid, store, node = () => undefined, onAcknowledged = () => {} }) {
+    Object.assign(this, { now, date, uuid, store, node, onAcknowledged });
     this.user = null;
     // {key, conv, kind, text, ref, thread, mentions, files, forward, forwarded, at, n, state, tried, left, error}, in the order said: by at, then n. at and tried are dates: they
     // are kept over a reload. left is when the one try left, or null after others.
+    // wait is {since, node, attempt}: the date and the node at which its wait began, and the date of its latest try.
     this.items = [];
     this.holdUntil = 0; // the server wants silence until then
     this.heldConvs = new Map(); // the same for single conversations, during an outage
@@ -28,6 +32,11 @@ export class Outbox {
     this.user = user;
     this.items = this.store.names(this.#name('')).map((name) => this.store.get(name)).filter(Boolean).sort((a, b) => a.at - b.at || a.n - b.n)
       .map((item) => (item.state === 'failed' ? item : { ...item, state: 'queued' }));
+    for (const item of this.items) if (!(this.date() - item.wait?.since < ABANDONED)) item.wait = this.#beginWait();
+  }
+
+  #beginWait() {
+    return { since: this.date(), node: this.node(), attempt: this.date() };
   }
 
   #name(key) {
@@ -46,6 +55,7 @@ export class Outbox {
   add({ conv, kind = 'message', text, ref, thread, mentions, files, forward, forwarded }) {
     if (this.items.length >= MOST) throw new Error('Too many messages are waiting to be sent. Try again once they’ve gone through.');
     const item = { key: this.uuid(), conv, kind, text, ref, thread, mentions, files, forward, forwarded, at: this.date(), n: (this.items.at(-1)?.n ?? 0) + 1, state: 'queued', tried: 0, left: null, error: '' };
+    item.wait = this.#beginWait();
     this.items.push(item);
     this.#keep(item);
   }
@@ -63,12 +73,21 @@ export class Outbox {
         continue;
       }
       busy.add(item.conv);
+      item.wait.attempt = date;
       Object.assign(item, { state: 'sending', tried: item.tried || date, left: item.tried ? null : now });
       const { conv, key, kind, text, ref, thread, mentions, files, forward } = item;
       out.push({ t: 'send', conv, key, kind, text, ref, thread, mentions, files: files?.map(({ id }) => ({ id })), forward });
       this.#keep(item); // before it leaves, or a reload would not know that it may have
     }
     return out;
+  }
+
+  // acknowledge is settle for an item that the server has, and reports its wait.
+  acknowledge(key) {
+    const { state, wait } = this.items.find((i) => i.key === key) ?? {};
+    const date = this.date();
+    if (wait && state !== 'failed') this.onAcknowledged(date - wait.since, date - wait.attempt, wait.node);
+    return this.settle(key);
   }
 
   // settle removes what turned out to be said, or is given up. It returns how long that took
@@ -110,7 +129,7 @@ export class Outbox {
   retry(key) {
     const item = this.items.find((i) => i.key === key);
     if (item?.state !== 'failed') return;
-    Object.assign(item, { state: 'queued', error: '' });
+    Object.assign(item, { state: 'queued', error: '', wait: this.#beginWait() });
     this.#keep(item);
   }
 

@@ -19,7 +19,7 @@ export class Sender {
     const { files, forwarded } = client.outbox.items.find(({ key }) => key === said.key) ?? {}; // files with their names
     try {
       const { origin, seq, ts, n } = await client.connection.request({ t, ...said });
-      const event = { ...said, files, forwarded, origin, seq, ts, n, from: client.me, own: true, took: client.outbox.settle(said.key) };
+      const event = { ...said, files, forwarded, origin, seq, ts, n, from: client.me, own: true, took: client.outbox.acknowledge(said.key) };
       const c = client.get(said.conv);
       if (c) {
         c.log.put(event);
