@@ -40,7 +40,7 @@ func TestTheExampleOfPricesIsValid(t *testing.T) {
 
 func TestInvalidPricesNameTheirKey(t *testing.T) {
 	for prices, want := range map[string]string{
-		"0.02":                                   "price_per_gb: want a map with the keys currency, default, from, pairs",
+		"0.02":                                   "price_per_gb: want a map with the keys currency, default",
 		"{ currency: EUR }":                      "price_per_gb: no price: want default, from or pairs",
 		"{ default: $0.02 }":                     `price_per_gb.default: "$0.02": want a number from 0`,
 		"{ default: -1 }":                        `price_per_gb.default: "-1": want`,

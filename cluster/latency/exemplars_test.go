@@ -58,7 +58,9 @@ func TestExemplarHasTheLastNodesAndNothingOfTheMessage(t *testing.T) {
 	d.tell("idle", 100, noClient, noClient)
 	require.EqualExportedValues(t, [][]*logpb.Exemplar{{{
 		From: "eu-west", To: "us-east", Total: 90_000, Leader: "us-east-1", Trace: row.Change.(*state.EventAdded).Trace,
-		Nodes: []*logpb.NodeDelivery{{Node: "b", After: 90_000}, {Node: "d", After: 50_000}, {Node: "a", After: 43_000}},
+		Nodes: []*logpb.NodeDelivery{
+			{Node: "b", After: 90_000}, {Node: "d", After: 50_000}, {Node: "a", After: 43_000},
+		},
 	}}}, d.takeExemplars())
 }
 

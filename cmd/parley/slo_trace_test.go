@@ -102,7 +102,8 @@ delivery        eu-west-3                             182 ms   118 ms     ···
 func TestSLOCheckExplainsPrices(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "slo.yaml")
 	prices := "    price_per_gb: { from: { ap-south: 0.086 }, pairs: { us-east: { eu-west: 0.01 } } }\n    one_way:\n"
-	require.NoError(t, os.WriteFile(file, bytes.Replace(config.SLO(), []byte("    one_way:\n"), []byte(prices), 1), 0o600))
+	content := bytes.Replace(config.SLO(), []byte("    one_way:\n"), []byte(prices), 1)
+	require.NoError(t, os.WriteFile(file, content, 0o600))
 	require.Contains(t, strings.Join(strings.Fields(parley(t, "slo", "check", file).out), " "),
 		"us-east eu-west 0.01 USD ap-south any region 0.086 USD any region any region none")
 }
@@ -120,7 +121,8 @@ func TestTracesAndTrafficComeFromRunningRegions(t *testing.T) {
 	want := "us-east-1: commit us-east-1, link us-east-1 to eu-west-1, remote commit eu-west-1, delivery eu-west-1,"
 	until(t, func() string {
 		var found sloreport.TraceList
-		require.NoError(t, json.Unmarshal([]byte(parley(t, "slo", "trace", "--admin", here.Admin, "--json").out), &found))
+		list := parley(t, "slo", "trace", "--admin", here.Admin, "--json")
+		require.NoError(t, json.Unmarshal([]byte(list.out), &found))
 		ways := ""
 		for _, trace := range found.Traces {
 			ways += "\n" + trace.AcceptedBy + ":"

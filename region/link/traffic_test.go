@@ -46,7 +46,8 @@ func TestEachByteCountsOnceOnTheLegsThatCarryIt(t *testing.T) {
 
 		conn, err := w.nodes[eu].Conn(us) // a large request with a small response shows the direction
 		require.NoError(t, err)
-		_, err = linkpb.NewDetourClient(conn).Probe(t.Context(), &linkpb.ProbeRequest{Region: strings.Repeat("x", size)})
+		large := &linkpb.ProbeRequest{Region: strings.Repeat("x", size)}
+		_, err = linkpb.NewDetourClient(conn).Probe(t.Context(), large)
 		require.NoError(t, err)
 		require.Equal(t, map[[2]string]uint64{{eu, us}: 1}, take())
 

@@ -97,7 +97,9 @@ func (b *Builder) exemplarsOf(causes []Cause) [][]*logpb.Exemplar {
 			i := slices.IndexFunc(causes, func(c Cause) bool { return concerns(c) && t.overlaps(c.Incident) })
 			if i < 0 {
 				stage := t.slowestStage(milli(distance.Seconds())).What
-				i = slices.IndexFunc(causes, func(c Cause) bool { return concerns(c) && c.Stage != "" && c.Stage == stage })
+				i = slices.IndexFunc(causes, func(c Cause) bool {
+					return concerns(c) && c.Stage != "" && c.Stage == stage
+				})
 			}
 			if i >= 0 {
 				all[i] = keepSlowest(all[i], x, linkedTraces)

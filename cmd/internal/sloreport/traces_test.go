@@ -23,12 +23,12 @@ func TestTracesShowOnlyWhatWasMeasured(t *testing.T) {
 			{What: slo.Commit, Node: "b-1", DurationMS: 2},
 			{What: slo.HandOver, Node: "b-2", StartMS: 2, DurationMS: 48},
 		}},
-		"read from disk after a long cut": {"a", &logpb.DeliveryTrace{Link: 40_000, Write: 1000, Source: "a-3"}, []Stage{
+		"after a long cut": {"a", &logpb.DeliveryTrace{Link: 40_000, Write: 1000, Source: "a-3"}, []Stage{
 			{What: slo.Link, Node: "b-1", Source: "a-3", DurationMS: 40},
 			{What: slo.Write, Node: "b-1", StartMS: 40, DurationMS: 1},
 			{What: slo.HandOver, Node: "b-2", StartMS: 41, DurationMS: 9},
 		}},
-		"from a released binary, written by an earlier leader": {"a", &logpb.DeliveryTrace{Commit: 1000, Link: 40_000}, []Stage{
+		"written by an earlier leader": {"a", &logpb.DeliveryTrace{Commit: 1000, Link: 40_000}, []Stage{
 			{What: slo.Commit, DurationMS: 1},
 			{What: slo.Link, StartMS: 1, DurationMS: 40},
 			{What: slo.Delivery, Node: "b-2", StartMS: 41, DurationMS: 9},
@@ -38,7 +38,9 @@ func TestTracesShowOnlyWhatWasMeasured(t *testing.T) {
 			{What: slo.HandOver, Node: "b-2", StartMS: 50},
 		}},
 	} {
-		x := &logpb.Exemplar{From: test.from, To: "b", Trace: test.times, Total: 50_000, Leader: "b-1", Nodes: delivered}
+		x := &logpb.Exemplar{
+			From: test.from, To: "b", Trace: test.times, Total: 50_000, Leader: "b-1", Nodes: delivered,
+		}
 		require.Equal(t, test.want, traceOf(x).Stages, name)
 	}
 }

@@ -45,7 +45,9 @@ func TestTrafficIsProjectedFromTheTimeThatWasMeasured(t *testing.T) {
 }
 
 func TestBytesHaveThreeDigits(t *testing.T) {
-	for n, want := range map[uint64]string{0: "0\u00a0B", 999: "999\u00a0B", 999_600: "1\u00a0MB", 2164e9: "2.16\u00a0TB"} {
+	for n, want := range map[uint64]string{
+		0: "0\u00a0B", 999: "999\u00a0B", 999_600: "1\u00a0MB", 2164e9: "2.16\u00a0TB",
+	} {
 		require.Equal(t, want, formatBytes(n))
 	}
 }
