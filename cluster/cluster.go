@@ -111,7 +111,9 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 	if c.cfg.Log.Now == nil {
 		c.cfg.Log.Now = time.Now
 	}
-	c.cfg.Log.StampClock = clock.NewSteady(c.cfg.Log.Now)
+	if c.cfg.Log.StampClock == nil {
+		c.cfg.Log.StampClock = clock.NewSteady(c.cfg.Log.Now)
+	}
 	c.clocks = newClocks(c)
 	c.cfg.Log.CheckFitness = c.ClockError
 	clusterpb.RegisterNodeServer(cfg.Server, &service{cluster: c})

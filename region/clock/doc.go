@@ -5,8 +5,8 @@
 // time is rounded, converted to milliseconds, stored or sent. Code that depends on elapsed time must therefore store
 // a time.Time or an AtomicTime.
 //
-// A Steady returns the time for new events. It does not follow a jump of the wall clock until the new time is
-// confirmed. Majority compares this node's clock with others. A Settable is a clock for tests and drills.
+// A Steady returns the time for new events and for measurements. It does not follow a jump of the wall clock until the
+// new time is confirmed. Majority compares this node's clock with others. A Settable is a clock for tests and drills.
 //
 // All types are safe for concurrent use.
 package clock

@@ -33,14 +33,28 @@ type Steady struct {
 func NewSteady(now func() time.Time) *Steady { return &Steady{now: now, last: now()} }
 
 // Now returns the time of day, without a monotonic reading.
-func (s *Steady) Now() time.Time {
+func (s *Steady) Now() time.Time { return s.Read().Round(0) }
+
+// Read is like Now, but keeps the monotonic reading.
+func (s *Steady) Read() time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := s.now()
 	if s.jumpedLocked(now) {
-		return s.last.Round(0).Add(now.Sub(s.last))
+		return s.last.Add(now.Sub(s.last))
 	}
-	return now.Round(0)
+	return now
+}
+
+// Jump returns how far the wall clock is ahead of s. It is 0 unless the clock was set to a time that s hasn't accepted.
+func (s *Steady) Jump() time.Duration {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	now := s.now()
+	if s.jumpedLocked(now) {
+		return SetBetween(s.last, now)
+	}
+	return 0
 }
 
 // jumpedLocked reports whether the wall clock was set since the last accepted reading. If not, it accepts now.

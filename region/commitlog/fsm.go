@@ -81,7 +81,7 @@ func (f fsm) fail(err error) {
 
 // recordWriteTimes sets in new rows how long the region took to write them to disk.
 func (s *Shard) recordWriteTimes(rows []*state.Row) {
-	now := s.now().UnixMicro()
+	now := s.stamps.Now().UnixMicro()
 	for _, r := range rows {
 		added, ok := r.Change.(*state.EventAdded)
 		if !ok || added.Trace == nil {

@@ -43,7 +43,7 @@ type Config struct {
 	ElectionTimeout time.Duration
 	// Now is the node's clock; nil means time.Now.
 	Now func() time.Time
-	// StampClock is the clock for the stamps of events; nil means a clock.Steady on top of Now.
+	// StampClock is the clock for the stamps and traces of events; nil means a clock.Steady on top of Now.
 	StampClock *clock.Steady
 	Logger     *slog.Logger
 	// ObserveCommit receives the time from proposing an entry until it was applied. It must not block. It may be nil.

@@ -112,13 +112,14 @@ func entryLength(requests []request) int {
 }
 
 func (l *Leader) encodeEntry(requests []request) ([]byte, error) {
+	now := l.shard.stamps.Read()
 	e := logpb.Entry{
 		Version:    l.entryVersion(requests),
-		Now:        l.shard.stamps.Now().UnixMilli(),
+		Now:        now.UnixMilli(),
 		Replicated: requests[0].replicated,
 	}
 	if e.Version >= versionMeasurements {
-		e.ReceivedAt = requests[0].receivedAt.UnixMicro()
+		e.ReceivedAt = now.Add(requests[0].receivedAt.Sub(now)).UnixMicro() // whatever the wall clock showed
 	}
 	if e.Replicated == nil {
 		e.Commands = make([]*logpb.Command, len(requests))

@@ -30,6 +30,8 @@ type Config struct {
 	Network transport.Network
 	// Now is the node's clock; nil means time.Now.
 	Now func() time.Time
+	// Steady is the node's clock for traces; nil means one on top of Now.
+	Steady *clock.Steady
 	// OnCut is called when this node cannot read another region's log any more. The function that it returns is
 	// called when the link works again. OnCut may be nil.
 	OnCut func(region string) (restored func())
@@ -64,6 +66,9 @@ var _ region.OtherRegions = (*Links)(nil)
 func New(cfg Config) (*Links, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
+	}
+	if cfg.Steady == nil {
+		cfg.Steady = clock.NewSteady(cfg.Now)
 	}
 	l := &Links{cfg: cfg, detours: cfg.Detours}
 	if err := l.SetAddresses(cfg.Peers); err != nil {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/peers"
@@ -29,6 +30,9 @@ type peer struct {
 	ctx     context.Context //nolint:containedctx // ends with the link to the region
 	cancel  context.CancelFunc
 	running sync.WaitGroup
+
+	steady      *clock.Steady
+	steadyClock slo.Clock // like clock, between the nodes' steady clocks
 
 	mu        sync.Mutex
 	relayConn *relayConn           // for the next relay; nil before the first one
@@ -56,7 +60,7 @@ func newPeer(name string, addresses []string, l *Links) (*peer, error) {
 	}
 	p := &peer{
 		name: name, log: cfg.Logger.With("link", name), ctx: ctx, cancel: cancel,
-		now: cfg.Now, onCut: cfg.OnCut, conn: conn, client: linkpb.NewRegionClient(conn),
+		now: cfg.Now, steady: cfg.Steady, onCut: cfg.OnCut, conn: conn, client: linkpb.NewRegionClient(conn),
 		greetedAt: time.Now(), reading: make(map[int]bool), alarms: make(map[string]time.Time), changed: make(chan struct{}),
 	}
 	p.running.Go(p.watchURL)

@@ -32,6 +32,8 @@ type Service struct {
 	Node, URL string
 	// Now is the node's clock; nil means time.Now. It must be set before Open.
 	Now func() time.Time
+	// Jump returns how far Now is ahead of the node's steady clock; nil means 0. It must be set before Open.
+	Jump func() time.Duration
 	// LeaderClockAhead returns how far the clock of a shard's leader is ahead of the node's clock, and the uncertainty;
 	// nil means that they are equal. It must be set before Open.
 	LeaderClockAhead func(shard int) (ahead, uncertainty time.Duration)

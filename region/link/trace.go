@@ -9,8 +9,8 @@ import (
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
-// The times in an event's trace are those of the clock of the node that has the event. A node that receives
-// the event converts them to its own clock.
+// The times in an event's trace are those of the steady clock of the node that has the event, so that a wall clock that
+// jumps doesn't change them. A node that receives the event converts them to its own.
 
 // clockAtRequest records when a request has arrived.
 func (s *Service) clockAtRequest() *linkpb.ClockSample {
@@ -20,6 +20,9 @@ func (s *Service) clockAtRequest() *linkpb.ClockSample {
 // clockAtReply records when the reply is sent.
 func (s *Service) clockAtReply(c *linkpb.ClockSample) *linkpb.ClockSample {
 	c.Answered = s.now().UnixMicro()
+	if s.Jump != nil {
+		c.Jump = s.Jump().Microseconds()
+	}
 	return c
 }
 
@@ -50,9 +53,13 @@ func (s *Service) traceOf(shard int, r *state.EventAdded) *logpb.DeliveryTrace {
 
 // compareClock compares the clock of the node that has answered with this node's.
 func (p *peer) compareClock(sentAt time.Time, c *linkpb.ClockSample) {
-	if c != nil { // otherwise it runs an older version
-		p.clock.Compare(c.GetNode(), sentAt, time.UnixMicro(c.GetAsked()), time.UnixMicro(c.GetAnswered()), p.now())
+	if c == nil { // it runs an older version
+		return
 	}
+	asked, answered := time.UnixMicro(c.GetAsked()), time.UnixMicro(c.GetAnswered())
+	p.clock.Compare(c.GetNode(), sentAt, asked, answered, p.now())
+	now, jump := p.steady.Read(), time.Duration(c.GetJump())*time.Microsecond
+	p.steadyClock.Compare(c.GetNode(), now.Add(sentAt.Sub(now)), asked.Add(-jump), answered.Add(-jump), now)
 }
 
 // traceFetched gives fetched events the traces that their rows had, as far as their stamps tell. It leaves out this
@@ -70,8 +77,8 @@ func (p *peer) traceFetched(items []*logpb.ReplicationItem, region string) {
 
 // addLinkTimes adds the arrival time to the traces of items.
 func (p *peer) addLinkTimes(items []*logpb.ReplicationItem) {
-	now := p.now()
-	ahead, uncertainty, known := p.clock.Ahead(now)
+	now := p.steady.Read()
+	ahead, uncertainty, known := p.steadyClock.Ahead(now)
 	for _, item := range items {
 		trace := item.GetTrace()
 		if trace == nil {

@@ -82,6 +82,7 @@ func (n *Node) commitLogConfig() commitlog.Config {
 		ReserveBytes:    uint64(n.cfg.Log.ReserveBytes), //nolint:gosec // not negative
 		SegmentBytes:    n.dev.SegmentBytes,
 		Now:             n.now,
+		StampClock:      n.steady,
 		Logger:          n.log,
 	}
 }

@@ -21,7 +21,7 @@ func latencyPart(n *Node) part {
 				WriteInterval: n.dev.MeasureInterval,
 				Traffic:       func() []*logpb.Traffic { return n.links.TakeTraffic() },
 				Metrics:       n.metrics.labeled,
-				Now:           n.now,
+				Now:           n.steady.Read,
 				Logger:        n.log,
 			})
 			n.commitLog.ObserveLeaderless = func(shard int, lasted time.Duration) {

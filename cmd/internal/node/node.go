@@ -23,6 +23,7 @@ import (
 	"github.com/parley-chat/parley/edge"
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/link"
@@ -68,7 +69,8 @@ type Node struct {
 	dev        DevOptions
 	log        *slog.Logger
 	now        func() time.Time
-	url        string // of the region, for clients
+	steady     *clock.Steady // now without its jumps
+	url        string        // of the region, for clients
 	listeners  Listeners
 	limiter    *clientLimiter // nil with DevOptions.Listeners
 	http       httpServers
@@ -108,6 +110,7 @@ func New(ctx context.Context, cfg *config.Config, opts Options) (_ *Node, err er
 	if n.now == nil {
 		n.now = time.Now
 	}
+	n.steady = clock.NewSteady(n.now)
 	if n.dev.Listeners != nil {
 		n.listeners = *n.dev.Listeners
 	}

@@ -21,6 +21,7 @@ func regionPart(n *Node) part {
 				OnCut:     n.beginLinkOutage,
 				OnDetour:  n.beginDetour,
 				Now:       n.now,
+				Steady:    n.steady,
 				Logger:    n.log,
 			})
 			if err != nil {

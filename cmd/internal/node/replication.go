@@ -14,7 +14,7 @@ func replicationPart(n *Node) part {
 		open: func(context.Context) error {
 			service = link.Register(n.peerServer)
 			service.Node, service.URL = n.cfg.Node, n.url
-			service.Now, service.LeaderClockAhead = n.now, n.latency.LeaderClockAhead
+			service.Now, service.Jump, service.LeaderClockAhead = n.now, n.steady.Jump, n.latency.LeaderClockAhead
 			return nil
 		},
 		start: func(context.Context) error {

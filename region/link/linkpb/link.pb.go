@@ -371,6 +371,7 @@ type ClockSample struct {
 	Node          string                 `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
 	Asked         int64                  `protobuf:"varint,2,opt,name=asked,proto3" json:"asked,omitempty"`
 	Answered      int64                  `protobuf:"varint,3,opt,name=answered,proto3" json:"answered,omitempty"`
+	Jump          int64                  `protobuf:"varint,4,opt,name=jump,proto3" json:"jump,omitempty"` // how far they are ahead of the node's steady clock, which traces use
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -422,6 +423,13 @@ func (x *ClockSample) GetAsked() int64 {
 func (x *ClockSample) GetAnswered() int64 {
 	if x != nil {
 		return x.Answered
+	}
+	return 0
+}
+
+func (x *ClockSample) GetJump() int64 {
+	if x != nil {
+		return x.Jump
 	}
 	return 0
 }
@@ -1801,11 +1809,12 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x05items\x18\x02 \x03(\v2\x1e.parley.log.v1.ReplicationItemR\x05items\x12\x14\n" +
 	"\x05after\x18\x03 \x01(\x04R\x05after\x12\x12\n" +
 	"\x04upto\x18\x04 \x01(\x04R\x04upto\x121\n" +
-	"\x05clock\x18\x1e \x01(\v2\x1b.parley.link.v1.ClockSampleR\x05clock\"S\n" +
+	"\x05clock\x18\x1e \x01(\v2\x1b.parley.link.v1.ClockSampleR\x05clock\"g\n" +
 	"\vClockSample\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
 	"\x05asked\x18\x02 \x01(\x03R\x05asked\x12\x1a\n" +
-	"\banswered\x18\x03 \x01(\x03R\banswered\"\x80\x01\n" +
+	"\banswered\x18\x03 \x01(\x03R\banswered\x12\x12\n" +
+	"\x04jump\x18\x04 \x01(\x03R\x04jump\"\x80\x01\n" +
 	"\x0eReachedRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +

@@ -362,6 +362,11 @@ func (m *ClockSample) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.Jump != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.Jump))
+		i--
+		dAtA[i] = 0x20
+	}
 	if m.Answered != 0 {
 		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.Answered))
 		i--
@@ -1889,6 +1894,9 @@ func (m *ClockSample) SizeVT() (n int) {
 	if m.Answered != 0 {
 		n += 1 + protohelpers.SizeOfVarint(uint64(m.Answered))
 	}
+	if m.Jump != 0 {
+		n += 1 + protohelpers.SizeOfVarint(uint64(m.Jump))
+	}
 	n += len(m.unknownFields)
 	return n
 }
@@ -3338,6 +3346,25 @@ func (m *ClockSample) UnmarshalVT(dAtA []byte) error {
 				b := dAtA[iNdEx]
 				iNdEx++
 				m.Answered |= int64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Jump", wireType)
+			}
+			m.Jump = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Jump |= int64(b&0x7F) << shift
 				if b < 0x80 {
 					break
 				}
