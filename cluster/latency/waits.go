@@ -28,9 +28,9 @@ type wait struct {
 	lasted time.Duration
 }
 
-// waitFilter decides how far the waits that clients report are believed. A fault of the service delays several users, and
-// a lying or sleeping client only one. So a user's nth wait of a period counts once another user has reported n too,
-// and one user alone spends no error budget, on any number of sessions and nodes. The zero value is ready.
+// waitFilter decides which of the waits that clients report count. A fault of the service delays several users, and a
+// lying or sleeping client only one. So a user's nth wait of a period counts once another user has reported n too, and
+// nothing of one user alone counts, on any number of sessions and nodes. The zero value is ready.
 type waitFilter struct {
 	mu    sync.Mutex
 	nodes map[string]time.Time // when each node of the region was last present

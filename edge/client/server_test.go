@@ -154,7 +154,8 @@ func (s *server) welcome(w wire.Welcome) (*peer, *wire.Hello) {
 	s.t.Helper()
 	p := s.accept()
 	hello := next[*wire.Hello](p)
-	w.Re, w.User, w.Session, w.Region, w.Home, w.Node = hello.ID, "alice", "s", "us-east", "us-east", cmp.Or(w.Node, "us-east-1")
+	w.Re, w.User, w.Session, w.Region, w.Home = hello.ID, "alice", "s", "us-east", "us-east"
+	w.Node = cmp.Or(w.Node, "us-east-1")
 	if w.HeartbeatMS == 0 {
 		w.HeartbeatMS = patience.Milliseconds()
 	}

@@ -6,8 +6,8 @@ import (
 )
 
 // Wait is the kind of measurement for the time from a user's sending of a message until its acknowledgment, by the
-// client's clock and with retries and reconnects. Clients report only waits of MinWait or more. Wait has those that may
-// spend an error budget: a subset of ReportedWait. From and To are the user's home region.
+// client's clock and with retries and reconnects. Clients report only waits of MinWait or more. Wait has those that
+// another user's confirm: a subset of ReportedWait. From and To are the user's home region.
 const Wait = "wait"
 
 const (

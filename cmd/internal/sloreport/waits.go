@@ -17,7 +17,7 @@ type Waits struct {
 	Region   string `json:"region"`
 	Text     string `json:"text,omitempty"` // a summary; missing without reports
 	Reported uint64 `json:"reported"`
-	// Counted is how many of them may spend an error budget: those that the reports of another user have confirmed.
+	// Counted is how many of them another user's reports have confirmed. Only those are attributed to causes.
 	Counted   uint64      `json:"counted"`
 	P50MS     *float64    `json:"p50_ms,omitempty"` // of the reported waits
 	LongestMS *float64    `json:"longest_ms,omitempty"`
@@ -112,7 +112,7 @@ func (w *Waits) describe() string {
 		text += " from clients of node " + w.Nodes[0].Node
 	}
 	if w.Counted == 0 {
-		return text + ". No other user confirmed this, so it spends no error budget."
+		return text + ". No other user confirmed this."
 	}
 	return text + "."
 }

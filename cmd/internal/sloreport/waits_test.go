@@ -35,7 +35,8 @@ func TestReportShowsTheLongestWaitAndNamesTheNode(t *testing.T) {
 		slo.Wait: 30, slo.ReportedWait("us-east-2"): 28, slo.ReportedWait("us-east-1"): 3, slo.ReportedWait(""): 1,
 	}).Waits[0]
 	require.Equal(t,
-		"In us-east, 32 messages waited up to 40\u00a0s to be acknowledged, mostly from clients of node us-east-2.", w.Text)
+		"In us-east, 32 messages waited up to 40\u00a0s to be acknowledged, mostly from clients of node us-east-2.",
+		w.Text)
 	require.Equal(t, []uint64{32, 30, 28, 3}, []uint64{w.Reported, w.Counted, w.Nodes[0].Reported, w.Nodes[1].Reported})
 	require.InEpsilon(t, 40_000, *w.LongestMS, slo.Accuracy)
 }

@@ -106,7 +106,8 @@ var situations = map[string]func(*testing.T, *server, *client){
 		c.receives(us + "/4")
 		at := time.Now()
 		c.write(frame{"send": frame{"conv": conv, "text": "hello"}})
-		p.send(frame{"t": "error", "re": p.next("send")["id"], "code": "unavailable", "retry_ms": 1100, "message": "later"})
+		id := p.next("send")["id"]
+		p.send(frame{"t": "error", "re": id, "code": "unavailable", "retry_ms": 1100, "message": "later"})
 		p.sent(p.next("send"), 5)
 		select {
 		case waits := <-p.waits:
