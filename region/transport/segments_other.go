@@ -1,0 +1,12 @@
+//go:build !linux
+
+package transport
+
+import (
+	"errors"
+	"syscall"
+)
+
+func readTCPCounters(syscall.RawConn) (tcpCounters, error) {
+	return tcpCounters{}, errors.ErrUnsupported
+}
