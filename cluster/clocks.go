@@ -8,6 +8,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
 	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/slo"
@@ -39,6 +42,7 @@ type clocks struct {
 	offset  atomic.Pointer[time.Duration] // of this node's clock from the majority's; nil if there is no majority
 
 	regionClocks atomic.Pointer[RegionClocksFunc] // nil until UseRegionClocks
+	answered     atomic.Pointer[map[string]bool]  // the nodes of the latest comparison, and whether each has answered
 
 	requests chan chan struct{} // run compares all clocks, those of other regions too, and closes the channel it received
 	ended    chan struct{}      // closed when run has ended
@@ -175,7 +179,7 @@ func (c *clocks) askNodes(ctx context.Context) []clock.Offset {
 	)
 	ctx, cancel := context.WithTimeout(ctx, clockTimeout)
 	defer cancel()
-	compared := make(map[string]*slo.Clock)
+	compared, answered := make(map[string]*slo.Clock), make(map[string]bool)
 	for _, n := range c.cluster.cfg.Members.Nodes() {
 		if n.Name == c.cluster.cfg.Node || len(compared) == maxClockPeers {
 			continue
@@ -186,35 +190,35 @@ func (c *clocks) askNodes(ctx context.Context) []clock.Offset {
 		}
 		compared[n.Name] = peerClock
 		wg.Go(func() {
-			if !c.ask(ctx, n.Name, peerClock) {
-				return
-			}
-			if ahead, uncertainty, known := peerClock.Ahead(c.now()); known {
-				mu.Lock()
-				defer mu.Unlock()
+			err := c.ask(ctx, n.Name, peerClock)
+			mu.Lock()
+			defer mu.Unlock()
+			answered[n.Name] = err == nil || status.Code(err) == codes.Unimplemented
+			if ahead, uncertainty, known := peerClock.Ahead(c.now()); known && err == nil {
 				all = append(all, clock.Offset{Ahead: ahead, Uncertainty: uncertainty})
 			}
 		})
 	}
 	wg.Wait()
 	c.nodes = compared
+	c.answered.Store(&answered)
 	return all
 }
 
 // ask compares this node's clock with that of another node, and adds the result to peerClock.
-func (c *clocks) ask(ctx context.Context, node string, peerClock *slo.Clock) (answered bool) {
+func (c *clocks) ask(ctx context.Context, node string, peerClock *slo.Clock) error {
 	client, err := c.cluster.client(node)
 	if err != nil {
-		return false
+		return err
 	}
 	sentAt := c.now()
 	r, err := client.Time(ctx, &clusterpb.TimeRequest{})
 	if err != nil {
-		return false
+		return err
 	}
 	shown := time.UnixMicro(r.GetNow())
 	peerClock.Compare(node, sentAt, shown, shown, c.now())
-	return true
+	return nil
 }
 
 // Time implements the gRPC service.

@@ -72,6 +72,7 @@ type Cluster struct {
 	supersededOnce sync.Once
 	sharedVersion  atomic.Uint32 // the version of entries that all voters can read
 	clocks         *clocks
+	segments       transport.Segments // of the connections that this node opens to others
 
 	table    atomic.Pointer[logpb.Placement] // see Placement
 	learning sync.Mutex                      // serializes changes of table and its file
@@ -306,7 +307,8 @@ func (c *Cluster) connect(name string) (*conn, error) {
 	if existing := c.conns[key]; existing != nil {
 		return existing, nil
 	}
-	grpcConn, err := rpc.DialWithSilence(transport.Expect(c.cfg.Network, c.cfg.Log.Region, name), address, c.cfg.Log.ElectionTime()/2)
+	network := c.segments.Count(transport.Expect(c.cfg.Network, c.cfg.Log.Region, name))
+	grpcConn, err := rpc.DialWithSilence(network, address, c.cfg.Log.ElectionTime()/2)
 	if err != nil {
 		return nil, fmt.Errorf("node %s: %w", name, err)
 	}
@@ -327,6 +329,7 @@ var _ commitlog.Peers = raftPeers{}
 // Transport implements commitlog.Peers.
 func (p raftPeers) Transport(shard int, bootstrappedAt func() int64) commitlog.Transport {
 	l := &raftLayer{portListener: newPortListener(nodeAddr(p.cluster.cfg.Node)), region: p.cluster.cfg.Log.Region, shard: byte(shard), bootstrappedAt: bootstrappedAt, network: p.cluster.cfg.Network, find: p.cluster.address} //nolint:gosec // at most 64
+	l.segments = &p.cluster.segments
 	p.cluster.port.mu.Lock()
 	p.cluster.port.rafts[l.shard] = l
 	p.cluster.port.mu.Unlock()

@@ -172,6 +172,7 @@ type raftLayer struct {
 	shard          byte
 	bootstrappedAt func() int64 // time of the bootstrap as in commitlog.LogID, or 0
 	network        transport.Network
+	segments       *transport.Segments
 	find           func(name string) (address string, err error)
 }
 
@@ -183,7 +184,7 @@ func (l *raftLayer) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	conn, err := transport.Expect(l.network, l.region, string(to)).Dial(ctx, address)
+	conn, err := l.segments.Count(transport.Expect(l.network, l.region, string(to))).Dial(ctx, address)
 	if err != nil {
 		return nil, err
 	}

@@ -17,6 +17,9 @@
 //   - The slowest deliveries of each minute are stored as exemplars, with times and nodes, and nothing of the event.
 //   - The waits that clients report are bounded in length and number, and one user's count only as far as another
 //     user's confirm them (waitFilter).
+//   - The leader of shard 0 writes a heartbeat every two seconds. The heartbeat that ends a gap of six seconds or more
+//     records it as an outage. Time before the first heartbeat is none.
+//   - An incident is in the log a second after it is noticed, if the log can be written, and so survives a crash.
 //
 // # Left to others
 //

@@ -1,78 +1,104 @@
 package latency
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/slo"
 )
 
-// maxIncidents bounds the incidents that are kept while the log cannot be written.
-const maxIncidents = 1000
+const (
+	// maxIncidents bounds the incidents that are kept while the log cannot be written. The oldest are dropped.
+	maxIncidents = 1000
+	// incidentRefresh is how often an incident that continues is written again. If this node crashes, the incident
+	// ends at most that much too early.
+	incidentRefresh = 5 * time.Second
+)
 
-// incident is an incident that continues or is not written yet.
+// incident is an incident that continues or is not written yet. Its times are monotonic readings, so that a wall
+// clock that jumps does not change its length.
 type incident struct {
-	slo.Incident
-	isOngoing bool
+	slo.Incident // Start is set for the first write and never changes, because it identifies the record
+
+	began, ended time.Time // ended is zero while the incident continues
+	writtenAt    time.Time
 }
 
-// AddIncident records a condition that may explain slow minutes, and has just ended after some time. A momentary one
-// lasted 0.
-func (rec *Recorder) AddIncident(kind, text string, lasted time.Duration) {
-	if rec != nil {
-		now := rec.cfg.Now()
-		rec.add(&incident{Incident: slo.Incident{Start: now.Add(-lasted), End: now, Region: rec.cfg.Region, Kind: kind, Text: text}})
-	}
+// AddIncident records an incident that has just ended after some time. A momentary one lasted 0.
+func (rec *Recorder) AddIncident(i slo.Incident, lasted time.Duration) {
+	rec.BeginIncident(i, lasted)()
 }
 
-// BeginIncident records the start of a condition that may explain slow minutes, and lasts until end is called. A
-// continuing incident is written repeatedly, with the present time as its end. So it ends correctly if the node
-// crashes.
-func (rec *Recorder) BeginIncident(kind, text string) (end func()) {
+// BeginIncident records an incident that has lasted for some time, and continues until end is called. The recorder
+// sets its times, region, observer and text.
+func (rec *Recorder) BeginIncident(x slo.Incident, lasted time.Duration) (end func()) {
 	if rec == nil {
 		return func() {}
 	}
-	now := rec.cfg.Now()
-	i := &incident{Incident: slo.Incident{Start: now, End: now, Region: rec.cfg.Region, Kind: kind, Text: text}, isOngoing: true}
-	rec.add(i)
-	return func() {
-		rec.mu.Lock()
-		defer rec.mu.Unlock()
-		if i.isOngoing {
-			i.isOngoing, i.End = false, rec.cfg.Now()
-		}
-	}
-}
-
-func (rec *Recorder) add(i *incident) {
+	x.Region, x.Observer = rec.cfg.Region, rec.cfg.Node
+	x.Text = x.Describe()
+	i := &incident{Incident: x, began: time.Now().Add(-lasted)}
 	rec.mu.Lock()
 	defer rec.mu.Unlock()
 	if len(rec.incidents) == maxIncidents {
 		rec.incidents = rec.incidents[1:]
 	}
 	rec.incidents = append(rec.incidents, i)
+	return func() {
+		rec.mu.Lock()
+		defer rec.mu.Unlock()
+		if i.ended.IsZero() {
+			i.ended = time.Now()
+		}
+	}
 }
 
-// writeIncidents writes all incidents, and removes those that have ended.
-func (rec *Recorder) writeIncidents(ctx context.Context) {
-	m := &logpb.Measurements{By: rec.cfg.Node}
-	rec.mu.Lock()
-	incidents := slices.Clone(rec.incidents)
-	hasEnded := make(map[*incident]bool, len(incidents))
-	for _, i := range incidents {
-		if i.isOngoing {
-			i.End = rec.cfg.Now()
+// keepWritingIncidents writes incidents soon after they begin or end, until the recorder is closed.
+func (rec *Recorder) keepWritingIncidents() {
+	for {
+		select {
+		case <-clock.Tick(min(reportInterval, rec.cfg.WriteInterval)):
+			rec.writeIncidents(rec.ctx, false)
+		case <-rec.ctx.Done():
+			ctx, cancel := context.WithTimeout(context.WithoutCancel(rec.ctx), closeTimeout)
+			rec.writeIncidents(ctx, true)
+			cancel()
+			return
 		}
-		hasEnded[i] = !i.isOngoing
+	}
+}
+
+// writeIncidents writes the incidents that have ended, which it then forgets, and those that continue and are due. The
+// last write before the node stops ends all of them.
+func (rec *Recorder) writeIncidents(ctx context.Context, isLast bool) {
+	m := &logpb.Measurements{By: rec.cfg.Node}
+	hasEnded := make(map[*incident]bool)
+	rec.mu.Lock()
+	now := time.Now()
+	for _, i := range rec.incidents {
+		until := cmp.Or(i.ended, now)
+		if i.ended.IsZero() && !isLast && now.Sub(i.writtenAt) < incidentRefresh {
+			continue
+		}
+		i.IsOngoing = i.ended.IsZero() && !isLast
+		if i.Start.IsZero() {
+			i.Start = rec.cfg.MajorityTime().Add(-now.Sub(i.began))
+		}
+		i.End, hasEnded[i] = i.Start.Add(until.Sub(i.began)), !i.IsOngoing
 		m.Incidents = append(m.Incidents, slo.PackIncident(i.Incident))
 	}
 	rec.mu.Unlock()
-	if len(incidents) == 0 || appendMeasurements(ctx, rec.region.Shards()[0], m) != nil {
+	if len(hasEnded) == 0 || appendMeasurements(ctx, rec.region.Shards()[0], m) != nil {
 		return
 	}
 	rec.mu.Lock()
 	defer rec.mu.Unlock()
+	for i := range hasEnded {
+		i.writtenAt = now
+	}
 	rec.incidents = slices.DeleteFunc(rec.incidents, func(i *incident) bool { return hasEnded[i] })
 }

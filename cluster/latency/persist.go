@@ -2,7 +2,6 @@ package latency
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog"
@@ -45,7 +44,7 @@ func (c *collector) follow(ctx context.Context) error {
 	}
 	defer feed.Close()
 	c.start(persistedUpTo)
-	c.recorder.AddIncident("election", fmt.Sprintf("%s leads shard %d", c.recorder.cfg.Node, c.shard), 0)
+	c.recorder.AddIncident(slo.Election(c.recorder.cfg.Node, c.shard), 0)
 	nextWrite, lastCount, lastPrune := c.recorder.nextWrite(), time.Time{}, time.Time{}
 	for {
 		batch, err := feed.Next(ctx)
@@ -138,7 +137,7 @@ func appendMeasurements(ctx context.Context, shard shard.Shard, m *logpb.Measure
 	return err
 }
 
-// writeRequestMeasurements writes the measurements of this node's requests, and incidents, until the recorder is closed.
+// writeRequestMeasurements writes the measurements of this node's requests until the recorder is closed.
 func (rec *Recorder) writeRequestMeasurements() {
 	var waiting []*logpb.Measurements
 	traffic := trafficRecord{take: rec.cfg.Traffic, since: rec.cfg.Now()}
@@ -166,7 +165,6 @@ func (rec *Recorder) writeRequestMeasurements() {
 		for len(waiting) > 0 && appendMeasurements(ctx, rec.region.Shards()[0], waiting[0]) == nil {
 			waiting = waiting[1:]
 		}
-		rec.writeIncidents(ctx)
 		cancel()
 		if rec.ctx.Err() != nil {
 			return

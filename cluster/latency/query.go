@@ -54,6 +54,9 @@ func receiveRecord(ctx context.Context, conn grpc.ClientConnInterface, q *latenc
 func (rec *Recorder) ReadLocalMeasurements(ctx context.Context, from, before int64, handle func(*logpb.Measurements) error) error {
 	for shard := range rec.collectors {
 		if err := rec.readFromLeader(ctx, shard, from, before, handle); err != nil {
+			if shard == 0 {
+				_ = rec.sendHeartbeat(handle) // shows since when; the first error is the one that matters
+			}
 			return err
 		}
 	}
@@ -89,6 +92,11 @@ func (rec *Recorder) readShard(shard int, from, before int64, handle func(*logpb
 	leader, err := local.Leader()
 	if err != nil {
 		return err
+	}
+	if shard == 0 {
+		if err := rec.sendHeartbeat(handle); err != nil {
+			return err
+		}
 	}
 	return leader.Read(func(view commitlog.LeaderView) error { return readMeasurements(view, from, before, handle) })
 }

@@ -39,6 +39,8 @@ type Config struct {
 	Members Members
 	// Now is the node's clock; nil means time.Now.
 	Now func() time.Time
+	// MajorityTime is the time that most clocks agree on, for incidents. It is called after Start; nil means Now.
+	MajorityTime func() time.Time
 	// WriteInterval is how often measurements are written; 0 means a minute.
 	WriteInterval time.Duration
 	// Bounds returns additional bounds for the histogram of events from a region, in seconds. It may be nil.
@@ -100,6 +102,9 @@ func New(server *grpc.Server, cfg Config) *Recorder {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
+	if cfg.MajorityTime == nil {
+		cfg.MajorityTime = cfg.Now
+	}
 	cfg.WriteInterval = cmp.Or(cfg.WriteInterval, time.Minute)
 	rec := &Recorder{cfg: cfg, requests: slo.NewAggregator(), metrics: newMetrics(cfg), started: make(chan struct{})}
 	rec.requests.SlowAbove = cfg.slowAbove
@@ -128,6 +133,10 @@ func (rec *Recorder) Start(r *region.Region, c Cluster) {
 	}
 	rec.running.Go(rec.writeRequestMeasurements)
 	rec.running.Go(rec.rememberNodes)
+	rec.running.Go(rec.keepWritingIncidents)
+	rec.running.Go(func() {
+		shard.LeadershipFunc(c.WaitLeadership).RunWhileLeader(rec.ctx, 0, (&heart{recorder: rec}).run)
+	})
 }
 
 // Close writes the remaining measurements, if that is possible at once. It must be called after the clients are

@@ -19,6 +19,7 @@ import (
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
+	"github.com/parley-chat/parley/region/slo"
 	"github.com/parley-chat/parley/region/transport"
 )
 
@@ -32,9 +33,9 @@ type Config struct {
 	Now func() time.Time
 	// Steady is the node's clock for traces; nil means one on top of Now.
 	Steady *clock.Steady
-	// OnCut is called when this node cannot read another region's log any more. The function that it returns is
-	// called when the link works again. OnCut may be nil.
-	OnCut func(region string) (restored func())
+	// OnIncident is called when the link from a region has been down, slow or flapping for some time. The function that
+	// it returns is called when that ends. OnIncident may be nil.
+	OnIncident func(i slo.Incident, lasted time.Duration) (ended func())
 	// OnDetour is called when this node begins to reach a region through another one. The function that it returns is
 	// called when that ends. OnDetour may be nil.
 	OnDetour func(region, via string) (ended func())

@@ -49,6 +49,7 @@ type pathHealth struct {
 	isMeasured bool          // roundTrip rests on enough probes to compare it with others
 	answeredAt time.Time     // zero before the first answer
 	roundTrip  time.Duration // 0 before the first answer
+	latest     time.Duration // the round trip of the latest answer
 	offers     []*linkpb.TunnelOffer
 }
 
@@ -112,11 +113,16 @@ func (p *path) probe(ctx context.Context, from string) error {
 func (p *path) health() pathHealth {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	var latest time.Duration
+	if len(p.samples) > 0 {
+		latest = p.samples[len(p.samples)-1]
+	}
 	return pathHealth{
 		isBroken:   p.hasFailed || p.isOverdueLocked(),
 		isMeasured: len(p.samples) == roundTripSamples,
 		answeredAt: p.answeredAt,
 		roundTrip:  p.roundTripLocked(),
+		latest:     latest,
 		offers:     p.offers,
 	}
 }

@@ -23,7 +23,6 @@ type peer struct {
 	name    string
 	log     *slog.Logger
 	now     func() time.Time
-	onCut   func(region string) (restored func())
 	clock   slo.Clock // how far the clock of the node that answers is ahead of this node's
 	conn    *router
 	client  linkpb.RegionClient
@@ -33,6 +32,8 @@ type peer struct {
 
 	steady      *clock.Steady
 	steadyClock slo.Clock // like clock, between the nodes' steady clocks
+
+	onIncident func(slo.Incident, time.Duration) (ended func()) // may be nil
 
 	mu        sync.Mutex
 	relayConn *relayConn           // for the next relay; nil before the first one
@@ -60,7 +61,7 @@ func newPeer(name string, addresses []string, l *Links) (*peer, error) {
 	}
 	p := &peer{
 		name: name, log: cfg.Logger.With("link", name), ctx: ctx, cancel: cancel,
-		now: cfg.Now, steady: cfg.Steady, onCut: cfg.OnCut, conn: conn, client: linkpb.NewRegionClient(conn),
+		now: cfg.Now, steady: cfg.Steady, onIncident: cfg.OnIncident, conn: conn, client: linkpb.NewRegionClient(conn),
 		greetedAt: time.Now(), reading: make(map[int]bool), alarms: make(map[string]time.Time), changed: make(chan struct{}),
 	}
 	p.running.Go(p.watchURL)

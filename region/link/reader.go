@@ -20,6 +20,7 @@ import (
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
+	"github.com/parley-chat/parley/region/slo"
 )
 
 const (
@@ -43,6 +44,7 @@ type reader struct {
 
 	lastUp    time.Time // when the link last worked, or its first attempt
 	hasWarned bool      // it was logged that the link is down
+	wasRead   bool      // this region has read the other log at some time
 
 	// lost is set in a reader that only reconciles, beside the one that follows the log: see lost_regions.go.
 	lost string
@@ -56,6 +58,9 @@ func (p *peer) follow(r *region.Region, leadership shard.LeadershipFunc) {
 	for shard := range r.Shards() {
 		reader := &reader{peer: p, region: r, shard: shard, log: p.log.With("shard", shard)}
 		p.running.Go(func() { leadership.RunWhileLeader(p.ctx, shard, reader.read) })
+	}
+	if p.onIncident != nil {
+		p.running.Go(func() { leadership.RunWhileLeader(p.ctx, 0, p.watchQuality) })
 	}
 }
 
@@ -83,9 +88,6 @@ func (r *reader) read(ctx context.Context) {
 				r.log.Error("the regions' configurations are incompatible", "err", why)
 			}
 		}
-		if (wasUp || time.Since(start) > maxSilence) && r.onRestored == nil && r.shard == 0 && r.peer.onCut != nil {
-			r.onRestored = r.peer.onCut(r.peer.name)
-		}
 		if unavailable++; wasUp || status.Code(err) != codes.Unavailable {
 			unavailable = 0
 		}
@@ -98,6 +100,7 @@ func (r *reader) read(ctx context.Context) {
 		}
 		wait := delays.NextBackOff()
 		r.logFailure(wasUp, err, wait)
+		r.markDown()
 		waiting, release := bindCall(ctx, route.replaced)
 		retry.Sleep(waiting, wait)
 		release()
@@ -118,6 +121,15 @@ func (r *reader) logFailure(wasUp bool, err error, retry time.Duration) {
 		return
 	}
 	r.log.Debug("link lost: reconnecting", "err", err, "retry", retry)
+}
+
+// markDown begins an incident once the link has been down for longer than an election in the other region takes. A
+// region that was never read may not exist yet.
+func (r *reader) markDown() {
+	lasted := time.Since(r.lastUp)
+	if r.onRestored == nil && r.shard == 0 && r.wasRead && lasted >= downAfter && r.peer.onIncident != nil {
+		r.onRestored = r.peer.onIncident(slo.Incident{Kind: slo.KindLinkDown, Peer: r.peer.name}, lasted)
+	}
 }
 
 func (r *reader) markRestored() {
@@ -141,7 +153,7 @@ func (r *reader) follow(ctx context.Context) (wasUp bool, err error) {
 	for err == nil {
 		err = r.readFromPosition(ctx, silenceTimer, func() {
 			if !wasUp {
-				wasUp = true
+				wasUp, r.wasRead = true, true
 				r.markRestored()
 				r.peer.setReading(r.shard, true)
 			}
@@ -161,6 +173,7 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *time.Timer,
 	if err != nil {
 		return err
 	}
+	r.wasRead = r.wasRead || position.GetOrigin() != ""
 	if err := r.updateZones(ctx); err != nil {
 		return err
 	}

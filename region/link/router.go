@@ -48,6 +48,7 @@ type router struct {
 	current atomic.Pointer[route]
 	// hasSearched means that a search has found no detour since the present route broke.
 	hasSearched atomic.Bool
+	isWatched   atomic.Bool // watchQuality needs probes, even if no detour is possible
 	running     sync.WaitGroup
 
 	// Only for the goroutine of run.
@@ -65,9 +66,19 @@ func newRouter(ctx context.Context, l *Links, to string, addresses []string) (*r
 	}
 	r := &router{to: to, links: l, log: l.cfg.Logger.With("link", to), meter: meter, direct: direct}
 	r.current.Store(newRoute(ctx, direct))
-	r.running.Go(func() { direct.keepProbing(ctx, l.probeSender) })
+	r.running.Go(func() { direct.keepProbing(ctx, r.probeSender) })
 	r.running.Go(func() { r.run(ctx) })
 	return r, nil
+}
+
+// probeSender returns the name of this region, or "" while the direct link needs no probes.
+func (r *router) probeSender() string {
+	if !r.isWatched.Load() {
+		return r.links.probeSender()
+	}
+	r.links.mu.Lock()
+	defer r.links.mu.Unlock()
+	return r.links.region.Name()
 }
 
 func (r *router) close() {

@@ -2,11 +2,11 @@ package node
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/parley-chat/parley/cluster/latency"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/slo"
 )
 
 // latencyPart measures delivery times, and records the incidents that may explain slow minutes.
@@ -22,11 +22,11 @@ func latencyPart(n *Node) part {
 				Traffic:       func() []*logpb.Traffic { return n.links.TakeTraffic() },
 				Metrics:       n.metrics.labeled,
 				Now:           n.steady.Read,
+				MajorityTime:  func() time.Time { return n.cluster.MajorityTime() },
 				Logger:        n.log,
 			})
 			n.commitLog.ObserveLeaderless = func(shard int, lasted time.Duration) {
-				// All voters use the same text, so that reports merge their incidents.
-				n.latency.AddIncident("no leader", fmt.Sprintf("shard %d", shard), lasted)
+				n.latency.AddIncident(slo.NoLeader(n.cfg.Region, shard), lasted)
 			}
 			return nil
 		},
@@ -37,6 +37,7 @@ func latencyPart(n *Node) part {
 			}
 			return nil
 		},
+		run: func(ctx context.Context) { n.latency.WatchHealth(ctx, n.cluster) },
 		close: func() error {
 			n.latency.Close()
 			return nil
@@ -44,19 +45,15 @@ func latencyPart(n *Node) part {
 	}
 }
 
-// The kinds of incidents are stored, and appear in JSON reports, so they cannot be reworded.
-
-func (n *Node) beginLinkOutage(region string) (end func()) {
-	return n.latency.BeginIncident("link cut", region+" is unreachable")
-}
-
 func (n *Node) beginDetour(region, via string) (end func()) {
-	return n.latency.BeginIncident("detour", "to "+region+" via "+via)
+	return n.latency.BeginIncident(slo.Detour(n.cfg.Region, region, via), 0)
 }
 
 func (n *Node) beginDatabaseOutage() (end func()) {
-	return n.latency.BeginIncident("database away", "unreachable from node "+n.cfg.Node)
+	return n.latency.BeginIncident(slo.Incident{Kind: slo.KindDatabase}, 0)
 }
 
 // beginDrain records an incident that lasts until the recorder closes.
-func (n *Node) beginDrain() { n.latency.BeginIncident("drain", n.cfg.Node+" is shutting down") }
+func (n *Node) beginDrain() {
+	n.latency.BeginIncident(slo.Incident{Kind: slo.KindDrain, Node: n.cfg.Node}, 0)
+}

@@ -14,15 +14,15 @@ func regionPart(n *Node) part {
 	return part{
 		start: func(ctx context.Context) (err error) {
 			n.links, err = link.New(link.Config{
-				Peers:     n.cfg.Links,
-				Detours:   detoursOf(n.cfg),
-				Network:   n.loaded.peerNetwork,
-				AwayAfter: n.cfg.StandbyAfter,
-				OnCut:     n.beginLinkOutage,
-				OnDetour:  n.beginDetour,
-				Now:       n.now,
-				Steady:    n.steady,
-				Logger:    n.log,
+				Peers:      n.cfg.Links,
+				Detours:    detoursOf(n.cfg),
+				Network:    n.loaded.peerNetwork,
+				AwayAfter:  n.cfg.StandbyAfter,
+				OnIncident: n.latency.BeginIncident,
+				OnDetour:   n.beginDetour,
+				Now:        n.now,
+				Steady:     n.steady,
+				Logger:     n.log,
 			})
 			if err != nil {
 				return err

@@ -73,8 +73,9 @@ const (
 	tableReader = 'R' // region -> ReaderPosition: how far that region has replicated this log
 	tableExport = 'X' // target -> ExportPosition: how far an export target has the events of this log
 
-	tableIncident = 'I' // start, kind, text and reporter -> Incident
-	tableMinute   = 'M' // minute since 1970, reporter -> Minute
+	tableHeartbeat = 'H' // -> Heartbeat
+	tableIncident  = 'I' // start, kind, text and reporter -> Incident
+	tableMinute    = 'M' // minute since 1970, reporter -> Minute
 )
 
 func convKey(c event.Conv) []byte {

@@ -11,10 +11,29 @@ import (
 
 // Measurements are stored as they were reported: by minute and by reporter. Readers add them up.
 
+// VersionHeartbeats is the first version of entries that can hold a heartbeat.
+const VersionHeartbeats = 4
+
 // addMeasurements stores what a reporter has measured. Storing the same report again changes nothing.
 func (t *txn) addMeasurements(x *logpb.Measurements) (Result, error) {
 	if t.receivedAt == 0 {
 		return refuse(BadRequest, "measured: not supported in entries of version 1"), nil
+	}
+	if next := x.GetHeartbeat(); next != nil && t.version >= VersionHeartbeats {
+		last, err := t.Heartbeat()
+		if err != nil {
+			return Result{}, err
+		}
+		// A deposed leader does not know the latest heartbeats, and would report an outage.
+		if last.GetAt() != next.GetPrevious() {
+			return refuse(WrongPosition, "heartbeat after %d: want it after %d", next.GetPrevious(), last.GetAt()), nil
+		}
+		if x.GetRows() {
+			return refuse(BadRequest, "heartbeat: want it without rows"), nil
+		}
+		if err := t.put([]byte{tableHeartbeat}, next); err != nil {
+			return Result{}, err
+		}
 	}
 	reporter := x.GetBy()
 	if x.GetRows() {
@@ -49,8 +68,17 @@ func (t *txn) addMeasurements(x *logpb.Measurements) (Result, error) {
 	return Result{}, nil
 }
 
+// Heartbeat returns the latest heartbeat, or nil before the first one.
+func (r Reader) Heartbeat() (*logpb.Heartbeat, error) {
+	h := &logpb.Heartbeat{}
+	if found, err := r.get([]byte{tableHeartbeat}, h); !found {
+		return nil, err
+	}
+	return h, nil
+}
+
 // Measurements calls minute for each stored minute in [from, upto), in order, and then incident for each incident that
-// began in that time. from and upto are minutes since 1970.
+// overlaps that time. from and upto are minutes since 1970.
 func (r Reader) Measurements(from, upto int64, minute func(*logpb.Minute) error, incident func(*logpb.Incident) error) error {
 	err := r.scan(minuteKey(max(0, from), ""), minuteKey(upto, ""), func(key, value []byte) (bool, error) {
 		m := &logpb.Minute{}
@@ -62,10 +90,13 @@ func (r Reader) Measurements(from, upto int64, minute func(*logpb.Minute) error,
 	if err != nil {
 		return err
 	}
-	return r.scan(incidentKey(max(0, from)*60_000, ""), incidentKey(min(upto, math.MaxInt64/60_000)*60_000, ""), func(key, value []byte) (bool, error) {
+	return r.scan(incidentKey(0, ""), incidentKey(min(upto, math.MaxInt64/60_000)*60_000, ""), func(key, value []byte) (bool, error) {
 		i := &logpb.Incident{}
 		if err := i.UnmarshalVT(value); err != nil {
 			return false, fmt.Errorf("incident %x: %w", key, err)
+		}
+		if max(i.GetStart(), i.GetEnd())/60_000 < from {
+			return true, nil
 		}
 		return true, incident(i)
 	})

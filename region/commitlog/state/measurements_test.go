@@ -59,3 +59,32 @@ func TestMeasurementsCountEachRowOnce(t *testing.T) {
 	require.Empty(t, minutes)
 	require.Empty(t, incidents)
 }
+
+func TestHeartbeatOfADeposedLeaderRecordsNoOutage(t *testing.T) {
+	rs := newTestRegions(t, "aa")
+	defer rs.close()
+	aa := rs.sites[0]
+	beat := func(previous, at int64) *Refusal {
+		m := &logpb.Measurements{
+			Heartbeat: &logpb.Heartbeat{At: at, Previous: previous},
+			Incidents: []*logpb.Incident{{Start: previous, End: at}},
+		}
+		return aa.apply(&logpb.Entry{ReceivedAt: 1, Commands: []*logpb.Command{{Measurements: m}}})[0].Refusal
+	}
+	require.Nil(t, beat(0, 1000))
+	require.Nil(t, beat(1000, 5*60_000))
+	require.Equal(t, WrongPosition, beat(1000, 6*60_000).Code)
+
+	var ends []int64
+	require.NoError(t, aa.Measurements(3, 100, nil, func(i *logpb.Incident) error {
+		ends = append(ends, i.GetEnd())
+		return nil
+	}))
+	require.Equal(t, []int64{5 * 60_000}, ends, "an incident that began before the period, and lasted into it")
+
+	aa.version, aa.meta.Version = 3, 3
+	require.Nil(t, beat(7, 8), "as in a released binary")
+	last, err := aa.Heartbeat()
+	require.NoError(t, err)
+	require.Equal(t, int64(5*60_000), last.GetAt())
+}

@@ -1,0 +1,51 @@
+package cluster
+
+import (
+	"errors"
+	"maps"
+	"time"
+)
+
+// Responding returns the other nodes that should be running, and whether each responds. These are the voters, and the
+// nodes with which this one compares its clock every second. Any other voter responds while gossip lists it.
+func (c *Cluster) Responding() map[string]bool {
+	all := make(map[string]bool)
+	add := func(voter string) { _, all[voter] = c.cfg.Members.Find(voter) }
+	for _, v := range c.Placement().GetVoters() {
+		add(v.GetName())
+	}
+	if local := c.LocalShards(); len(local) > 0 && !c.IsPlaced() {
+		voters, _ := local[0].Voters() // none while the commit log is closing
+		for _, v := range voters {
+			add(v.Name)
+		}
+	}
+	if answered := c.clocks.answered.Load(); answered != nil {
+		maps.Copy(all, *answered)
+	}
+	delete(all, c.cfg.Node)
+	return all
+}
+
+// DiskError returns an error while this voter cannot write or apply entries.
+func (c *Cluster) DiskError() error {
+	var wrong *wrongClock
+	for _, s := range c.LocalShards() {
+		if err := s.CheckFitness(); err != nil && !errors.As(err, &wrong) {
+			return err
+		}
+	}
+	return nil
+}
+
+// TakeSegments returns how many TCP segments this node has sent to others in its region since the last call, and how
+// many of them were retransmissions.
+func (c *Cluster) TakeSegments() (sent, retransmitted uint64) { return c.segments.Take() }
+
+// MajorityTime is like Time, but also right on a node whose clock has been wrong since it started.
+func (c *Cluster) MajorityTime() time.Time {
+	if wrong := c.clocks.wrong.Load(); wrong != nil {
+		return wrong.at.Add(wrong.majorityAhead + c.clocks.now().Sub(wrong.at))
+	}
+	return c.Time()
+}

@@ -1,0 +1,122 @@
+package latency
+
+import (
+	"context"
+	"math/bits"
+	"time"
+
+	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/region/slo"
+)
+
+const (
+	// watchInterval is how often a node checks its health and that of the other nodes.
+	watchInterval = time.Second
+	// hungAfter is how late a check must be until the node counts as hung.
+	hungAfter = 2 * time.Second
+	// A check finds packet loss if at least minRetransmitted segments, and lossPercent of all, were retransmitted.
+	// That is an incident if lossyChecks of the latest four checks have found it.
+	minRetransmitted, lossPercent, lossyChecks = 2, 2, 3
+)
+
+// patience is how long a condition must hold until it is an incident. One slow answer is none.
+var patience = map[string]time.Duration{
+	slo.KindNodeDown:   3 * watchInterval / 2,
+	slo.KindNodeCutOff: 3 * watchInterval / 2,
+	slo.KindDisk:       watchInterval / 2,
+}
+
+// Health is what a node knows about itself and the other nodes of its region. No method may block.
+type Health interface {
+	// Responding returns the other nodes that should be running, and whether each responds.
+	Responding() map[string]bool
+	ClockError() error
+	DiskError() error
+	// TakeSegments returns how many TCP segments were sent to other nodes since the last call, and how many of them
+	// were retransmissions.
+	TakeSegments() (sent, retransmitted uint64)
+}
+
+// watcher turns a node's health into incidents. It records only what this node sees: a node that does not respond is
+// "down". Reports compare that with what the node itself has recorded.
+type watcher struct {
+	recorder   *Recorder
+	health     Health
+	checkedAt  time.Time
+	lossy      uint8 // a bit for each of the latest checks, set if it found packet loss
+	conditions map[slo.Incident]*condition
+}
+
+// condition is something that was wrong at the last check.
+type condition struct {
+	since time.Time
+	end   func() // ends its incident; nil while it is none
+}
+
+// WatchHealth records failures of this node and of the other nodes as incidents, until ctx ends.
+func (rec *Recorder) WatchHealth(ctx context.Context, health Health) {
+	w := &watcher{recorder: rec, health: health, checkedAt: time.Now(), conditions: make(map[slo.Incident]*condition)}
+	for {
+		select {
+		case <-clock.Tick(watchInterval):
+			w.check(time.Now())
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// check begins and ends incidents.
+func (w *watcher) check(now time.Time) {
+	if late := now.Sub(w.checkedAt) - watchInterval; late >= hungAfter {
+		w.recorder.AddIncident(slo.Incident{Kind: slo.KindNodeHung, Node: w.recorder.cfg.Node}, late+watchInterval/2)
+	}
+	w.checkedAt = now
+	wrong := w.findWrong()
+	for i, c := range w.conditions {
+		if _, isWrong := wrong[i]; !isWrong {
+			if c.end != nil {
+				c.end()
+			}
+			delete(w.conditions, i)
+		}
+	}
+	for i, unnoticed := range wrong {
+		c := w.conditions[i]
+		if c == nil {
+			c = &condition{since: now}
+			w.conditions[i] = c
+		}
+		if lasted := now.Sub(c.since); c.end == nil && lasted >= patience[i.Kind] {
+			c.end = w.recorder.BeginIncident(i, lasted+unnoticed)
+		}
+	}
+}
+
+// findWrong returns what is wrong now, and how long it takes to notice each.
+func (w *watcher) findWrong() map[slo.Incident]time.Duration {
+	wrong, self := make(map[slo.Incident]time.Duration), w.recorder.cfg.Node
+	others := w.health.Responding()
+	for node, responds := range others {
+		if !responds {
+			wrong[slo.Incident{Kind: slo.KindNodeDown, Node: node}] = 2 * watchInterval
+		}
+	}
+	if len(others) > 1 && len(wrong) == len(others) {
+		wrong[slo.Incident{Kind: slo.KindNodeCutOff, Node: self}] = 2 * watchInterval
+	}
+	if w.health.ClockError() != nil {
+		wrong[slo.Incident{Kind: slo.KindClock, Node: self}] = 2 * watchInterval
+	}
+	if w.health.DiskError() != nil {
+		wrong[slo.Incident{Kind: slo.KindDisk, Node: self}] = watchInterval
+	}
+	w.lossy <<= 1
+	if sent, again := w.health.TakeSegments(); again >= minRetransmitted && 100*again >= lossPercent*sent {
+		w.lossy |= 1
+	}
+	if bits.OnesCount8(w.lossy&0b1111) >= lossyChecks {
+		wrong[slo.Incident{Kind: slo.KindPacketLoss}] = (lossyChecks + 1) * watchInterval
+	}
+	return wrong
+}

@@ -1,0 +1,111 @@
+package latency
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/slo"
+)
+
+const (
+	// heartbeatInterval is how often the leader of shard 0 proves that the region can commit.
+	heartbeatInterval = 2 * time.Second
+	// outageGap is the shortest time between two heartbeats that is an outage. An election takes less, and requests
+	// wait for it.
+	outageGap = 6 * time.Second
+)
+
+// heart writes the region's heartbeats while this node leads shard 0.
+type heart struct {
+	recorder *Recorder
+	lastAt   int64     // of this node's last heartbeat
+	lastMade time.Time // the same as a monotonic reading
+}
+
+// run writes heartbeats until ctx ends.
+func (h *heart) run(ctx context.Context) {
+	rec := h.recorder
+	for {
+		if last, origin, ok := rec.readHeartbeat(); ok {
+			m := h.next(last, origin, rec.cfg.MajorityTime())
+			if err := appendMeasurements(ctx, rec.region.Shards()[0], m); err != nil && ctx.Err() == nil {
+				rec.cfg.Logger.Debug("cannot write the region's heartbeat", "err", err)
+			}
+		}
+		select {
+		case <-clock.Tick(heartbeatInterval):
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// next returns the heartbeat that follows last, which is nil before the first one. A gap between them is an incident
+// in the same command, so no crash can lose it.
+func (h *heart) next(last *logpb.Heartbeat, origin string, now time.Time) *logpb.Measurements {
+	at, cfg := now.UnixMilli(), h.recorder.cfg
+	m := &logpb.Measurements{
+		By:        cfg.Node,
+		Heartbeat: &logpb.Heartbeat{At: at, Previous: last.GetAt(), Since: cmp.Or(last.GetSince(), at), Origin: origin},
+	}
+	gap := now.Sub(time.UnixMilli(last.GetAt()))
+	if last.GetAt() == h.lastAt {
+		gap = time.Since(h.lastMade) // a clock that was set forward is no outage
+	}
+	h.lastAt, h.lastMade = at, time.Now()
+	if last == nil || gap < outageGap {
+		return m
+	}
+	// The region failed at some time before the next heartbeat was due.
+	i := slo.Incident{
+		Start: now.Add(heartbeatInterval/2 - gap), End: now, Region: cfg.Region, Kind: slo.KindOutage, Observer: cfg.Node,
+	}
+	if last.GetOrigin() != origin {
+		i.Kind = slo.KindRecovery // the region may have run long after the backup that it was recovered from
+	}
+	i.Text = i.Describe()
+	m.Incidents = append(m.Incidents, slo.PackIncident(i))
+	return m
+}
+
+// readHeartbeat returns the last heartbeat in this node's replica of shard 0, which may be nil, and the log's origin.
+// ok is false without a replica, and while a binary that writes no heartbeats could still lead the shard.
+func (rec *Recorder) readHeartbeat() (last *logpb.Heartbeat, origin string, ok bool) {
+	local := commitlog.Find(rec.cluster.LocalShards(), 0)
+	if local == nil || local.Format().InUse < state.VersionHeartbeats {
+		return nil, "", false
+	}
+	err := local.Replica().Read(func(r state.Reader) error {
+		meta, err := r.Meta()
+		if err != nil {
+			return err
+		}
+		origin = meta.GetBootstrap().GetOrigin()
+		last, err = r.Heartbeat()
+		return err
+	})
+	return last, origin, err == nil
+}
+
+// sendHeartbeat passes the last heartbeat that this node knows to handle, if there is one. If the next one is overdue,
+// it adds an outage without an end. That needs no leader.
+func (rec *Recorder) sendHeartbeat(handle func(*logpb.Measurements) error) error {
+	last, _, ok := rec.readHeartbeat()
+	if !ok || last == nil {
+		return nil
+	}
+	m := &logpb.Measurements{Heartbeat: last}
+	if at := time.UnixMilli(last.GetAt()); rec.cfg.MajorityTime().Sub(at) >= outageGap {
+		i := slo.Incident{
+			Start: at.Add(heartbeatInterval / 2), Region: rec.cfg.Region, Kind: slo.KindOutage, Observer: rec.cfg.Node,
+		}
+		i.Text = i.Describe()
+		m.Incidents = append(m.Incidents, slo.PackIncident(i))
+	}
+	return handle(m)
+}

@@ -1,0 +1,106 @@
+package link
+
+import (
+	"context"
+	"time"
+
+	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/region/slo"
+)
+
+const (
+	// downAfter is how long the direct link must not answer until it is down.
+	downAfter = 4 * time.Second
+	// slowAfter is how long all of its round trips must be clearly longer than usual until it is slow.
+	slowAfter = 3 * time.Second
+	// A link is flapping after minStalls stalls, each within stallMemory of the previous one, and with a usual round
+	// trip between them. A stall is a probe that fails, or takes minStall longer than usual.
+	minStalls, stallMemory, minStall = 3, 5 * time.Second, 300 * time.Millisecond
+	// usualDrift is the share of a longer round trip by which each probe raises the usual one. So a longer route
+	// becomes the usual one within a few hours.
+	usualDrift = 10_000
+)
+
+// quality judges a direct link by its probes.
+type quality struct {
+	usual      time.Duration // the shortest round trip, roughly
+	answeredAt time.Time     // of the latest answer; zero before the first one
+	slowSince  time.Time     // when the first of the consecutive slow probes was due
+	slowProbes int           // consecutive ones, up to the latest
+
+	isStalled             bool // the latest probe was a stall
+	stalls                int
+	firstStall, lastStall time.Time
+}
+
+// add adds an answered probe. Failed ones show as the time since the previous answer.
+func (q *quality) add(answeredAt time.Time, roundTrip time.Duration) {
+	if q.answeredAt.IsZero() {
+		q.answeredAt, q.usual = answeredAt, roundTrip
+		return
+	}
+	isStall := roundTrip > q.usual+minStall || answeredAt.Sub(q.answeredAt) > q.usual+2*probeInterval+minStall
+	if isStall && !q.isStalled {
+		if q.answeredAt.Sub(q.lastStall) > stallMemory {
+			q.stalls, q.firstStall = 0, q.answeredAt
+		}
+		q.stalls++
+	}
+	if q.isStalled = isStall; isStall {
+		q.lastStall = answeredAt
+	}
+	if !isClearlyFaster(q.usual, roundTrip) {
+		q.slowProbes = 0
+	} else if q.slowProbes++; q.slowProbes == 1 {
+		q.slowSince = q.answeredAt
+	}
+	q.answeredAt, q.usual = answeredAt, min(roundTrip, q.usual+(roundTrip-q.usual)/usualDrift)
+}
+
+// judge returns the kind of the link's incident and its start, or "". A link that has never answered has none.
+func (q *quality) judge(now time.Time) (kind string, since time.Time) {
+	switch {
+	case q.answeredAt.IsZero():
+		return "", time.Time{}
+	case now.Sub(q.answeredAt) >= downAfter:
+		return slo.KindLinkDown, q.answeredAt
+	case q.slowProbes > 1 && q.answeredAt.Sub(q.slowSince) >= slowAfter:
+		return slo.KindLinkSlow, q.slowSince
+	case q.stalls >= minStalls && now.Sub(q.lastStall) <= stallMemory:
+		return slo.KindLinkFlapping, q.firstStall
+	}
+	return "", time.Time{}
+}
+
+// watchQuality records the incidents of the direct link until ctx ends, also while traffic takes a detour. One node
+// of the region runs it.
+func (p *peer) watchQuality(ctx context.Context) {
+	p.conn.isWatched.Store(true)
+	defer p.conn.isWatched.Store(false)
+	var (
+		q       quality
+		current string
+		end     = func() {}
+	)
+	defer func() { end() }()
+	for started := time.Now(); ; {
+		before := time.Now()
+		select {
+		case <-clock.Tick(probeInterval):
+		case <-ctx.Done():
+			return
+		}
+		if time.Since(before) > downAfter/2 { // this process was paused, and knows nothing of that time
+			q, started = quality{}, time.Now()
+		}
+		if h := p.conn.direct.health(); h.answeredAt.After(q.answeredAt) && h.answeredAt.Add(-h.latest).After(started) {
+			q.add(h.answeredAt, h.latest)
+		}
+		if kind, since := q.judge(time.Now()); kind != current {
+			end()
+			if current, end = kind, func() {}; kind != "" {
+				end = p.onIncident(slo.Incident{Kind: kind, Peer: p.name}, time.Since(since))
+			}
+		}
+	}
+}
