@@ -37,7 +37,7 @@ const (
 	Availability   = "availability"
 )
 
-var measures = []string{BetweenRegions, InRegion, Sending, Connecting, Resuming}
+var measures = []string{BetweenRegions, InRegion, Sending, Connecting, Resuming, Availability}
 
 // Objective is one objective. It applies to each region, or to each pair of regions.
 type Objective struct {
@@ -76,6 +76,26 @@ func (o *Objectives) Limit(objective Objective, from, to string) (time.Duration,
 		}
 	}
 	return objective.Within.Of(way), true
+}
+
+// WithAvailability returns the objectives, with one for availability if they have none. All others count only what
+// running nodes measure, so an outage would spend no budget. The added one has the longest window of the others.
+func (o *Objectives) WithAvailability() *Objectives {
+	added := Objective{
+		Name: Availability, Title: "Availability", Measure: Availability, Within: Limit{Times: 1}, Target: .999,
+	}
+	for _, objective := range o.List {
+		if objective.Measure == Availability {
+			return o
+		}
+		added.Window = max(added.Window, objective.Window)
+	}
+	for slices.ContainsFunc(o.List, func(other Objective) bool { return other.Name == added.Name }) {
+		added.Name = "region-" + added.Name
+	}
+	with := *o
+	with.List = append(slices.Clip(o.List), added)
+	return &with
 }
 
 // Bounds returns all limits between two regions, or within one, in seconds, as bucket bounds of histograms.

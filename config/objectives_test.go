@@ -25,7 +25,7 @@ func TestObjectivesBuiltIn(t *testing.T) {
 	}
 	require.Equal(t, map[string]time.Duration{
 		"between-regions": 128 * time.Millisecond, "between-regions-slowest": 512 * time.Millisecond,
-		"in-region": 30 * time.Millisecond, "send": 0, "connect": 0, "resume": 0,
+		"in-region": 30 * time.Millisecond, "send": 0, "connect": 0, "resume": 0, "availability": 0,
 	}, limits)
 }
 

@@ -237,7 +237,9 @@ func (r *objectivesReader) readIndicator(d sloIndicator, o *Objective) {
 		r.fail(source+".spec.measure", "%q: want one of %s", o.Measure, strings.Join(measures, ", "))
 	}
 	o.Within.Times = 1
-	if from.Spec.Within != "" {
+	if from.Spec.Within != "" && o.Measure == Availability {
+		r.fail(source+".spec.within", "%q: want none for %s, which counts seconds", from.Spec.Within, Availability)
+	} else if from.Spec.Within != "" {
 		var err error
 		if o.Within, err = parseLimit(from.Spec.Within); err != nil {
 			r.fail(source+".spec.within", "%v", err)

@@ -1,4 +1,4 @@
-# Parley's service level objectives (SLOs) for latency and success rates, in OpenSLO v1 format
+# Parley's service level objectives (SLOs) for availability, latency and success rates, in OpenSLO v1 format
 # (https://github.com/OpenSLO/OpenSLO).
 #
 # `parley slo report` reports on these objectives, and `parley slo rules` prints alerting rules for them. To customize
@@ -44,7 +44,7 @@ spec:
         raw:
           metricSource:
             metricSourceRef: regions
-            # measure: delivery-between-regions, delivery-in-region, send, connect or resume.
+            # measure: delivery-between-regions, delivery-in-region, send, connect, resume or availability.
             # within: a duration such as 30ms, one_way + 35ms, or 4 * (one_way + 35ms). Omit it for a success rate.
             spec: { measure: delivery-between-regions, within: one_way + 35ms }
   timeWindow: [ { duration: 30d, isRolling: true } ]
@@ -156,6 +156,28 @@ spec:
           metricSource:
             metricSourceRef: regions
             spec: { measure: resume }
+  timeWindow: [ { duration: 30d, isRolling: true } ]
+  budgetingMethod: Occurrences
+  objectives: [ { target: 0.999 } ]
+
+---
+# The fraction of seconds in which the region can commit messages, whether or not anyone sends one.
+apiVersion: openslo/v1
+kind: SLO
+metadata:
+  name: availability
+  displayName: Availability
+spec:
+  service: parley
+  indicator:
+    metadata: { name: availability }
+    spec:
+      ratioMetric:
+        rawType: success
+        raw:
+          metricSource:
+            metricSourceRef: regions
+            spec: { measure: availability }
   timeWindow: [ { duration: 30d, isRolling: true } ]
   budgetingMethod: Occurrences
   objectives: [ { target: 0.999 } ]

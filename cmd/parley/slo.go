@@ -45,6 +45,10 @@ its prices for traffic. Each error is printed on its own line. Without FILE, pri
 			if err != nil {
 				return err
 			}
+			if with := o.WithAvailability(); with != o {
+				notef(cmd, "%s has no objective for availability. Reports add one of 99.9%%, but it has no alerts. "+
+					"To define your own, copy it from parley slo objectives", file)
+			}
 			if err := printObjectives(cmd.OutOrStdout(), o); err != nil {
 				return err
 			}
@@ -74,6 +78,9 @@ func printObjectives(out io.Writer, o *config.Objectives) error {
 			within := "any time"
 			if limit > 0 {
 				within = limit.String()
+			}
+			if objective.Measure == config.Availability {
+				within = "-"
 			}
 			share := strconv.FormatFloat(100*objective.Target, 'g', 8, 64)
 			fmt.Fprintf(w, "%s\t%s\t%s\t%s%%\t%s\t%v days\n",

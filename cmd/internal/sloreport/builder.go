@@ -43,6 +43,7 @@ type Builder struct {
 	traffic       trafficSums
 	probes        probeCounts
 	waits         waitCounts
+	recordedSince map[string]time.Time // the first heartbeat of each region
 }
 
 type key struct {
@@ -70,6 +71,7 @@ func (t *total) events() uint64 { return count(t.times.GetCount()) + t.lost }
 
 // New returns a Builder. It expects measurements that began between cfg.From and cfg.To.
 func New(cfg Config) *Builder {
+	cfg.Objectives = cfg.Objectives.WithAvailability()
 	return &Builder{
 		cfg: cfg, step: stepOf(cfg.To.Sub(cfg.From)), probes: make(probeCounts),
 		totals: make(map[key]*total), counts: make(map[objectiveKey]*objectiveCount), minutes: make(map[Pair][]uint64), slow: make(map[minuteKey]*slowMinute), requests: make(map[key][]requestCount), regions: make(map[string]bool),
@@ -154,9 +156,11 @@ func stepOf(d time.Duration) time.Duration {
 func (b *Builder) Report() *Report {
 	r := &Report{
 		Version: Version, From: b.cfg.From, To: b.cfg.To, Regions: slices.Sorted(maps.Keys(b.regions)), Missing: append([]Missing{}, b.missing...),
-		NoObjective: []Pair{}, Objectives: []Result{}, Deliveries: []Delivery{}, Incidents: []Incident{}, Worst: []Minute{}, Failed: []Minute{},
+		NoObjective: []Pair{}, Objectives: []Result{}, Deliveries: []Delivery{}, Worst: []Minute{}, Failed: []Minute{},
 	}
 	r.Probes = b.probes.report(r.Regions)
+	r.Incidents = b.diagnose()
+	r.Availability = b.countAvailability(r.Regions, r.Incidents)
 	for _, from := range r.Regions {
 		for _, to := range r.Regions {
 			pair := Pair{from, to}
@@ -175,7 +179,6 @@ func (b *Builder) Report() *Report {
 	r.Met = len(r.Missing) == 0 && slices.ContainsFunc(r.Objectives, func(o Result) bool { return o.State == Met }) &&
 		!slices.ContainsFunc(r.Objectives, func(o Result) bool { return o.State != Met && !o.isIdle() && !o.TooFew })
 
-	r.Incidents = append(r.Incidents, mergeIncidents(b.incidents)...)
 	r.Waits = b.waits.report(r.Regions)
 	b.explain(r)
 	r.Worst = append(r.Worst, b.worst()...)

@@ -16,6 +16,7 @@ import (
 var measureNames = map[string]string{
 	config.BetweenRegions: slo.Delivery, config.InRegion: slo.Delivery,
 	config.Sending: slo.Send, config.Connecting: slo.Connect, config.Resuming: slo.Resume,
+	config.Availability: slo.Uptime,
 }
 
 // recent are the periods before the end of the report for which burn rates are reported. The alerts use the same

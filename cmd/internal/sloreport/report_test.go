@@ -231,7 +231,10 @@ func TestIncidentsOfSeveralNodesAreMerged(t *testing.T) {
 		}
 		return i
 	}
-	got := mergeIncidents([]slo.Incident{cut(1, 30, "us-east"), cut(0, 31, "us-east"), cut(2, 3, "ap-south"), cut(33, 0, "us-east"), cut(-60, -50, "us-east")})
+	b := &Builder{incidents: []slo.Incident{
+		cut(1, 30, "us-east"), cut(0, 31, "us-east"), cut(2, 3, "ap-south"), cut(33, 0, "us-east"), cut(-60, -50, "us-east"),
+	}}
+	got := b.diagnose()
 	require.Len(t, got, 3)
 	require.Equal(t, Incident{Start: morning, Region: "eu-west", Kind: "link cut", Text: "us-east"}, got[1])
 }
@@ -259,7 +262,7 @@ func TestSummaryExplainsFailedRequests(t *testing.T) {
 	require.NoError(t, make1(t, Config{}, record).Markdown(&text))
 	got := strings.ReplaceAll(text.String(), "\u00a0", " ")
 	require.Contains(t, got, "Connections in us-east: 25% of 16 connections failed; the objective allows 0.1%. The worst minute was 06:50, when 3 of 4 failed.")
-	require.Contains(t, got, "| 06:50 | in us-east | 7 of 13 requests | | no leader in us-east, 45 s: shard 0, shard 1; election in us-east: us-east-1 leads shard 0, us-east-1 leads shard 1 |\n"+
+	require.Contains(t, got, "| 06:50 | in us-east | 7 of 13 requests | | no leader in us-east, 45 s: shard 0 of us-east without a leader, shard 1 of us-east without a leader; election in us-east: us-east-1 leads shard 0, us-east-1 leads shard 1 |\n"+
 		"| 06:55 | in us-east | 1 of 2 requests | |  |\n")
 }
 

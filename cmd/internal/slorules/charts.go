@@ -36,7 +36,10 @@ func sections() []section {
 			lineChart("Burn rate (1 hour)", "none",
 				"How fast the error budget is being spent. At 1, it lasts exactly one SLO window.",
 				line{"{{slo}}: " + pair, selectRegions("parley:slo_burn:1h") + " > 0"}),
-			lineChart("Bad events", "cps", "Late or failed.", line{"{{slo}}: " + pair, selectRegions("parley:slo_bad:rate5m") + " > 0"}),
+			lineChart("Bad events", "cps", "Late messages, failed requests and seconds of downtime.",
+				line{"{{slo}}: " + pair, selectRegions("parley:slo_bad:rate5m") + " > 0"}),
+			lineChart("Availability (1 hour)", "percentunit", "Fraction of the time in which the region had a ready node.",
+				line{"{{region}}", "avg_over_time(" + selectRegions(upSeries) + "[1h])"}),
 		}},
 		{"Messages", []chart{
 			lineChart("Delivery latency (p99)", "s",

@@ -23,11 +23,17 @@ const (
 // the events that stayed in their region.
 const homeSeries = "parley:home"
 
+// upSeries is 1 while a region has a ready node, and 0 while it has none.
+const upSeries = "parley:region_up"
+
 // requests are the values of the label what for requests.
 var requests = map[string]string{config.Sending: slo.Send, config.Connecting: slo.Connect, config.Resuming: slo.Resume}
 
 // eventRates returns queries for the events of an objective per second, and for the bad ones.
 func (w *writer) eventRates(o config.Objective) (events, bad string) {
+	if o.Measure == config.Availability { // each second is an event
+		return upSeries + " * 0 + 1", fmt.Sprintf("1 - avg_over_time(%s[%s]) and %[1]s", upSeries, w.time(baseWindow))
+	}
 	if what, ok := requests[o.Measure]; ok {
 		what = fmt.Sprintf("what=%q", what)
 		failed := w.rate("region", failedRequests, what)
@@ -54,6 +60,13 @@ func (w *writer) eventRates(o config.Objective) (events, bad string) {
 		}
 	}
 	return events, strings.Join(pairs, "\nor ")
+}
+
+// regionUp returns the query for upSeries. A region that is gone has no metrics. It counts as down if it has been up
+// before, and until it is removed from the other regions' links.
+func (w *writer) regionUp() string {
+	return fmt.Sprintf("max by (region) (parley_ready)\nor\n(0 * (%s) and on (region) last_over_time(%s[%s]))",
+		w.regionGone(), upSeries, w.time(24*time.Hour))
 }
 
 // slowRate returns a query for the events per second that exceed a limit.

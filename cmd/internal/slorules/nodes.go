@@ -41,11 +41,6 @@ func (w *writer) availability() []nodeAlert {
 	gone := fmt.Sprintf(`max by (region, node) (label_replace(parley_voter_up, "node", "$1", "voter", "(.*)")) == 0
 or
 max by (region, node) (last_over_time(parley_ready[%s]) and on (job, instance) up == 0)`, w.time(24*time.Hour))
-	// Other regions report a region that they cannot reach. If Prometheus has no node of any region, such as when the only
-	// one has vanished from its targets, it reports the regions that it had. A region that is removed leaves others.
-	regionGone := fmt.Sprintf(`max by (region) (label_replace(parley_link_up, "region", "$1", "to", "(.+)")) == 0 unless on (region) parley_ready
-or
-max by (region) (last_over_time(parley_ready[%s])) unless on () parley_ready`, w.time(24*time.Hour))
 	// Each voter is compared with the positions of the others some minutes ago, because they are scraped at different
 	// times. A voter without this metric can read only entries up to version 2.
 	behind := fmt.Sprintf(`parley_shard_applied_index < on (region, shard) group_left max by (region, shard) (parley_shard_applied_index offset %s)
@@ -61,7 +56,7 @@ or
 			"{{ $labels.node }} is not ready and is not serving clients", "Run parley status to see why."},
 		{"ParleyNodeGone", page, gone, 2 * time.Minute,
 			"{{ $labels.node }} in {{ $labels.region }} is not responding", "The node is down, hung or unreachable."},
-		{"ParleyRegionGone", page, regionGone, 2 * time.Minute,
+		{"ParleyRegionGone", page, w.regionGone(), 2 * time.Minute,
 			"No node in {{ $labels.region }} is responding", "Neither the other regions nor Prometheus can reach it."},
 		{"ParleyNoLeader", page, noLeader, 30 * time.Second,
 			"Shard {{ $labels.shard }} in {{ $labels.region }} has no leader",
@@ -175,4 +170,13 @@ func (*writer) machines() []nodeAlert {
 			"{{ $value }} different versions have been running for a day",
 			"An upgrade was not completed. Run parley status to see each node's version."},
 	}
+}
+
+// regionGone returns a query for the regions of which Prometheus has no node.
+func (w *writer) regionGone() string {
+	// Other regions report a region that they cannot reach. If Prometheus has no node of any region, such as when the only
+	// one has vanished from its targets, it reports the regions that it had. A region that is removed leaves others.
+	return fmt.Sprintf(`max by (region) (label_replace(parley_link_up, "region", "$1", "to", "(.+)")) == 0 unless on (region) parley_ready
+or
+max by (region) (last_over_time(parley_ready[%s])) unless on () parley_ready`, w.time(24*time.Hour))
 }

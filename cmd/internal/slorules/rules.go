@@ -90,6 +90,7 @@ func burnSeries(over time.Duration) string { return "parley:slo_burn:" + (&write
 // counts returns the recording rules for each objective: events per second, bad events per second, and the used budget.
 func (w *writer) counts() []rule {
 	all := []rule{{Record: homeSeries, Expr: `label_replace(max by (region) (parley_ready), "from", "$1", "region", "(.*)")`}}
+	all = append(all, rule{Record: upSeries, Expr: w.regionUp()})
 	for _, o := range w.Objectives.List {
 		labels := map[string]string{"slo": o.Name}
 		maps.Copy(labels, o.Labels)

@@ -5,6 +5,13 @@ groups:
     rules:
       - record: parley:home
         expr: label_replace(max by (region) (parley_ready), "from", "$1", "region", "(.*)")
+      - record: parley:region_up
+        expr: |-
+          max by (region) (parley_ready)
+          or
+          (0 * (max by (region) (label_replace(parley_link_up, "region", "$1", "to", "(.+)")) == 0 unless on (region) parley_ready
+          or
+          max by (region) (last_over_time(parley_ready[1d])) unless on () parley_ready) and on (region) last_over_time(parley:region_up[1d]))
       - record: parley:slo_events:rate5m
         expr: sum by (from, region) (rate(parley_event_seconds_count[5m])) unless on (from, region) parley:home
         labels:
@@ -89,6 +96,18 @@ groups:
         expr: parley:slo_bad:rate5m{slo="resume"} / 0.001
         labels:
           slo: resume
+      - record: parley:slo_events:rate5m
+        expr: parley:region_up * 0 + 1
+        labels:
+          slo: availability
+      - record: parley:slo_bad:rate5m
+        expr: "1 - avg_over_time(parley:region_up[5m]) and parley:region_up"
+        labels:
+          slo: availability
+      - record: parley:slo_spent:rate5m
+        expr: parley:slo_bad:rate5m{slo="availability"} / 0.001
+        labels:
+          slo: availability
       - record: parley:slo_burn:5m
         expr: parley:slo_spent:rate5m / (parley:slo_events:rate5m > 0)
       - record: parley:slo_burn:30m
@@ -105,11 +124,11 @@ groups:
         expr: sum_over_time(parley:slo_spent:rate5m[3d]) / (sum_over_time(parley:slo_events:rate5m[3d]) > 0)
       - alert: ParleyBudgetBurnsFast
         expr: |-
-          (parley:slo_burn:1h{slo=~"between-regions|between-regions-slowest|in-region|send|connect|resume"} > 14.4
+          (parley:slo_burn:1h{slo=~"between-regions|between-regions-slowest|in-region|send|connect|resume|availability"} > 14.4
             and parley:slo_burn:5m > 14.4
             and sum_over_time(parley:slo_bad:rate5m[1h]) * 30 >= 5)
           or
-          (parley:slo_burn:6h{slo=~"between-regions|between-regions-slowest|in-region|send|connect|resume"} > 6
+          (parley:slo_burn:6h{slo=~"between-regions|between-regions-slowest|in-region|send|connect|resume|availability"} > 6
             and parley:slo_burn:30m > 6
             and sum_over_time(parley:slo_bad:rate5m[6h]) * 30 >= 5)
         labels:
@@ -120,11 +139,11 @@ groups:
           summary: "{{ $labels.slo }}{{ with $labels.from }} from {{ . }}{{ end }} in {{ $labels.region }}: the error budget is burning at {{ $value | printf \"%.1f\" }}× the sustainable rate"
       - alert: ParleyBudgetBurnsSlowly
         expr: |-
-          (parley:slo_burn:1d{slo=~"between-regions|between-regions-slowest|in-region|send|connect|resume"} > 3
+          (parley:slo_burn:1d{slo=~"between-regions|between-regions-slowest|in-region|send|connect|resume|availability"} > 3
             and parley:slo_burn:2h > 3
             and sum_over_time(parley:slo_bad:rate5m[1d]) * 30 >= 5)
           or
-          (parley:slo_burn:3d{slo=~"between-regions|between-regions-slowest|in-region|send|connect|resume"} > 1
+          (parley:slo_burn:3d{slo=~"between-regions|between-regions-slowest|in-region|send|connect|resume|availability"} > 1
             and parley:slo_burn:6h > 1
             and sum_over_time(parley:slo_bad:rate5m[3d]) * 30 >= 5)
         labels:
@@ -137,7 +156,7 @@ groups:
     interval: 5m
     rules:
       - record: parley:slo_budget_left
-        expr: "1 - sum_over_time(parley:slo_spent:rate5m{slo=~\"between-regions|between-regions-slowest|in-region|send|connect|resume\"}[30d]) / (sum_over_time(parley:slo_events:rate5m{slo=~\"between-regions|between-regions-slowest|in-region|send|connect|resume\"}[30d]) > 0)"
+        expr: "1 - sum_over_time(parley:slo_spent:rate5m{slo=~\"between-regions|between-regions-slowest|in-region|send|connect|resume|availability\"}[30d]) / (sum_over_time(parley:slo_events:rate5m{slo=~\"between-regions|between-regions-slowest|in-region|send|connect|resume|availability\"}[30d]) > 0)"
   - name: parley-nodes
     interval: 30s
     rules:

@@ -73,7 +73,7 @@ tests:
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 5m
-        exp_samples: [ { labels: '{alertname="ParleyFeedSilent"}', value: 1 }, { labels: '{alertname="ParleyNodeNotReady"}', value: 1 }, { labels: '{alertname="ParleyNoLeader"}', value: 1 } ]
+        exp_samples: [ { labels: '{alertname="ParleyFeedSilent"}', value: 1 }, { labels: '{alertname="ParleyNodeNotReady"}', value: 1 }, { labels: '{alertname="ParleyNoLeader"}', value: 1 }, { labels: '{alertname="ParleyBudgetBurnsFast"}', value: 1 }, { labels: '{alertname="ParleyBudgetBurnsSlowly"}', value: 1 } ]
 
   - name: in a placed region, shard 0 loses a replica for a while, and shard 2 loses all
     interval: 1m
@@ -141,7 +141,10 @@ tests:
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 10m
-        exp_samples: [ { labels: 'ALERTS{alertname="ParleyRegionGone", alertstate="firing", severity="page", region="us-east"}', value: 1 } ]
+        exp_samples:
+          - { labels: 'ALERTS{alertname="ParleyRegionGone", alertstate="firing", severity="page", region="us-east"}', value: 1 }
+          - { labels: 'ALERTS{alertname="ParleyBudgetBurnsFast", alertstate="firing", severity="page", slo="availability", region="us-east"}', value: 1 }
+          - { labels: 'ALERTS{alertname="ParleyBudgetBurnsSlowly", alertstate="firing", severity="ticket", slo="availability", region="us-east"}', value: 1 }
 
   - name: a region is removed from the links and the targets
     interval: 30s
@@ -262,3 +265,20 @@ tests:
           - { labels: '{alertname="ParleyStoreBehind"}', value: 1 }
           - { labels: '{alertname="ParleyStoreNearLimit"}', value: 1 }
           - { labels: '{alertname="ParleyExportBehind"}', value: 1 }
+
+  - name: a region is gone for ten minutes, and another one is linked but has never started
+    interval: 1m
+    input_series:
+      - { series: 'parley_ready{region="us-east", node="us-east-1"}', values: '1x100' }
+      - { series: 'parley_ready{region="eu-west", node="eu-west-1"}', values: '1x59 stale _x9 1x30' }
+      - { series: 'parley_link_up{region="us-east", node="us-east-1", to="eu-west"}', values: '1x59 0x9 1x30' }
+      - { series: 'parley_link_up{region="us-east", node="us-east-1", to="ap-south"}', values: '0x100' }
+    promql_expr_test:
+      - expr: ALERTS{alertname="ParleyBudgetBurnsFast"}
+        eval_time: 65m
+        exp_samples: [ { labels: 'ALERTS{alertname="ParleyBudgetBurnsFast", alertstate="firing", severity="page", slo="availability", region="eu-west"}', value: 1 } ]
+      - expr: round(parley:slo_budget_left{slo="availability"}, 10)
+        eval_time: 100m   # down for a tenth of the time, and a thousandth was allowed
+        exp_samples:
+          - { labels: '{slo="availability", region="eu-west"}', value: -100 }
+          - { labels: '{slo="availability", region="us-east"}', value: 0 }
