@@ -1,7 +1,6 @@
 package sloreport
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"strconv"
@@ -13,12 +12,6 @@ import (
 
 // stepNames are the names of the parts of a delivery in the report.
 var stepNames = map[string]string{slo.Commit: "commit", slo.Link: "link", slo.Write: "remote commit", slo.HandOver: "delivery"}
-
-// kindNames are the names in the report of the kinds of incidents whose stored value reads badly.
-var kindNames = map[string]string{"database away": "database unavailable", "link cut": "link down"}
-
-// KindName returns the name of the incident's kind in the report.
-func (i Incident) KindName() string { return cmp.Or(kindNames[i.Kind], i.Kind) }
 
 // formatMS formats milliseconds.
 func formatMS(v float64) string {

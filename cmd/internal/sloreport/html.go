@@ -1,132 +1,88 @@
 package sloreport
 
 import (
-	"cmp"
+	"crypto/sha256"
 	_ "embed"
+	"encoding/base64"
 	"html/template"
 	"io"
-	"slices"
+	"sync"
+	"time"
 )
 
-//go:embed page.html
-var pageText string
-
-var pageTemplate = template.Must(template.New("page").Funcs(template.FuncMap{
-	"summarize": summarize,
-	"ms":        formatMS, "orLost": formatPercentile, "percent": formatPercent, "number": formatNumber, "lasted": formatDuration, "step": func(what string) string { return stepNames[what] },
-}).Parse(pageText))
-
-// shownRows bounds the rows of each table, and shownCharts the charts. The JSON format has all.
-const (
-	shownRows   = 40
-	shownCharts = 24
+var (
+	//go:embed page/page.html
+	pageText string
+	//go:embed page/page.css
+	pageStyle string
+	//go:embed page/live.js
+	liveScript string
 )
 
-// page has the values for the template.
+// ContentSecurityPolicy allows the page's own style and script, and the requests that refresh it.
+var ContentSecurityPolicy = "default-src 'none'; style-src " + hashSource(pageStyle) + "; script-src " +
+	hashSource(liveScript) + "; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+
+func hashSource(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	return "'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
+}
+
+// templateFuncs are the functions of both templates.
+var templateFuncs = map[string]any{
+	"incidents":    listIncidents,
+	"ms":           formatMS,
+	"percentile":   formatPercentile,
+	"percent":      formatPercent,
+	"availability": formatAvailability,
+	"number":       formatNumber,
+	"bytes":        formatBytes,
+	"money":        formatMoney,
+	"lasted":       formatDuration,
+	"step":         func(what string) string { return stepNames[what] },
+	"text":         escapeMarkdown,
+	"style":        func() template.CSS { return template.CSS(pageStyle) }, //nolint:gosec // an embedded file
+	"script":       func() template.JS { return template.JS(liveScript) },  //nolint:gosec // an embedded file
+}
+
+var pageTemplate = sync.OnceValue(func() *template.Template {
+	return template.Must(template.New("page").Funcs(templateFuncs).Parse(pageText))
+})
+
+// Live describes a page that a server keeps current.
+type Live struct {
+	Periods []string      // the values of the parameter "since" that the server accepts
+	Period  string        // the one that the report covers
+	Refresh time.Duration // how often the page asks for a new report
+}
+
+// page is what the templates see. Its methods, in the page_*.go files, arrange the report's data for display.
 type page struct {
 	*Report
-	Notes  []Note
-	Period string
-	Heat   [][]heat // a row for each region where messages began
-	Groups []group
-	Burns  bool // whether the time reported is long enough for burn rates
-	Steps  []steps
-	Charts []chart
-	Hidden int // charts left out
-	Latest []Incident
-	Older  int // incidents left out
+	Live *Live // nil for a file
 }
 
-// HTML writes the report as a single HTML file.
-func (r *Report) HTML(out io.Writer) error {
-	p := page{Report: r, Notes: r.Notes(), Period: r.period(), Heat: r.heat(), Groups: r.groups(), Burns: r.To.Sub(r.From) > recent[0], Steps: r.steps()}
-	p.Charts = r.charts()
-	p.Hidden = len(p.Charts) - min(len(p.Charts), shownCharts)
-	p.Charts = p.Charts[:len(p.Charts)-p.Hidden]
-	p.Latest = r.Incidents[:min(len(r.Incidents), shownRows)]
-	p.Older = len(r.Incidents) - len(p.Latest)
-	return pageTemplate.Execute(out, p)
+// HTML writes the report as a single HTML file, without scripts.
+func (r *Report) HTML(out io.Writer) error { return pageTemplate().Execute(out, page{Report: r}) }
+
+// LiveHTML writes the report as a page that offers other periods, and refreshes itself from its own URL.
+func (r *Report) LiveHTML(out io.Writer, live Live) error {
+	return pageTemplate().Execute(out, page{Report: r, Live: &live})
 }
 
-// At formats the start of an incident.
-func (p page) At(i Incident) string { return p.at(i.Start) }
+// Period describes the period of the report.
+func (p page) Period() string { return p.period() }
 
-// AtMinute is At for a minute.
-func (p page) AtMinute(m Minute) string { return p.at(m.Start) }
+// At formats a time in the period.
+func (p page) At(t time.Time) string { return p.at(t) }
 
-// heat is a cell of the table with all pairs of regions.
-type heat struct {
-	Pair
-	Level string // none, most, half, little or spent: how much budget is left
-	Sign  string // says the same without colour
-	P99   string
-	Text  string
+// excerpt is the beginning of a list that is too long for a page. The JSON format has all of it.
+type excerpt[T any] struct {
+	Shown  []T
+	Hidden int
 }
 
-func (r *Report) heat() [][]heat {
-	var rows [][]heat
-	for i, d := range r.Deliveries {
-		if i%len(r.Regions) == 0 {
-			rows = append(rows, nil)
-		}
-		h := heat{Pair: d.Pair, Level: "none", P99: "–", Text: "no data"}
-		if d.Events > 0 {
-			h.P99, h.Text = formatPercentile(d.P99MS), "no objective"
-		}
-		left, judged := 1.0, false
-		for _, o := range r.Objectives {
-			if o.Pair == d.Pair && o.WithinMS > 0 && o.State != NoData {
-				left, judged = min(left, o.BudgetLeft), true
-			}
-		}
-		if judged {
-			h.Level, h.Sign, h.Text = level(left)
-		}
-		rows[len(rows)-1] = append(rows[len(rows)-1], h)
-	}
-	return rows
-}
-
-// steps has the parts of the latency between two regions.
-type steps struct {
-	Delivery
-	Mean    float64
-	Bars    []bar
-	Columns []string // the mean of each part
-}
-
-// bar is a part of a line with a width of 100.
-type bar struct {
-	What        string
-	From, Width pixels
-}
-
-func (r *Report) steps() []steps {
-	var all []steps
-	longest := 1.0
-	for _, d := range r.Deliveries {
-		s := steps{Delivery: d, Columns: make([]string, len(parts))}
-		for i := range s.Columns {
-			s.Columns[i] = "–"
-		}
-		for _, p := range d.Parts {
-			s.Mean += p.MeanMS
-			s.Columns[slices.Index(parts, p.What)] = formatMS(p.MeanMS)
-		}
-		if len(d.Parts) > 0 {
-			all = append(all, s)
-			longest = max(longest, s.Mean)
-		}
-	}
-	slices.SortStableFunc(all, func(a, b steps) int { return cmp.Compare(b.Mean, a.Mean) })
-	all = all[:min(len(all), shownCharts)]
-	for i, s := range all {
-		at := pixels(0)
-		for _, p := range s.Parts {
-			b := bar{What: p.What, From: at, Width: pixels(100 * p.MeanMS / longest)}
-			all[i].Bars = append(all[i].Bars, b)
-			at += b.Width
-		}
-	}
-	return all
+func excerptOf[T any](all []T, limit int) excerpt[T] {
+	n := min(len(all), limit)
+	return excerpt[T]{Shown: all[:n], Hidden: len(all) - n}
 }

@@ -1,11 +1,8 @@
 package sloreport
 
 import (
-	"cmp"
-	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/parley-chat/parley/region/slo"
@@ -49,45 +46,6 @@ func (r *Report) incidentsDuring(m Minute) []Incident {
 		}
 	}
 	return all
-}
-
-const (
-	// shownCauses is how many kinds of incidents a summary has.
-	shownCauses = 3
-	// shownTexts is how many incidents of the same kind it has.
-	shownTexts = 4
-)
-
-// summarize describes incidents by kind and region, the longest first. A failure often causes one for each shard.
-func summarize(incidents []Incident) []string {
-	incidents = slices.Clone(incidents)
-	slices.SortStableFunc(incidents, func(a, b Incident) int { return cmp.Compare(b.length(), a.length()) })
-	var longest []Incident // of each kind and region
-	texts := make(map[[2]string][]string)
-	for _, i := range incidents {
-		of := [2]string{i.Kind, i.Region}
-		if texts[of] == nil {
-			longest = append(longest, i)
-		}
-		if !slices.Contains(texts[of], i.Text) {
-			texts[of] = append(texts[of], i.Text)
-		}
-	}
-	var lines []string
-	for _, i := range longest[:min(len(longest), shownCauses)] {
-		line := i.KindName() + " in " + i.Region
-		if i.length() >= time.Second {
-			line += ", " + formatDuration(i)
-		}
-		all := texts[[2]string{i.Kind, i.Region}]
-		slices.Sort(all)
-		line += ": " + strings.Join(all[:min(len(all), shownTexts)], ", ")
-		if more := len(all) - shownTexts; more > 0 {
-			line += fmt.Sprintf(" and %d more", more)
-		}
-		lines = append(lines, line)
-	}
-	return lines
 }
 
 // length returns how long an incident lasted. One that continues is longer than all others.

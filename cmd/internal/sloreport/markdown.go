@@ -4,20 +4,20 @@ import (
 	_ "embed"
 	"io"
 	"strings"
+	"sync"
 	"text/template"
 )
 
-//go:embed summary.md.tmpl
+//go:embed page/summary.md.tmpl
 var summaryText string
 
-var summaryTemplate = template.Must(template.New("summary").Funcs(template.FuncMap{
-	"summarize": summarize,
-	"ms":        formatMS, "orLost": formatPercentile, "percent": formatPercent, "number": formatNumber, "step": func(what string) string { return stepNames[what] }, "text": escapeMarkdown,
-}).Parse(summaryText))
+var summaryTemplate = sync.OnceValue(func() *template.Template {
+	return template.Must(template.New("summary").Funcs(templateFuncs).Parse(summaryText))
+})
 
 // Markdown writes a summary in GitHub's dialect of Markdown, for a pull request or a chat.
 func (r *Report) Markdown(out io.Writer) error {
-	return summaryTemplate.Execute(out, page{Report: r, Notes: r.Notes(), Period: r.period(), Heat: r.heat(), Groups: r.groups()})
+	return summaryTemplate().Execute(out, page{Report: r})
 }
 
 // marks are the characters with a meaning in Markdown, its tables or HTML.

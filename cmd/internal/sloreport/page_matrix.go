@@ -1,0 +1,57 @@
+package sloreport
+
+import (
+	"slices"
+
+	"github.com/parley-chat/parley/config"
+)
+
+// matrixCell is a p99 latency or an availability, and the smallest budget of its objectives.
+type matrixCell struct {
+	Pair
+	badge
+	Value string
+}
+
+// Matrix returns a row for each region where messages began.
+func (p page) Matrix() [][]matrixCell {
+	var rows [][]matrixCell
+	for deliveries := range slices.Chunk(p.Deliveries, max(1, len(p.Regions))) {
+		var row []matrixCell
+		for _, d := range deliveries {
+			row = append(row, p.matrixCell(d))
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+func (p page) matrixCell(d Delivery) matrixCell {
+	cell := matrixCell{d.Pair, badge{Tone: "none", Text: "no messages"}, "–"}
+	if d.Events == 0 {
+		return cell
+	}
+	cell.Value, cell.Text = formatPercentile(d.P99MS), "no objective"
+	for _, o := range p.Objectives { // the smallest budget is first
+		if o.Pair != d.Pair || !o.isDelivery() {
+			continue
+		}
+		if o.State != NoData && !o.TooFew {
+			cell.badge = budgetBadge(o.BudgetLeft)
+			break
+		}
+		cell.Text = "too few events"
+	}
+	return cell
+}
+
+// AvailabilityOf returns the availability of a region, with the sign of its budget.
+func (p page) AvailabilityOf(region string) matrixCell {
+	cell := matrixCell{Pair{region, region}, badge{Tone: "none", Text: "no data"}, "–"}
+	for _, o := range slices.Backward(p.Objectives) { // the smallest budget is last
+		if o.Measure == config.Availability && o.From == region && o.State != NoData {
+			cell.badge, cell.Value = budgetBadge(o.BudgetLeft), formatAvailability(1-float64(o.Bad)/float64(o.Events))
+		}
+	}
+	return cell
+}
