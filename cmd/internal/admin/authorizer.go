@@ -93,6 +93,10 @@ func (a *Authorizer) reject(w http.ResponseWriter, r *http.Request, caller strin
 	}
 	if status == http.StatusUnauthorized {
 		w.Header().Set("WWW-Authenticate", "Bearer")
+		if r.URL.Path == ReportPath {
+			w.Header().Set("WWW-Authenticate", `Basic realm="Parley admin", charset="UTF-8"`)
+			problem += ". In a browser, enter it as the password, with any user name"
+		}
 	}
 	http.Error(w, problem, status)
 }
@@ -125,6 +129,10 @@ const (
 // rejected, it returns the status and the reason.
 func (rules *Rules) identify(r *http.Request) (caller string, readOnly bool, status int, problem string) {
 	secret, found := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
+	// A browser adds a password to later requests by itself, whichever page causes them. So it opens only the report.
+	if _, password, ok := r.BasicAuth(); ok && r.URL.Path == ReportPath {
+		secret, found = password, true
+	}
 	unknown := unknownCredential
 	if strings.Contains(secret, " ") {
 		unknown += ", without the name before it"

@@ -71,6 +71,10 @@ func TestAdminAsksForACredential(t *testing.T) {
 		{closed, remote, "node2.example.net", readerSecret, "/copy", "{}", 403},
 		{closed, remote, "node2.example.net", readerSecret, "/copy-files", "{}", 403},
 		{closed, remote, "node2.example.net", readerSecret, "/a-later-one", "{}", 403},
+		{local, loopback, "localhost:9080", "", ReportPath, "", 200},
+		{local, loopback, rebound, "", ReportPath, "", 403},
+		{closed, remote, "node2.example.net", "", ReportPath, "", 401},
+		{closed, remote, "node2.example.net", readerSecret, ReportPath, "", 200},
 		{open, remote, "node2.example.net", "", "/revoke", "{}", 200},
 		{open, loopback, "node2.example.net", "", "/revoke", "{}", 200},
 	} {

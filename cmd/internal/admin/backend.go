@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/cluster/latency"
 	"github.com/parley-chat/parley/cluster/presence"
 	"github.com/parley-chat/parley/cluster/report"
+	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
@@ -25,6 +26,7 @@ type Backend struct {
 	Node             string
 	RegionName       string
 	ConfiguredVoters int // the number of voters in log.voters
+	Objectives       *config.Objectives
 
 	Cluster   *cluster.Cluster
 	Region    *region.Region

@@ -11,9 +11,10 @@
 //     request changes nothing and reads no messages. All other commands are written to the audit log, whatever the
 //     log level. Profiles need a full credential, and /metrics needs none.
 //   - A web page cannot call the API: requests need a JSON content type, and DNS rebinding is detected by host name.
+//     The SLO report is the only page for browsers, and the only path that accepts a credential as a Basic password.
 //
 // # Ownership
 //
-// The node owns everything in a Backend, and closes it after the admin listener. The package has no locks: the only
-// mutable state is the Authorizer's rules, which are replaced atomically.
+// The node owns everything in a Backend, and closes it after the admin listener. The only state that outlives a
+// request is the Authorizer's rules and the cached SLO reports, which are replaced atomically.
 package admin

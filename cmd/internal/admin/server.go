@@ -61,20 +61,22 @@ func readAccessIf[Request any](isReadOnly func(Request) bool) guard {
 	}
 }
 
-// isReadOnly applies the guard of the route at path. Any other path needs full access.
+// isReadOnly applies the guard of the route at path. Any other path but the SLO report needs full access.
 func isReadOnly(path string, body []byte) bool {
 	for _, r := range routes {
 		if r.path == path {
 			return r.guard(body)
 		}
 	}
-	return false
+	return path == ReportPath
 }
 
-// Handler serves the API of a running node, and the profiles of its process. It must be behind an Authorizer.
+// Handler serves the API of a running node, the SLO report, and the profiles of its process. It must be behind an
+// Authorizer.
 func Handler(b *Backend, metrics http.Handler) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", metrics)
+	mux.Handle("GET "+ReportPath, newReportPage(b))
 	mux.HandleFunc("/debug/pprof/", pprof.Index)
 	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)
 	mux.HandleFunc("/debug/pprof/symbol", pprof.Symbol)

@@ -8,6 +8,7 @@ func (n *Node) adminBackend() *admin.Backend {
 		Node:             n.cfg.Node,
 		RegionName:       n.cfg.Region,
 		ConfiguredVoters: len(n.cfg.Log.Voters),
+		Objectives:       n.loaded.objectives,
 		Cluster:          n.cluster,
 		Region:           n.region,
 		Links:            n.links,
