@@ -9,6 +9,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/parley-chat/parley/cmd/internal/admin"
 	"github.com/parley-chat/parley/cmd/internal/node"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/region/transport"
@@ -26,21 +27,20 @@ const MaxRegions = len(users)
 
 // Config configures a Deployment.
 type Config struct {
-	Regions        []string
-	Nodes          int // in each region; existing data keeps its number
-	Shards         int // existing data keeps its number
-	Port           int // the client port of the first node; 0 selects free ports
-	Delays         *wan.Table
-	Data           string            // the directory for the data; "" for a temporary one
-	Standby        map[string]string // by region
-	Database       string            // URL; "" for none
-	Keep           time.Duration     // as log.keep
-	ObjectivesFile string            // "" for the built-in objectives
-	Logger         *slog.Logger
+	Regions         []string
+	Nodes           int // in each region; existing data keeps its number
+	Shards          int // existing data keeps its number
+	Port            int // the client port of the first node; 0 selects free ports
+	Delays          *wan.Table
+	Data            string            // the directory for the data; "" for a temporary one
+	Standby         map[string]string // by region
+	Database        string            // URL; "" for none
+	Keep            time.Duration     // as log.keep
+	ObjectivesFile  string            // "" for the built-in objectives
+	MeasureInterval time.Duration     // how often measurements are written; 0 for once a minute
+	Logger          *slog.Logger
 
-	// For tests: the clocks of some regions, and how often measurements are written.
-	Clocks          map[string]func() time.Time
-	MeasureInterval time.Duration
+	Clocks map[string]func() time.Time // for tests: the clocks of some regions
 }
 
 // Info describes a deployment. It is the content of the ready file.
@@ -110,6 +110,11 @@ func (d *Deployment) Link(region int) (user, link string, err error) {
 	r, user := d.Regions[region], users[region]
 	token, err := auth.Issue(auth.Key{Secret: d.secret}, user, r.Name, time.Now().Add(30*24*time.Hour))
 	return user, fmt.Sprintf("%s/#token=%s&view=network", r.Nodes[0].URL, token), err
+}
+
+// ReportLink returns a link to the live SLO report of the last few minutes.
+func (i *Info) ReportLink() string {
+	return i.Regions[0].Nodes[0].Admin + admin.ReportPath + "?since=15m"
 }
 
 // WriteFile writes the information as JSON, atomically.
