@@ -63,7 +63,8 @@ func (h *heart) next(last *logpb.Heartbeat, origin string, now time.Time) *logpb
 	}
 	// The region failed at some time before the next heartbeat was due.
 	i := slo.Incident{
-		Start: now.Add(heartbeatInterval/2 - gap), End: now, Region: cfg.Region, Kind: slo.KindOutage, Observer: cfg.Node,
+		Start: now.Add(heartbeatInterval/2 - gap), End: now,
+		Region: cfg.Region, Kind: slo.KindOutage, Observer: cfg.Node,
 	}
 	if last.GetOrigin() != origin {
 		i.Kind = slo.KindRecovery // the region may have run long after the backup that it was recovered from

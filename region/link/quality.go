@@ -49,12 +49,19 @@ func (q *quality) add(answeredAt time.Time, roundTrip time.Duration) {
 	if q.isStalled = isStall; isStall {
 		q.lastStall = answeredAt
 	}
+	if answeredAt.Sub(q.answeredAt) >= downAfter || q.isSlow() {
+		q.stalls, q.lastStall = 0, time.Time{} // that is an incident of its own
+	}
 	if !isClearlyFaster(q.usual, roundTrip) {
 		q.slowProbes = 0
 	} else if q.slowProbes++; q.slowProbes == 1 {
 		q.slowSince = q.answeredAt
 	}
 	q.answeredAt, q.usual = answeredAt, min(roundTrip, q.usual+(roundTrip-q.usual)/usualDrift)
+}
+
+func (q *quality) isSlow() bool {
+	return q.slowProbes > 1 && q.answeredAt.Sub(q.slowSince) >= slowAfter
 }
 
 // judge returns the kind of the link's incident and its start, or "". A link that has never answered has none.
@@ -64,7 +71,7 @@ func (q *quality) judge(now time.Time) (kind string, since time.Time) {
 		return "", time.Time{}
 	case now.Sub(q.answeredAt) >= downAfter:
 		return slo.KindLinkDown, q.answeredAt
-	case q.slowProbes > 1 && q.answeredAt.Sub(q.slowSince) >= slowAfter:
+	case q.isSlow():
 		return slo.KindLinkSlow, q.slowSince
 	case q.stalls >= minStalls && now.Sub(q.lastStall) <= stallMemory:
 		return slo.KindLinkFlapping, q.firstStall

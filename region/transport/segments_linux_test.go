@@ -17,7 +17,8 @@ func TestSegmentsAreCountedOnceUntilTheConnectionCloses(t *testing.T) {
 	server, err := l.Accept()
 	require.NoError(t, err)
 	defer server.Close()
-	for _, ends := range [][2]io.ReadWriter{{client, server}, {server, client}} { // the response acknowledges the request
+	// The response acknowledges the request.
+	for _, ends := range [][2]io.ReadWriter{{client, server}, {server, client}} {
 		_, err = ends[0].Write([]byte{1})
 		require.NoError(t, err)
 		_, err = ends[1].Read(make([]byte, 1))

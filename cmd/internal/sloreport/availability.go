@@ -78,7 +78,8 @@ func unreachable(period slo.Incident, witnesses []string, records []slo.Incident
 				continue
 			}
 			for _, part := range parts {
-				if part.Start, part.End = later(part.Start, i.Start), earlier(part.End, i.End); part.Start.Before(part.End) {
+				part.Start, part.End = later(part.Start, i.Start), earlier(part.End, i.End)
+				if part.Start.Before(part.End) {
 					seen = append(seen, part)
 				}
 			}

@@ -86,12 +86,16 @@ func upgradeReleased(i slo.Incident) slo.Incident {
 	return i
 }
 
-// join merges the records of the same condition that overlap or nearly do. If byObserver is set, it keeps apart what
-// different nodes have recorded about a node.
+// join merges the records of the same condition that overlap or nearly do. If byObserver is set, it keeps apart the
+// records that may only be one node's view, because each may have a different explanation.
 func join(records []slo.Incident, byObserver bool) (joined []slo.Incident) {
+	isView := func(i slo.Incident) bool {
+		return byObserver && (i.Kind == slo.KindNodeDown || i.Kind == slo.KindNoLeader)
+	}
 	compare := func(a, b slo.Incident) int {
-		order := cmp.Or(strings.Compare(a.Region, b.Region), strings.Compare(a.Kind, b.Kind), strings.Compare(a.Text, b.Text))
-		if order == 0 && byObserver && a.Kind == slo.KindNodeDown {
+		order := cmp.Or(strings.Compare(a.Region, b.Region), strings.Compare(a.Kind, b.Kind),
+			strings.Compare(a.Text, b.Text))
+		if order == 0 && isView(a) {
 			return strings.Compare(a.Observer, b.Observer)
 		}
 		return order
@@ -99,8 +103,8 @@ func join(records []slo.Incident, byObserver bool) (joined []slo.Incident) {
 	slices.SortFunc(records, func(a, b slo.Incident) int { return cmp.Or(compare(a, b), a.Start.Compare(b.Start)) })
 	for _, i := range records {
 		slack := noticeSlack
-		if i.Kind == slo.KindOutage {
-			slack = 0 // the time between two outages is uptime
+		if isView(i) || i.Kind == slo.KindOutage { // the time between two outages is uptime
+			slack = 0
 		}
 		if n := len(joined) - 1; n >= 0 && compare(joined[n], i) == 0 && i.Start.Sub(joined[n].End) <= slack {
 			joined[n].End = later(joined[n].End, i.End)
@@ -119,7 +123,8 @@ func nameLostMajorities(records []slo.Incident) {
 		}
 		middle := outage.Start.Add(outage.End.Sub(outage.Start) / 2)
 		if slices.ContainsFunc(records, func(i slo.Incident) bool {
-			return i.Kind == slo.KindNodeDown && i.Region == outage.Region && i.Start.Before(middle) && i.End.After(middle)
+			return i.Kind == slo.KindNodeDown && i.Region == outage.Region &&
+				i.Start.Before(middle) && i.End.After(middle)
 		}) {
 			records[n].Text = "region " + outage.Region + " without a majority"
 		}
@@ -131,7 +136,7 @@ func removeSymptoms(records []slo.Incident) []slo.Incident {
 	var faults []slo.Incident
 	for _, i := range records {
 		switch i.Kind {
-		case slo.KindOutage, slo.KindNodeDown, slo.KindNodeHung, slo.KindNodeCutOff, slo.KindPacketLoss:
+		case slo.KindOutage, slo.KindNodeDown, slo.KindNodeHung, slo.KindNodeCutOff, slo.KindDisk, slo.KindPacketLoss:
 			faults = append(faults, i)
 		}
 	}
@@ -144,7 +149,7 @@ func removeSymptoms(records []slo.Incident) []slo.Incident {
 
 // isExplained reports whether a record only shows one of the faults from another side.
 func isExplained(i slo.Incident, faults []slo.Incident) bool {
-	if i.Kind == slo.KindElection || i.Kind == slo.KindNoLeader || i.Kind == slo.KindOutage {
+	if i.Kind == slo.KindElection || i.Kind == slo.KindOutage {
 		return false
 	}
 	return slices.ContainsFunc(faults, func(fault slo.Incident) bool {
@@ -163,6 +168,8 @@ func explains(fault, i slo.Incident) bool {
 	case slo.KindNodeDown:
 		isAlive := fault.Kind == slo.KindNodeHung || fault.Kind == slo.KindNodeCutOff
 		return isHere && isAlive && (fault.Node == i.Node || fault.Node == i.Observer)
+	case slo.KindNoLeader: // a node that fails loses sight of a leader that the others have
+		return isHere && fault.Kind != slo.KindNodeDown && fault.Node != "" && fault.Node == i.Observer
 	case slo.KindPacketLoss:
 		return isHere && (fault.Kind == slo.KindOutage || fault.Kind == slo.KindNodeCutOff)
 	case slo.KindLinkDown, slo.KindLinkSlow, slo.KindLinkFlapping:

@@ -19,7 +19,8 @@ func second(n int) time.Time { return morning.Add(time.Duration(n-70) * time.Sec
 // An end of 70 means that the incident still lasts.
 func observed(observer, kind, subject string, start, end int) slo.Incident {
 	i := slo.Incident{
-		Start: second(start), End: second(end), Region: observer[:1], Kind: kind, Observer: observer, IsOngoing: end == 70,
+		Start: second(start), End: second(end), Region: observer[:1], Kind: kind,
+		Observer: observer, IsOngoing: end == 70,
 	}
 	if i.Node = subject; len(subject) == 1 {
 		i.Node, i.Peer = "", subject
@@ -80,6 +81,19 @@ func TestRecordsOfAFaultBecomeOneIncident(t *testing.T) {
 		},
 		want: []string{"node a1 unresponsive 10-20"},
 	}, {
+		name: "two faults of a node in a row",
+		records: []slo.Incident{
+			observed("a2", down, "a1", 10, 22), observed("a1", slo.KindNodeHung, "a1", 10, 20),
+			observed("a2", down, "a1", 25, 37), observed("a1", cutOff, "a1", 25, 36),
+		},
+		want: []string{"node a1 cut off from its region 25-36", "node a1 unresponsive 10-20"},
+	}, {
+		name: "a failing disk",
+		records: []slo.Incident{
+			observed("a1", slo.KindDisk, "a1", 10, 22), observed("a1", slo.KindNoLeader, "", 11, 21),
+		},
+		want: []string{"disk of node a1 failing 10-22"},
+	}, {
 		name: "a node that is cut off",
 		records: []slo.Incident{
 			observed("a2", down, "a1", 10, 22), observed("a1", down, "a2", 10, 20), observed("a1", down, "a3", 10, 23),
@@ -101,7 +115,8 @@ func TestRecordsOfAFaultBecomeOneIncident(t *testing.T) {
 	}, {
 		name: "a region that was down",
 		records: []slo.Incident{
-			observed("a1", slo.KindOutage, "", 10, 50), observed("b1", link, "a", 9, 53), observed("c1", link, "a", 10, 52),
+			observed("a1", slo.KindOutage, "", 10, 50),
+			observed("b1", link, "a", 9, 53), observed("c1", link, "a", 10, 52),
 		},
 		want:        []string{"region a down 10-50"},
 		downSeconds: 40,
@@ -124,7 +139,8 @@ func TestRecordsOfAFaultBecomeOneIncident(t *testing.T) {
 	}, {
 		name: "a recovery from an older backup",
 		records: []slo.Incident{
-			observed("a1", slo.KindRecovery, "", 1, 60), observed("b1", link, "a", 40, 62), observed("c1", link, "a", 40, 61),
+			observed("a1", slo.KindRecovery, "", 1, 60),
+			observed("b1", link, "a", 40, 62), observed("c1", link, "a", 40, 61),
 		},
 		want:        []string{"region a down 40-60", "commit log of a recovered 1-60"},
 		downSeconds: 20,
