@@ -13,10 +13,10 @@ import (
 // has succeeded.
 func (rec *Recorder) AddProbe(start time.Time, to, what string, elapsed time.Duration) {
 	if elapsed == 0 {
-		rec.requests.AddFailure(start, rec.cfg.Region, to, what)
+		rec.requests.AddFailure(start, to, rec.cfg.Region, what)
 		return
 	}
-	rec.requests.Add(start, rec.cfg.Region, to, 0, slo.Timing{What: what, Time: elapsed})
+	rec.requests.Add(start, to, rec.cfg.Region, 0, slo.Timing{What: what, Time: elapsed})
 }
 
 // LatestProbes returns, by target, the kind of the latest probes that this region has stored within a time. If their
@@ -27,7 +27,7 @@ func (rec *Recorder) LatestProbes(ctx context.Context, within time.Duration) (ma
 	err := rec.readFromLeader(ctx, 0, from, math.MaxInt64, func(part *logpb.Measurements) error {
 		for _, m := range part.GetMinutes() { // in order
 			for _, c := range m.GetCells() {
-				to := c.GetTo()
+				to := c.GetFrom()
 				if slo.IsProbe(c.GetWhat()) && (m.GetMinute() > minutes[to] || slo.SkipReason(kinds[to]) != "") {
 					kinds[to], minutes[to] = c.GetWhat(), m.GetMinute()
 				}

@@ -23,7 +23,8 @@ const (
 // Accuracy is the maximum relative error of a quantile.
 const Accuracy = 0.01
 
-// Aggregate summarizes the measurements of one kind that began in one minute.
+// Aggregate summarizes the measurements of one kind that began in one minute. To is always the region that has measured
+// them: its database has one row for each minute, kind and From.
 type Aggregate struct {
 	Minute   time.Time          // start of the minute, in UTC
 	What     string             // the kind of measurement, such as Delivery

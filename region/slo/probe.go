@@ -2,7 +2,7 @@ package slo
 
 import "strings"
 
-// The kinds of measurements that one region (From) makes of another (To) from outside. Their names are stored. Each
+// The kinds of measurements that one region (To) makes of the answers of another (From). Their names are stored. Each
 // probe counts under one of them; all but Probe have only Bad.
 const (
 	Probe        = "probe"         // from connecting until the message has come back

@@ -54,7 +54,7 @@ func TestRegionsProbeEachOtherAndSayWhyNot(t *testing.T) {
 	waitFor := func(what string, matches func(slo.Aggregate) bool) {
 		require.Eventually(t, func() bool {
 			for _, a := range stored(prober) {
-				if a.To == "target" && a.What == slo.Probe && matches(a) {
+				if a.From == "target" && a.What == slo.Probe && matches(a) {
 					return true
 				}
 			}
@@ -63,6 +63,9 @@ func TestRegionsProbeEachOtherAndSayWhyNot(t *testing.T) {
 	}
 
 	waitFor("a successful probe", func(a slo.Aggregate) bool { return a.Times.GetCount() > 1 })
+	for _, a := range stored(prober) {
+		require.Equal(t, "prober", a.To, "the database has no column that tells others apart")
+	}
 	for _, a := range stored(target) {
 		require.NotContains(t, []string{slo.Connect, slo.Send, slo.Delivery}, a.What, "probes are not traffic")
 	}

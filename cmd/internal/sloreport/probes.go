@@ -52,7 +52,7 @@ type probeMinute struct {
 
 // add adds an aggregate for which slo.IsProbe is true.
 func (p probeCounts) add(c slo.Aggregate) error {
-	pair := Pair{c.From, c.To}
+	pair := Pair{c.To, c.From} // the aggregate has the direction of the answers
 	if p[pair] == nil {
 		p[pair] = &pathCount{successes: newTotal(), minutes: make(map[int64]probeMinute)}
 	}

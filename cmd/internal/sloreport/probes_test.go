@@ -52,10 +52,10 @@ func TestProbesBlameOnlyARegionThatNobodyReaches(t *testing.T) {
 			start, recorded := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC), slo.NewAggregator()
 			for _, p := range c.recorded {
 				for range p.good {
-					recorded.Add(start, p.from, p.to, 0, slo.Timing{What: p.what, Time: time.Second})
+					recorded.Add(start, p.to, p.from, 0, slo.Timing{What: p.what, Time: time.Second})
 				}
 				for range p.bad {
-					recorded.AddFailure(start, p.from, p.to, p.what)
+					recorded.AddFailure(start, p.to, p.from, p.what)
 				}
 			}
 			objectives, err := config.LoadObjectives("")

@@ -86,7 +86,7 @@ func (s simulation) minute(region string, at time.Time, minutes float64) *logpb.
 			link = cmp.Or(way.Seconds(), .05)
 			cell(slo.Link, from, region, link, load)
 			cell(slo.Write, from, region, .002, load)
-			cell(slo.Probe, region, from, 6*link, 6*minutes)
+			cell(slo.Probe, from, region, 6*link, 6*minutes)
 			for _, p := range []Pair{{from, region}, {region, from}} {
 				m.Traffic = append(m.Traffic, &logpb.Traffic{
 					From: p.From, To: p.To, Bytes: uint64(load * float64(100*(p.From[0]%7+p.To[0]%5+20))),
@@ -105,7 +105,7 @@ func (s simulation) minute(region string, at time.Time, minutes float64) *logpb.
 				cell(slo.Wait, region, region, f.End.Sub(at).Seconds(), 200*share)
 				cell(slo.ReportedWait(region+"-1"), region, region, f.End.Sub(at).Seconds(), 200*share)
 			case f.Kind == slo.KindOutage && f.Region == from:
-				cell(slo.Probe, region, from, 0, 0).Bad = uint64(6 * share)
+				cell(slo.Probe, from, region, 0, 0).Bad = uint64(6 * share)
 			case f.Peer == from && f.Region == region:
 				delay := .15 + .05*s.random.Float64()
 				if f.Kind == slo.KindLinkDown {
