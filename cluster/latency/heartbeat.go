@@ -32,8 +32,7 @@ func (h *heart) run(ctx context.Context) {
 	rec := h.recorder
 	for {
 		if last, origin, ok := rec.readHeartbeat(); ok {
-			m := h.next(last, origin, rec.cfg.MajorityTime())
-			if err := appendMeasurements(ctx, rec.region.Shards()[0], m); err != nil && ctx.Err() == nil {
+			if err := h.write(ctx, h.next(last, origin, rec.cfg.MajorityTime())); err != nil && ctx.Err() == nil {
 				rec.cfg.Logger.Debug("cannot write the region's heartbeat", "err", err)
 			}
 		}
@@ -43,6 +42,20 @@ func (h *heart) run(ctx context.Context) {
 			return
 		}
 	}
+}
+
+// write commits a heartbeat as the leader. A request that may be forwarded would have an ID, whose outcome the state
+// would have to look up and store. A refused heartbeat needs no handling, because the next one follows the stored one.
+func (h *heart) write(ctx context.Context, m *logpb.Measurements) error {
+	local := commitlog.Find(h.recorder.cluster.LocalShards(), 0)
+	if local == nil {
+		return &commitlog.NotLeader{}
+	}
+	leader, err := local.Leader()
+	if err == nil {
+		_, err = leader.AppendSync(ctx, &logpb.Command{Measurements: m})
+	}
+	return err
 }
 
 // next returns the heartbeat that follows last, which is nil before the first one. A gap between them is an incident
