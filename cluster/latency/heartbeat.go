@@ -83,7 +83,11 @@ func (h *heart) next(last *logpb.Heartbeat, origin string, now time.Time) *logpb
 		i.Kind = slo.KindRecovery // the region may have run long after the backup that it was recovered from
 	}
 	i.Text = i.Describe()
-	m.Incidents = append(m.Incidents, slo.PackIncident(i))
+	// Incidents expire by their start, so a long one is stored day by day.
+	for began := i.Start; i.End.After(began) && now.Sub(i.End) < slo.Retention; i.End = i.Start {
+		i.Start = i.End.Add(-min(i.End.Sub(began), 24*time.Hour))
+		m.Incidents = append(m.Incidents, slo.PackIncident(i))
+	}
 	return m
 }
 
@@ -113,13 +117,19 @@ func (rec *Recorder) sendHeartbeat(handle func(*logpb.Measurements) error) error
 	if !ok || last == nil {
 		return nil
 	}
-	m := &logpb.Measurements{Heartbeat: last}
-	if at := time.UnixMilli(last.GetAt()); rec.cfg.MajorityTime().Sub(at) >= outageGap {
-		i := slo.Incident{
-			Start: at.Add(heartbeatInterval / 2), Region: rec.cfg.Region, Kind: slo.KindOutage, Observer: rec.cfg.Node,
-		}
-		i.Text = i.Describe()
-		m.Incidents = append(m.Incidents, slo.PackIncident(i))
+	return handle(&logpb.Measurements{Heartbeat: last, Incidents: rec.presentOutage(last, rec.cfg.MajorityTime())})
+}
+
+// presentOutage returns an outage without an end if the heartbeat after last is overdue. It begins no earlier than this
+// node started: after a crash, its replica lacks the latest heartbeats until a majority is back.
+func (rec *Recorder) presentOutage(last *logpb.Heartbeat, now time.Time) []*logpb.Incident {
+	gap := min(now.Sub(time.UnixMilli(last.GetAt())), time.Since(rec.createdAt))
+	if gap < outageGap {
+		return nil
 	}
-	return handle(m)
+	i := slo.Incident{
+		Start: now.Add(heartbeatInterval/2 - gap), Region: rec.cfg.Region, Kind: slo.KindOutage, Observer: rec.cfg.Node,
+	}
+	i.Text = i.Describe()
+	return []*logpb.Incident{slo.PackIncident(i)}
 }

@@ -31,6 +31,29 @@ func TestGapBetweenHeartbeatsIsAnOutage(t *testing.T) {
 	require.Equal(t, slo.KindRecovery, after(&heart{recorder: rec}, "us-east.2", time.Hour)[0].GetKind())
 }
 
+func TestLongOutageExpiresDayByDay(t *testing.T) {
+	const day = 24 * time.Hour
+	now := time.Unix(1_800_000_000, 0)
+	parts := (&heart{recorder: newTally(t)}).next(&logpb.Heartbeat{At: 1}, "", now).GetIncidents()
+	require.Len(t, parts, int(slo.Retention/day))
+	for _, i := range parts {
+		require.Equal(t, now.UnixMilli(), i.GetEnd())
+		now = now.Add(-day)
+		require.Equal(t, now.UnixMilli(), i.GetStart())
+	}
+}
+
+func TestStaleReplicaReportsOnlyTheOutageThatItHasSeen(t *testing.T) {
+	rec, now := newTally(t), time.Unix(1_800_000_000, 0)
+	rec.createdAt = time.Now().Add(-time.Hour)
+	since := func(ago time.Duration) []*logpb.Incident {
+		return rec.presentOutage(&logpb.Heartbeat{At: now.Add(-ago).UnixMilli()}, now)
+	}
+	require.Empty(t, since(heartbeatInterval))
+	require.Equal(t, now.Add(-40*time.Second).UnixMilli(), since(41 * time.Second)[0].GetStart())
+	require.WithinDuration(t, now.Add(-time.Hour), time.UnixMilli(since(48 * time.Hour)[0].GetStart()), time.Minute)
+}
+
 type fixedHealth struct {
 	silent        [2]bool // us-east-2 and us-east-3
 	clock, disk   error

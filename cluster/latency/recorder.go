@@ -81,6 +81,8 @@ type Recorder struct {
 	started  chan struct{}
 	running  sync.WaitGroup
 
+	createdAt time.Time // a monotonic reading
+
 	// Set by Start.
 	ctx           context.Context //nolint:containedctx // ends with Close, after the last report
 	cancel        context.CancelFunc
@@ -107,7 +109,7 @@ func New(server *grpc.Server, cfg Config) *Recorder {
 	}
 	cfg.WriteInterval = cmp.Or(cfg.WriteInterval, time.Minute)
 	rec := &Recorder{cfg: cfg, requests: slo.NewAggregator(), metrics: newMetrics(cfg), started: make(chan struct{})}
-	rec.requests.SlowAbove = cfg.slowAbove
+	rec.requests.SlowAbove, rec.createdAt = cfg.slowAbove, time.Now()
 	latencypb.RegisterTallyServer(server, rec)
 	return rec
 }
