@@ -15,6 +15,8 @@ const (
 	maxExemplars = 3
 	// maxExemplarNodes bounds the nodes of an exemplar that have delivered its event, and those that have not.
 	maxExemplarNodes = 3
+	// maxExemplarKeys bounds the exemplars of one write. A link that was down for days delivers thousands of minutes.
+	maxExemplarKeys = 256
 )
 
 // deliveryPath is what a row needs to become an exemplar. It takes no allocation, because few rows do.
@@ -54,6 +56,9 @@ type exemplars map[exemplarKey][]*logpb.Exemplar
 func (c *collector) keepExemplarLocked(r *row, elapsed time.Duration, isReported bool) {
 	key, total := exemplarKey{r.acceptedAt / time.Minute.Microseconds(), r.origin}, unsigned(elapsed.Microseconds())
 	kept := c.exemplars[key]
+	if kept == nil && len(c.exemplars) == maxExemplarKeys {
+		return
+	}
 	if len(kept) == maxExemplars && total <= kept[maxExemplars-1].GetTotal() {
 		return
 	}

@@ -1,6 +1,7 @@
 package latency
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -74,4 +75,15 @@ func TestExemplarNamesTheNodeThatHasNotDelivered(t *testing.T) {
 	require.Equal(t, []string{"b"}, x.GetWaitingNodes())
 	require.Len(t, x.GetNodes(), 1)
 	require.GreaterOrEqual(t, x.GetTotal(), uint64(time.Hour.Microseconds()))
+}
+
+func TestExemplarsOfABacklogAreBounded(t *testing.T) {
+	d := newTestCollector(t, "a")
+	var times []int64
+	for range 2 * maxExemplarKeys {
+		times = append(times, d.say()+50_000)
+		d.now = d.now.Add(time.Minute)
+	}
+	d.tell("a", 100, times...)
+	require.Len(t, slices.Concat(d.takeExemplars()...), maxExemplarKeys)
 }
