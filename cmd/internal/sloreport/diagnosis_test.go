@@ -177,6 +177,7 @@ func TestOutageSpendsBudgetWithAFileWithoutAvailability(t *testing.T) {
 	require.Equal(t, Spent, got.State)
 	require.Equal(t, []uint64{70, 40}, []uint64{got.Events, got.Bad})
 	require.InDelta(t, 30./70, *r.Availability[0].Share, 1e-9)
+	require.Regexp(t, `^Availability of a: down for 40.s, or 57.*% of the time`, r.Notes()[0].Text)
 }
 
 func TestRegionWithoutHeartbeatsHasNoAvailability(t *testing.T) {

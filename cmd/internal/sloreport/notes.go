@@ -137,6 +137,10 @@ func (r *Report) worstOf(o Result) string {
 
 // missedText describes by how much an objective was missed.
 func (o Result) missedText() string {
+	if o.Measure == config.Availability {
+		return fmt.Sprintf("%s: down for %s, or %s of the time; the objective allows %s.", o.placeText(),
+			formatSeconds(float64(o.Bad)), formatPercent(float64(o.Bad)/float64(o.Events)), formatPercent(1-o.Target))
+	}
 	return fmt.Sprintf("%s: %s of %s %s; the objective allows %s.",
 		o.placeText(), formatPercent(float64(o.Bad)/float64(o.Events)), formatNumber(o.Events),
 		o.failureText(), formatPercent(1-o.Target))
@@ -170,6 +174,8 @@ func (o Result) placeText() string {
 		return "Sends in " + o.From
 	case config.Connecting:
 		return "Connections in " + o.From
+	case config.Availability:
+		return "Availability of " + o.From
 	}
 	return "Reconnects in " + o.From
 }
