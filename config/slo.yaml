@@ -161,7 +161,7 @@ spec:
   objectives: [ { target: 0.999 } ]
 
 ---
-# The fraction of seconds in which the region can commit messages, whether or not anyone sends one.
+# The fraction of seconds in which the region can commit messages and answers probes, with or without traffic.
 apiVersion: openslo/v1
 kind: SLO
 metadata:

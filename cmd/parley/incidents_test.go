@@ -39,8 +39,8 @@ type incident struct {
 	cause   func() (end func()) // end repairs the fault
 }
 
-// consequences of any incident are slow or failed requests.
-var consequences = []string{"ParleyBudgetBurnsFast", "ParleyBudgetBurnsSlowly"}
+// consequences of any incident are slow or failed requests. In shortened time, one failed probe raises its alert.
+var consequences = []string{"ParleyBudgetBurnsFast", "ParleyBudgetBurnsSlowly", "ParleyProbesFailing"}
 
 // Each incident fires an alert that links to a section of the manual, and none that links elsewhere.
 func TestIncidents(t *testing.T) {

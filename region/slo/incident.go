@@ -9,8 +9,9 @@ import (
 
 // The kinds of incidents. They are stored, and appear in JSON reports, so they cannot be reworded.
 const (
-	KindOutage       = "outage"   // the region could not commit
-	KindRecovery     = "recovery" // spans the time that a recovered commit log has no record of
+	KindOutage       = "outage"      // the region could not commit
+	KindRecovery     = "recovery"    // spans the time that a recovered commit log has no record of
+	KindUnreachable  = "unreachable" // probes of the region failed; reports derive it, so it is never stored
 	KindNodeDown     = "node down"
 	KindNodeHung     = "node hung"
 	KindNodeCutOff   = "node cut off"
@@ -27,7 +28,7 @@ const (
 	KindElection     = "election"
 )
 
-// Uptime is the kind of measurement whose events are the seconds of a region's record. Those of an outage are bad.
+// Uptime is the kind of measurement whose events are the seconds of a region's record. Those of downtime are bad.
 // Reports derive it from heartbeats and incidents, so it is never stored.
 const Uptime = "uptime"
 
@@ -49,6 +50,8 @@ func (i Incident) Describe() string {
 	switch i.Kind {
 	case KindOutage:
 		return "region " + i.Region + " down"
+	case KindUnreachable:
+		return "client URL of " + i.Region + " unreachable"
 	case KindRecovery:
 		return "commit log of " + i.Region + " recovered"
 	case KindNodeDown:

@@ -10,9 +10,9 @@ import (
 	"github.com/parley-chat/parley/region/slo"
 )
 
-// A region is available while it can commit. Its own record decides that: a gap between its heartbeats is an outage.
-// Where that record is absent, the other regions' links stand in for it. Probes are reported apart, so that no second
-// counts twice.
+// A region is available while it can commit and clients can reach it. Its own record decides the first: a gap between
+// its heartbeats is an outage. Where that record is absent, the other regions' links stand in for it. Their probes
+// decide the second.
 
 // AddHeartbeat states that a region has written heartbeats since a time. Earlier time is neither uptime nor an outage.
 func (b *Builder) AddHeartbeat(region string, since time.Time) {
@@ -100,7 +100,7 @@ func (b *Builder) countAvailability(regions []string, incidents []Incident) []Re
 	for _, region := range regions {
 		a := RegionAvailability{Region: region}
 		outages := slices.DeleteFunc(slices.Clone(incidents), func(i Incident) bool {
-			return i.Kind != slo.KindOutage || i.Region != region
+			return !i.isDowntime() || i.Region != region
 		})
 		if since, ok := b.coveredSince(region, outages); ok {
 			a.Seconds, a.DownSeconds = b.countSeconds(region, later(since, b.cfg.From), outages)
@@ -120,10 +120,13 @@ func (b *Builder) coveredSince(region string, outages []Incident) (since time.Ti
 	if b.isMissing(region) && len(outages) == 0 {
 		return since, false
 	}
-	if !ok && len(outages) > 0 { // it is assumed to be as old as the regions that miss it
+	if !ok && len(outages) > 0 { // it is assumed to be as old as the regions that miss it, or as its probes
 		since, ok = outages[len(outages)-1].Start, true
 		for _, witness := range b.witnesses(region) {
 			since = earlier(since, b.recordedSince[witness])
+		}
+		if n := slices.IndexFunc(b.probes.minutes(region), func(m probeMinute) bool { return m.probes > 0 }); n >= 0 {
+			since = earlier(since, b.startOf(n))
 		}
 	}
 	return later(since, b.cfg.To.Add(-slo.Retention)), ok // older outages have expired

@@ -107,7 +107,7 @@ func (b *Builder) Add(aggregates []slo.Aggregate) error {
 func (b *Builder) add(c slo.Aggregate, others []slo.Aggregate) error {
 	if slo.IsProbe(c.What) {
 		b.regions[c.From], b.regions[c.To] = true, true
-		return b.probes.add(c)
+		return b.probes.add(c, b.minuteKeyOf(c).minute)
 	}
 	at := key{c.What, Pair{c.From, c.To}}
 	t := b.totals[at]

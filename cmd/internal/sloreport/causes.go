@@ -134,7 +134,7 @@ func (l *ledger) addDowntime(r *Report, faults []*fault) {
 		var outages []*fault
 		var sum time.Duration
 		for _, f := range faults {
-			if d := f.overlap(from, r.To); f.Kind == slo.KindOutage && f.Region == o.From && d > 0 {
+			if d := f.overlap(from, r.To); f.isDowntime() && f.Region == o.From && d > 0 {
 				outages, sum = append(outages, f), sum+d
 			}
 		}

@@ -34,7 +34,7 @@ func (b *Builder) diagnose() []Incident {
 		records[n] = upgradeReleased(i)
 	}
 	records = join(records, true)
-	records = b.confirmOutages(records)
+	records = b.addUnreachable(b.confirmOutages(records))
 	nameLostMajorities(records)
 	records = pairCutOffNodes(removeSymptoms(records))
 

@@ -53,6 +53,9 @@ func (f *fault) leadsTo(other *fault) bool {
 		return false
 	}
 	switch {
+	case other.Kind == slo.KindUnreachable: // it spends budget itself unless it begins and ends with another fault
+		return f.hasRegion(other.Region) && !f.isDowntime() && f.Kind != slo.KindElection &&
+			other.Start.Sub(f.Start) <= 2*reactionTime && other.end.Sub(f.end) <= 2*reactionTime
 	case f.isLink():
 		return other.isLink() && f.hasRegion(other.Region) && f.hasRegion(other.Peer)
 	case other.Kind == slo.KindDetour:
@@ -109,7 +112,7 @@ func (f *fault) reach(a account) int {
 	case slo.Write, slo.HandOver:
 		isInStage = !f.isLink() && f.Region == a.To
 	}
-	if isInStage && f.Affects(a.Pair) {
+	if isInStage && f.Affects(a.Pair) && f.Kind != slo.KindUnreachable { // that delays no accepted message
 		return direct
 	}
 	return unrelated

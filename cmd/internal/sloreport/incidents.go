@@ -22,11 +22,14 @@ func (i Incident) Affects(p Pair) bool {
 	return p == Pair{From: i.Peer, To: i.Region} || i.Kind == slo.KindDetour && p == Pair{From: i.Region, To: i.Peer}
 }
 
+// isDowntime reports whether the incident spends its region's availability budget.
+func (i Incident) isDowntime() bool { return i.Kind == slo.KindOutage || i.Kind == slo.KindUnreachable }
+
 // kindsByRank has the kinds of incidents, each before those that it can cause.
 var kindsByRank = []string{
 	slo.KindOutage, slo.KindDisk, slo.KindClock, slo.KindNodeHung, slo.KindNodeCutOff, slo.KindDrain, slo.KindNodeDown,
 	slo.KindPacketLoss, slo.KindLinkFlapping, slo.KindLinkSlow, slo.KindLinkDown, slo.KindDetour, slo.KindNoLeader,
-	slo.KindElection, slo.KindRecovery, slo.KindDatabase,
+	slo.KindElection, slo.KindRecovery, slo.KindUnreachable, slo.KindDatabase,
 }
 
 // Rank orders incidents that overlap: the one with the lowest rank is the most likely root cause.

@@ -2,8 +2,6 @@ package sloreport
 
 import (
 	"cmp"
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/parley-chat/parley/region/slo"
@@ -38,76 +36,96 @@ type probeCounts map[Pair]*pathCount
 
 type pathCount struct {
 	successes     *total
-	minutes       map[int64]probeMinute // by Unix time
+	minutes       []probeMinute // since Config.From
 	skipped       uint64
 	skipReason    string
 	lastSkippedAt time.Time
 }
 
-// probeMinute counts the probes of a region in one minute.
+// probeMinute counts the probes of a region in one minute. It is small because each pair of regions has 43,200 a month.
 type probeMinute struct {
-	start                   time.Time
-	probes, failed, standby uint64
+	probes, failed, standby uint16
+	firstFailure            uint16 // a second of the minute
 }
 
-// add adds an aggregate for which slo.IsProbe is true.
-func (p probeCounts) add(c slo.Aggregate) error {
+// small converts a number of probes or seconds in a minute, which is at most 60.
+func small[T int | uint64](n T) uint16 { return uint16(min(n, 1000)) } //nolint:gosec // bounded
+
+// add adds an aggregate for which slo.IsProbe is true. minute counts from Config.From.
+func (p probeCounts) add(c slo.Aggregate, minute int) error {
 	pair := Pair{c.To, c.From} // the aggregate has the direction of the answers
 	if p[pair] == nil {
-		p[pair] = &pathCount{successes: newTotal(), minutes: make(map[int64]probeMinute)}
+		p[pair] = &pathCount{successes: newTotal()}
 	}
 	path := p[pair]
-	m := path.minutes[c.Minute.Unix()]
-	switch c.What {
-	case slo.Probe:
-		m.failed += c.Bad
-	case slo.ProbeStandby:
-		m.standby += c.Bad
-	default:
+	if c.What != slo.Probe && c.What != slo.ProbeStandby {
 		if path.skipped += c.Bad; !c.Minute.Before(path.lastSkippedAt) {
 			path.skipReason, path.lastSkippedAt = slo.SkipReason(c.What), c.Minute
 		}
 		return nil
 	}
-	m.start, m.probes = c.Minute, m.probes+events(c)
-	path.minutes[c.Minute.Unix()] = m
+	for len(path.minutes) <= minute {
+		path.minutes = append(path.minutes, probeMinute{})
+	}
+	m := &path.minutes[minute]
+	m.probes += small(events(c))
+	if c.What == slo.ProbeStandby {
+		m.standby += small(c.Bad)
+		return nil
+	}
+	if c.Bad > 0 && m.failed == 0 {
+		m.firstFailure = 59
+	}
+	m.failed += small(c.Bad)
+	for _, burst := range c.Bursts {
+		if burst.Longest == 0 {
+			m.firstFailure = min(m.firstFailure, small(burst.First))
+		}
+	}
 	return path.successes.times.MergeWith(c.Times)
 }
 
-// minutes returns the verdict on a region for each minute with probes, in order. All regions probe at the same times,
-// so as many probes were answered as the best-placed region has counted. If two regions fail to reach each other, both
-// are running and the path between them is at fault, so those failures are left out.
+// at returns a minute of a path, which may be nil.
+func (c *pathCount) at(minute int) probeMinute {
+	if c == nil || minute >= len(c.minutes) {
+		return probeMinute{}
+	}
+	return c.minutes[minute]
+}
+
+// minutes returns the verdict on a region for each minute since Config.From. All regions probe at the same times, so as
+// many probes were answered as the best-placed region has counted. If two regions fail to reach each other, both are
+// running and the path between them is at fault, so those failures are left out.
 func (p probeCounts) minutes(region string) []probeMinute {
-	type best struct{ probes, served, answered uint64 }
-	byStart := make(map[int64]best)
+	var all []probeMinute
 	for pair, path := range p {
 		if pair.To != region {
 			continue
 		}
+		all = append(all, make([]probeMinute, max(0, len(path.minutes)-len(all)))...)
 		back := p[Pair{region, pair.From}]
-		for start, m := range path.minutes {
-			served := m.probes - m.failed
-			if back != nil && back.minutes[start].failed+back.minutes[start].standby > 0 {
-				m.probes = served
+		for n, m := range path.minutes {
+			if b := back.at(n); b.failed+b.standby > 0 {
+				m.probes, m.failed, m.firstFailure = m.probes-m.failed, 0, 0
 			}
-			if b := byStart[start]; m.probes > 0 {
-				answered := served - m.standby
-				byStart[start] = best{max(b.probes, m.probes), max(b.served, served), max(b.answered, answered)}
-			}
+			all[n] = all[n].best(m)
 		}
-	}
-	all := make([]probeMinute, 0, len(byStart))
-	for _, start := range slices.Sorted(maps.Keys(byStart)) {
-		b := byStart[start]
-		all = append(all, probeMinute{
-			start:   time.Unix(start, 0).UTC(),
-			probes:  b.probes,
-			failed:  b.probes - b.served,
-			standby: b.served - b.answered,
-		})
 	}
 	return all
 }
+
+// best combines what two regions have counted in the same minute.
+func (m probeMinute) best(other probeMinute) probeMinute {
+	probes, served := max(m.probes, other.probes), max(m.served(), other.served())
+	return probeMinute{
+		probes:       probes,
+		failed:       probes - served,
+		standby:      served - max(m.served()-m.standby, other.served()-other.standby),
+		firstFailure: max(m.firstFailure, other.firstFailure),
+	}
+}
+
+func (m probeMinute) served() uint16 { return m.probes - m.failed }
 
 // report returns the probes of each region. A single region has none.
 func (p probeCounts) report(regions []string) []Probes {
@@ -123,7 +141,9 @@ func (p probeCounts) report(regions []string) []Probes {
 			}
 		}
 		for _, m := range p.minutes(region) {
-			r.Probes, r.Failed, r.Standby = r.Probes+m.probes, r.Failed+m.failed, r.Standby+m.standby
+			r.Probes += uint64(m.probes)
+			r.Failed += uint64(m.failed)
+			r.Standby += uint64(m.standby)
 		}
 		switch {
 		case r.Probes > 0:
@@ -147,7 +167,7 @@ func (c *pathCount) report(from string) ProbePath {
 		P99MS:     c.successes.quantile(.99),
 	}
 	for _, m := range c.minutes {
-		path.Probes, path.Failed = path.Probes+m.probes, path.Failed+m.failed
+		path.Probes, path.Failed = path.Probes+uint64(m.probes), path.Failed+uint64(m.failed)
 	}
 	return path
 }

@@ -41,7 +41,7 @@ type Report struct {
 	Waits []Waits `json:"waits"` // one for each region
 }
 
-// RegionAvailability is the share of time in which a region could commit messages.
+// RegionAvailability is the share of time in which a region could commit messages, and answered probes.
 type RegionAvailability struct {
 	Region      string   `json:"region"`
 	Seconds     uint64   `json:"seconds"` // the part of the period that the region's record covers

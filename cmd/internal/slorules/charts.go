@@ -38,8 +38,10 @@ func sections() []section {
 				line{"{{slo}}: " + pair, selectRegions("parley:slo_burn:1h") + " > 0"}),
 			lineChart("Bad events", "cps", "Late messages, failed requests and seconds of downtime.",
 				line{"{{slo}}: " + pair, selectRegions("parley:slo_bad:rate5m") + " > 0"}),
-			lineChart("Availability (1 hour)", "percentunit", "Fraction of the time in which the region had a ready node.",
-				line{"{{region}}", "avg_over_time(" + selectRegions(upSeries) + "[1h])"}),
+			lineChart("Availability (1 hour)", "percentunit",
+				"Fraction of the time in which the region had a ready node, and of the probes that it answered.",
+				line{"{{region}}", "avg_over_time(" + selectRegions(upSeries) + "[1h])"},
+				line{"{{region}}: probes", "1 - avg_over_time(" + selectRegions(failedProbesSeries) + "[1h])"}),
 		}},
 		{"Messages", []chart{
 			lineChart("Delivery latency (p99)", "s",

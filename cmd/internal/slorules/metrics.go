@@ -26,13 +26,18 @@ const homeSeries = "parley:home"
 // upSeries is 1 while a region has a ready node, and 0 while it has none.
 const upSeries = "parley:region_up"
 
+// failedProbesSeries is the share of a region's probes that have failed, as seen by the region that reaches it best.
+const failedProbesSeries = "parley:probes_failed:ratio5m"
+
 // requests are the values of the label what for requests.
 var requests = map[string]string{config.Sending: slo.Send, config.Connecting: slo.Connect, config.Resuming: slo.Resume}
 
 // eventRates returns queries for the events of an objective per second, and for the bad ones.
 func (w *writer) eventRates(o config.Objective) (events, bad string) {
 	if o.Measure == config.Availability { // each second is an event
-		return upSeries + " * 0 + 1", fmt.Sprintf("1 - avg_over_time(%s[%s]) and %[1]s", upSeries, w.time(baseWindow))
+		// Probes also fail while no node is ready, so only the larger share counts.
+		down := fmt.Sprintf("1 - avg_over_time(%s[%s])", upSeries, w.time(baseWindow))
+		return upSeries + " * 0 + 1", fmt.Sprintf("(%s > %s\nor\n%[2]s) and %[3]s", failedProbesSeries, down, upSeries)
 	}
 	if what, ok := requests[o.Measure]; ok {
 		what = fmt.Sprintf("what=%q", what)
@@ -67,6 +72,17 @@ func (w *writer) eventRates(o config.Objective) (events, bad string) {
 func (w *writer) regionUp() string {
 	return fmt.Sprintf("max by (region) (parley_ready)\nor\n(0 * (%s) and on (region) last_over_time(%s[%s]))",
 		w.regionGone(), upSeries, w.time(24*time.Hour))
+}
+
+// failedProbes returns the query for failedProbesSeries. It leaves out a region that has lost its link to the target,
+// because either of them may be at fault.
+func (w *writer) failedProbes() string {
+	const by, probes = "region, to", "parley_probes_total"
+	return fmt.Sprintf(`max by (region) (label_replace(min by (to) (
+  %s / (%s > 0)
+  unless max by (region, to) (min_over_time(parley_link_up[%s])) == 0
+), "region", "$1", "to", "(.+)"))`,
+		w.rate(by, probes, `result="failed"`), w.rate(by, probes, `result!="skipped"`), w.time(baseWindow))
 }
 
 // slowRate returns a query for the events per second that exceed a limit.

@@ -51,6 +51,9 @@ or
 	const replicas = "max by (region, shard) (parley_shard_replicas)"
 	const noLeader = "sum by (region, shard) (parley_shard_leader) < 1\nor\n" + replicas + " == 0"
 	const underReplicated = replicas + " < on (region) group_left max by (region) (parley_placement_replicas)"
+	// A region without a ready node has alerts of its own.
+	unreachable := fmt.Sprintf("%s > 0.3 unless min_over_time(%s[%s]) == 0",
+		failedProbesSeries, upSeries, w.time(baseWindow))
 	return []nodeAlert{
 		{"ParleyNodeNotReady", page, "parley_ready == 0", time.Minute,
 			"{{ $labels.node }} is not ready and is not serving clients", "Run parley status to see why."},
@@ -58,6 +61,10 @@ or
 			"{{ $labels.node }} in {{ $labels.region }} is not responding", "The node is down, hung or unreachable."},
 		{"ParleyRegionGone", page, w.regionGone(), 2 * time.Minute,
 			"No node in {{ $labels.region }} is responding", "Neither the other regions nor Prometheus can reach it."},
+		{"ParleyProbesFailing", page, unreachable, time.Minute,
+			"{{ $value | humanizePercentage }} of the probes of {{ $labels.region }} are failing",
+			"Its nodes are ready, but no other region can send a message through its client URL. " +
+				"Check its load balancer, DNS and certificate."},
 		{"ParleyNoLeader", page, noLeader, 30 * time.Second,
 			"Shard {{ $labels.shard }} in {{ $labels.region }} has no leader",
 			"Its conversations are unavailable until a majority of its voters is up."},

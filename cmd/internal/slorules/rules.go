@@ -91,6 +91,7 @@ func burnSeries(over time.Duration) string { return "parley:slo_burn:" + (&write
 func (w *writer) counts() []rule {
 	all := []rule{{Record: homeSeries, Expr: `label_replace(max by (region) (parley_ready), "from", "$1", "region", "(.*)")`}}
 	all = append(all, rule{Record: upSeries, Expr: w.regionUp()})
+	all = append(all, rule{Record: failedProbesSeries, Expr: w.failedProbes()})
 	for _, o := range w.Objectives.List {
 		labels := map[string]string{"slo": o.Name}
 		maps.Copy(labels, o.Labels)

@@ -12,6 +12,12 @@ groups:
           (0 * (max by (region) (label_replace(parley_link_up, "region", "$1", "to", "(.+)")) == 0 unless on (region) parley_ready
           or
           max by (region) (last_over_time(parley_ready[1d])) unless on () parley_ready) and on (region) last_over_time(parley:region_up[1d]))
+      - record: parley:probes_failed:ratio5m
+        expr: |-
+          max by (region) (label_replace(min by (to) (
+            sum by (region, to) (rate(parley_probes_total{result="failed"}[5m])) / (sum by (region, to) (rate(parley_probes_total{result!="skipped"}[5m])) > 0)
+            unless max by (region, to) (min_over_time(parley_link_up[5m])) == 0
+          ), "region", "$1", "to", "(.+)"))
       - record: parley:slo_events:rate5m
         expr: sum by (from, region) (rate(parley_event_seconds_count[5m])) unless on (from, region) parley:home
         labels:
@@ -101,7 +107,10 @@ groups:
         labels:
           slo: availability
       - record: parley:slo_bad:rate5m
-        expr: "1 - avg_over_time(parley:region_up[5m]) and parley:region_up"
+        expr: |-
+          (parley:probes_failed:ratio5m > 1 - avg_over_time(parley:region_up[5m])
+          or
+          1 - avg_over_time(parley:region_up[5m])) and parley:region_up
         labels:
           slo: availability
       - record: parley:slo_spent:rate5m
@@ -193,6 +202,15 @@ groups:
           description: Neither the other regions nor Prometheus can reach it.
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyregiongone"
           summary: No node in {{ $labels.region }} is responding
+      - alert: ParleyProbesFailing
+        expr: parley:probes_failed:ratio5m > 0.3 unless min_over_time(parley:region_up[5m]) == 0
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          description: Its nodes are ready, but no other region can send a message through its client URL. Check its load balancer, DNS and certificate.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyprobesfailing"
+          summary: "{{ $value | humanizePercentage }} of the probes of {{ $labels.region }} are failing"
       - alert: ParleyNoLeader
         expr: |-
           sum by (region, shard) (parley_shard_leader) < 1

@@ -282,3 +282,36 @@ tests:
         exp_samples:
           - { labels: '{slo="availability", region="eu-west"}', value: -100 }
           - { labels: '{slo="availability", region="us-east"}', value: 0 }
+
+  - name: the client URL of eu-west is dead, one path to us-east is broken, and ap-south was down
+    interval: 1m
+    input_series:
+      - { series: 'parley_ready{region="eu-west", node="eu-west-1"}', values: '1x20' }
+      - { series: 'parley_ready{region="us-east", node="us-east-1"}', values: '1x20' }
+      - { series: 'parley_ready{region="ap-south", node="ap-south-1"}', values: '1x4 0x9 1x5' }
+      - { series: 'parley_probes_total{region="us-east", to="eu-west", result="ok"}', values: '0+6x5 30x14' }
+      - { series: 'parley_probes_total{region="us-east", to="eu-west", result="failed"}', values: '0x5 6+6x14' }
+      - { series: 'parley_probes_total{region="eu-west", to="us-east", result="ok"}', values: '0+6x20' }
+      - { series: 'parley_probes_total{region="eu-west", to="us-east", result="failed"}', values: '0x20' }
+      - { series: 'parley_probes_total{region="ap-south", to="us-east", result="failed"}', values: '0+6x20' }
+      - { series: 'parley_probes_total{region="us-east", to="ap-south", result="ok"}', values: '0+6x5 30x9 36+6x4' }
+      - { series: 'parley_probes_total{region="us-east", to="ap-south", result="failed"}', values: '0x5 6+6x9 60x4' }
+    promql_expr_test:
+      - expr: count by (region) (count_over_time(ALERTS{alertname="ParleyProbesFailing", alertstate="firing"}[20m]))
+        eval_time: 20m
+        exp_samples: [ { labels: '{region="eu-west"}', value: 1 } ]
+      - expr: parley:slo_bad:rate5m{slo="availability"} + 0
+        eval_time: 14m
+        exp_samples:
+          - { labels: '{slo="availability", region="eu-west"}', value: 1 }
+          - { labels: '{slo="availability", region="us-east"}', value: 0 }
+          - { labels: '{slo="availability", region="ap-south"}', value: 1 }
+
+  - name: two regions are partitioned, and neither is blamed for the failed probes
+    interval: 1m
+    input_series:
+      - { series: 'parley_ready{region="eu-west", node="eu-west-1"}', values: '1x10' }
+      - { series: 'parley_link_up{region="us-east", node="us-east-1", to="eu-west"}', values: '0x10' }
+      - { series: 'parley_probes_total{region="us-east", to="eu-west", result="failed"}', values: '0+6x10' }
+    promql_expr_test:
+      - { expr: 'parley:probes_failed:ratio5m', eval_time: 10m, exp_samples: [] }
