@@ -62,7 +62,11 @@ func TestMonitorCountsOnlyFailuresOfItsTarget(t *testing.T) {
 		"probes are off":      {isOff: true, target: up},
 		"DNS has failed over": {target: up, b: [2]error{nil, errMisrouted}, want: []string{ok, failed}},
 		"the prober is cut off": {
-			target: up, b: [2]error{nil, down}, c: [2]error{nil, down}, want: []string{ok, slo.ProbeCutOff},
+			target: Target{URL: up.URL, IsSilent: true}, b: [2]error{nil, down}, c: [2]error{nil, down},
+			want: []string{ok, slo.ProbeCutOff},
+		},
+		"a shared certificate expires": {
+			target: up, b: [2]error{nil, down}, c: [2]error{nil, down}, want: []string{ok, failed},
 		},
 		"a firewall blocks probes": {
 			target: up, b: [2]error{down, down}, want: []string{slo.ProbeUnanswered, slo.ProbeUnanswered},

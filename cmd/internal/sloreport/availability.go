@@ -125,7 +125,7 @@ func (b *Builder) coveredSince(region string, outages []Incident) (since time.Ti
 		for _, witness := range b.witnesses(region) {
 			since = earlier(since, b.recordedSince[witness])
 		}
-		if n := slices.IndexFunc(b.probes.minutes(region), func(m probeMinute) bool { return m.probes > 0 }); n >= 0 {
+		if n := slices.IndexFunc(b.probeMinutes(region), func(m probeMinute) bool { return m.probes > 0 }); n >= 0 {
 			since = earlier(since, b.startOf(n))
 		}
 	}

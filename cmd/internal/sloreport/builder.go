@@ -158,7 +158,7 @@ func (b *Builder) Report() *Report {
 		Version: Version, From: b.cfg.From, To: b.cfg.To, Regions: slices.Sorted(maps.Keys(b.regions)), Missing: append([]Missing{}, b.missing...),
 		NoObjective: []Pair{}, Objectives: []Result{}, Deliveries: []Delivery{}, Worst: []Minute{}, Failed: []Minute{},
 	}
-	r.Probes = b.probes.report(r.Regions)
+	r.Probes = b.reportProbes(r.Regions)
 	r.Incidents = b.diagnose()
 	r.Availability = b.countAvailability(r.Regions, r.Incidents)
 	for _, from := range r.Regions {

@@ -2,6 +2,7 @@ package sloreport
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/parley-chat/parley/region/slo"
@@ -93,25 +94,33 @@ func (c *pathCount) at(minute int) probeMinute {
 	return c.minutes[minute]
 }
 
-// minutes returns the verdict on a region for each minute since Config.From. All regions probe at the same times, so as
-// many probes were answered as the best-placed region has counted. If two regions fail to reach each other, both are
-// running and the path between them is at fault, so those failures are left out.
-func (p probeCounts) minutes(region string) []probeMinute {
+// probeMinutes returns the verdict on a region for each minute since Config.From. All regions probe at the same times,
+// so as many probes were answered as the best-placed region has counted. If two regions fail to reach each other while
+// their link is down, both are running and the path between them is at fault, so those failures are left out.
+func (b *Builder) probeMinutes(region string) []probeMinute {
 	var all []probeMinute
-	for pair, path := range p {
+	for pair, path := range b.probes {
 		if pair.To != region {
 			continue
 		}
 		all = append(all, make([]probeMinute, max(0, len(path.minutes)-len(all)))...)
-		back := p[Pair{region, pair.From}]
+		back := b.probes[Pair{region, pair.From}]
 		for n, m := range path.minutes {
-			if b := back.at(n); b.failed+b.standby > 0 {
+			if r := back.at(n); m.failed > 0 && r.failed+r.standby > 0 && b.wasLinkDown(pair, b.startOf(n)) {
 				m.probes, m.failed, m.firstFailure = m.probes-m.failed, 0, 0
 			}
 			all[n] = all[n].best(m)
 		}
 	}
 	return all
+}
+
+// wasLinkDown reports whether the link between two regions was down in a minute, in either direction.
+func (b *Builder) wasLinkDown(p Pair, minute time.Time) bool {
+	return slices.ContainsFunc(b.incidents, func(i slo.Incident) bool {
+		return i.Kind == slo.KindLinkDown && (p == Pair{i.Peer, i.Region} || p == Pair{i.Region, i.Peer}) &&
+			i.Start.Before(minute.Add(time.Minute+noticeSlack)) && !i.End.Before(minute)
+	})
 }
 
 // best combines what two regions have counted in the same minute.
@@ -127,8 +136,8 @@ func (m probeMinute) best(other probeMinute) probeMinute {
 
 func (m probeMinute) served() uint16 { return m.probes - m.failed }
 
-// report returns the probes of each region. A single region has none.
-func (p probeCounts) report(regions []string) []Probes {
+// reportProbes returns the probes of each region. A single region has none.
+func (b *Builder) reportProbes(regions []string) []Probes {
 	all := []Probes{}
 	if len(regions) < 2 {
 		return all
@@ -136,11 +145,11 @@ func (p probeCounts) report(regions []string) []Probes {
 	for _, region := range regions {
 		r, why := Probes{Region: region, From: []ProbePath{}}, ""
 		for _, from := range regions {
-			if path := p[Pair{from, region}]; path != nil {
+			if path := b.probes[Pair{from, region}]; path != nil {
 				r.From, why = append(r.From, path.report(from)), cmp.Or(why, path.skipReason)
 			}
 		}
-		for _, m := range p.minutes(region) {
+		for _, m := range b.probeMinutes(region) {
 			r.Probes += uint64(m.probes)
 			r.Failed += uint64(m.failed)
 			r.Standby += uint64(m.standby)

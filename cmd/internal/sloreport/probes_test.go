@@ -1,6 +1,7 @@
 package sloreport
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -35,6 +36,9 @@ func TestProbesBlameOnlyARegionThatNobodyReaches(t *testing.T) {
 		"two regions are partitioned": {
 			[]probes{{"a", "b", slo.Probe, 2, 4}, {"b", "a", slo.Probe, 3, 3}}, verdict{2, 0, 0, ""},
 		},
+		"both client URLs are dead": {
+			[]probes{{"a", "b", slo.Probe, 2, 4}, {"b", "a", slo.Probe, 3, 3}}, verdict{6, 4, 0, ""},
+		},
 		"it is cut off": {
 			[]probes{{"a", "b", slo.Probe, 0, 6}, {"b", "a", slo.ProbeCutOff, 0, 6}}, verdict{6, 6, 0, ""},
 		},
@@ -62,6 +66,11 @@ func TestProbesBlameOnlyARegionThatNobodyReaches(t *testing.T) {
 			require.NoError(t, err)
 			b := New(Config{Objectives: objectives, From: start, To: start.Add(time.Minute)})
 			require.NoError(t, b.Add(recorded.Drain()))
+			if strings.Contains(name, "partitioned") {
+				b.AddIncident(slo.Incident{
+					Start: start, End: start.Add(time.Minute), Region: "a", Peer: "b", Kind: slo.KindLinkDown,
+				})
+			}
 			r := b.Report()
 			got := r.Probes[1]
 			require.Equal(t, c.want, verdict{got.Probes, got.Failed, got.Standby, got.NotProbed})

@@ -51,7 +51,7 @@ func (b *Builder) addUnreachable(records []slo.Incident) []slo.Incident {
 // probeGaps returns the periods in which no region's probes reached a region, in order. A failed probe stands for the
 // time until the next one, and those of one minute are taken to be consecutive.
 func (b *Builder) probeGaps(region string) (gaps []probeGap) {
-	minutes := b.probes.minutes(region)
+	minutes := b.probeMinutes(region)
 	for n, m := range minutes {
 		if m.failed == 0 {
 			continue
