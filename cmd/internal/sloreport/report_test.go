@@ -71,6 +71,10 @@ func day(t *testing.T) record {
 		}
 	}
 	record.Incidents = []slo.Incident{
+		{ // in the last minutes, so that the JSON has the fields of an incident
+			Start: morning.Add(-5 * time.Minute), End: morning.Add(-4 * time.Minute), Region: "eu-west",
+			Kind: slo.KindNodeDown, Text: "node eu-west-2 down", Node: "eu-west-2", Observer: "eu-west-1",
+		},
 		{Start: detour[0].Add(-20 * time.Second), End: detour[1], Region: "eu-west", Kind: "link slow", Text: "us-east: <b>410 ms</b> there and back"},
 		{Start: morning.Add(-90 * time.Minute), End: morning.Add(-90*time.Minute + 1400*time.Millisecond), Region: "ap-south", Kind: "election", Text: "ap-south-2 leads shard 0"},
 	}
