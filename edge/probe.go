@@ -32,6 +32,8 @@ const (
 	probeSender = "parley/probe"
 	// probeName is the name that a probe sees for itself.
 	probeName = "parley-probe"
+	// closeProbe is the WebSocket's normal closure. No client gets it, so metrics can tell probes from lost clients.
+	closeProbe = 1000
 )
 
 // ProbeToken returns the token with which a probe signs in to the regions that have a secret. It permits nothing else,
@@ -55,7 +57,8 @@ func (r *Rules) acceptsProbe(token string) bool {
 	})
 }
 
-// serveProbe serves a probe from its hello to the end of its connection, for at most policy.Timeout.
+// serveProbe serves a probe from its hello to the end of its connection, for at most policy.Timeout. It returns the
+// reason for closing it.
 func (s *Server) serveProbe(conn connection.Conn, entry entryPoint, h clientHello) error {
 	if !s.rules.Load().acceptsProbe(h.hello.Token) {
 		return s.refuseHello(conn, refuseToken(&h, "token: matches none of auth.keys", "the token was rejected"))
@@ -70,7 +73,7 @@ func (s *Server) serveProbe(conn connection.Conn, entry entryPoint, h clientHell
 	if !errors.Is(err, errEchoed) {
 		_ = writeFrame(conn, request.Unavailable(0, err.Error())) // the prober may be gone
 	}
-	return nil
+	return &connection.CloseError{Code: closeProbe}
 }
 
 // errEchoed ends serveProbe's loop.
@@ -158,7 +161,7 @@ func (s *Server) waitForFeeds(ctx context.Context, conn connection.Conn) error {
 	}
 }
 
-// writeFrame writes a frame without counting it in the metrics.
+// writeFrame writes a frame without counting it among the frames of sessions.
 func writeFrame(conn connection.Conn, f wire.ServerFrame) error {
 	return conn.Write([]*sendqueue.Message{{Frame: f}})
 }

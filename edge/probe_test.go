@@ -27,6 +27,7 @@ func TestProbeGetsItsMessageBackAndLeavesNothing(t *testing.T) {
 	p.send(send)
 	require.Equal(t, conv, next[*wire.Sent](p).Conv)
 	require.Equal(t, "k", next[*wire.Event](p).Event.Key)
+	require.Equal(t, closeProbe, p.closed())
 	require.Empty(t, n.server.hub.Users())
 	for _, shard := range n.server.region.Shards() {
 		rows, err := shard.LastRow(t.Context())
