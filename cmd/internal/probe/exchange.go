@@ -6,6 +6,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"strings"
 
@@ -25,7 +26,10 @@ var (
 // exchange signs in at the client URL of a region, sends a message to a conversation, and waits until it comes back.
 // Like clients, it uses the proxy that the environment names, and follows no HTTP redirect.
 func exchange(ctx context.Context, s *Settings, region, url string, conv event.Conv) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	dialer := websocket.Dialer{
+		NetDialContext:  dialUntilDone,
 		Proxy:           http.ProxyFromEnvironment,
 		TLSClientConfig: &tls.Config{RootCAs: s.Roots, MinVersion: tls.VersionTLS12},
 	}
@@ -41,7 +45,6 @@ func exchange(ctx context.Context, s *Settings, region, url string, conv event.C
 		return err
 	}
 	defer socket.Close()
-	defer context.AfterFunc(ctx, func() { _ = socket.Close() })()
 	socket.SetReadLimit(wire.FrameBytes)
 
 	welcome, err := request[*wire.Welcome](socket, &wire.Hello{ID: 1, Token: s.Token, Device: "probe"})
@@ -56,6 +59,16 @@ func exchange(ctx context.Context, s *Settings, region, url string, conv event.C
 	send := &wire.Send{ID: 2, Conv: conv, Kind: event.KindMessage, Key: "probe", Text: "probe"}
 	_, err = request[*wire.Event](socket, send)
 	return err
+}
+
+// dialUntilDone opens a connection that closes when ctx ends. The WebSocket library doesn't notice a cancellation
+// during its handshake, so a hung region would delay this node's shutdown.
+func dialUntilDone(ctx context.Context, network, address string) (net.Conn, error) {
+	conn, err := new(net.Dialer).DialContext(ctx, network, address)
+	if err == nil {
+		context.AfterFunc(ctx, func() { _ = conn.Close() })
+	}
+	return conn, err
 }
 
 // request sends a frame, and reads until a frame of type T or an error.

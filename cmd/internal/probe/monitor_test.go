@@ -139,3 +139,13 @@ func TestExchangeTrustsItsRootsAndFollowsNoRedirect(t *testing.T) {
 	require.ErrorContains(t, err, fmt.Sprint("HTTP status ", http.StatusFound))
 	require.Empty(t, skipKind(err))
 }
+
+func TestExchangeWithAHungRegionEndsWhenCanceled(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		cancel()
+		<-r.Context().Done()
+	}))
+	defer server.Close()
+	require.Error(t, exchange(ctx, &Settings{}, "b", server.URL, event.Conv{}))
+}
