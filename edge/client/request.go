@@ -26,7 +26,11 @@ func (c *Client) put(r *request) error {
 	if r.id != 0 && len(r.msg) > wire.FrameBytes { // the server would close the connection
 		return &wire.Error{Code: wire.CodeTooLarge, Message: fmt.Sprintf("frame of %d bytes: want at most %d", len(r.msg), wire.FrameBytes)}
 	}
-	if len(c.queue.list) >= c.cfg.MaxWaiting {
+	waiting := len(c.queue.list)
+	if c.waits.isReporting { // that ping must not take the place of the application's next request
+		waiting--
+	}
+	if waiting >= c.cfg.MaxWaiting {
 		return ErrBusy
 	}
 	r.queuedAt, r.node = time.Now(), c.waits.node

@@ -56,6 +56,18 @@ func TestWaitsThatEndDuringAReportShareTheNextOne(t *testing.T) {
 	})
 }
 
+func TestReportOfWaitsDoesNotMakeTheClientBusy(t *testing.T) {
+	play(t, func(cfg *Config) { cfg.MaxWaiting = 1 }, func(t *testing.T, s *server, c *Client, _ *record) {
+		p, _ := s.welcome(wire.Welcome{})
+		require.NoError(t, c.Post(wire.Send{Conv: convA, Text: "late"}, nil))
+		p.send(&wire.Error{Re: next[*wire.Send](p).ID, Code: wire.CodeUnavailable, RetryMS: 5000})
+		p.send(accepted(next[*wire.Send](p), 1))
+		require.Len(t, next[*wire.Ping](p).Waits, 1)
+		require.NoError(t, c.Post(wire.Send{Conv: convA, Text: "next"}, nil))
+		require.ErrorIs(t, c.Post(wire.Send{Conv: convA, Text: "one too many"}, nil), ErrBusy)
+	})
+}
+
 // answerWaits answers the next frame, which must be a ping with n waits.
 func (p *peer) answerWaits(n int) {
 	ping := next[*wire.Ping](p)
