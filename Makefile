@@ -114,6 +114,7 @@ soak: ## run all tests SOAK times (20) with new random cases
 .PHONY: check-slo
 check-slo: ## test the alerts against a real Prometheus and real nodes (2 minutes)
 	go test -count=1 -timeout 10m -run 'TestAlertsFireOnASlowLinkAlone|TestEachEventCountsOnce' ./cmd/parley
+	go test -count=1 -run TestRegionsProbeEachOther ./cmd/internal/node
 
 # The commits that count as released: everything written for them, and by them, keeps working.
 RELEASED := 4fd94ec 824251b0

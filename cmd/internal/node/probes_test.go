@@ -11,6 +11,7 @@ import (
 
 	"github.com/parley-chat/parley/cmd/internal/admin"
 	"github.com/parley-chat/parley/cmd/internal/status"
+	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/slo"
 )
@@ -76,6 +77,8 @@ func TestRegionsProbeEachOtherAndSayWhyNot(t *testing.T) {
 		require.Contains(c, status.Problems(&s), want)
 	}, time.Minute, 100*time.Millisecond)
 
-	target.http.stopAcceptingClients() // its commit log and its links still work
-	waitFor("a failed probe", func(a slo.Aggregate) bool { return a.Bad > 0 })
+	if slowtest.Enabled() { // make check-slo: a probe retries for 5 s before it fails
+		target.http.stopAcceptingClients() // its commit log and its links still work
+		waitFor("a failed probe", func(a slo.Aggregate) bool { return a.Bad > 0 })
+	}
 }
