@@ -129,7 +129,9 @@ func TestLatencyIsWithinItsUncertaintyWithSkewedClocks(t *testing.T) {
 		require.Empty(t, missing)
 		sum, uncertainty := slo.NewTimes(), time.Duration(0)
 		for _, c := range r.Aggregates {
-			require.Zero(t, c.Bad, "%+v", c)
+			if slo.SkipReason(c.What) == "" { // a probe is skipped if it arrives while its target is starting
+				require.Zero(t, c.Bad, "%+v", c)
+			}
 			if c.What == slo.Delivery && c.From == "us-east" && c.To == "eu-west" {
 				require.NoError(t, sum.MergeWith(c.Times))
 				uncertainty = max(uncertainty, c.Skew)
