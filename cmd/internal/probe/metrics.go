@@ -30,9 +30,14 @@ func newMetrics(r prometheus.Registerer) metrics {
 	}
 }
 
+// failures returns the counter of a region's failed probes. Exporting it early makes the first one show as an increase.
+func (m metrics) failures(to string) prometheus.Counter {
+	return m.results.WithLabelValues(to, "failed")
+}
+
 // add counts a probe. elapsed is 0 unless it has succeeded.
 func (m metrics) add(to, kind string, elapsed time.Duration) {
-	failed := m.results.WithLabelValues(to, "failed") // exported early, so that the first failure shows as an increase
+	failed := m.failures(to)
 	switch {
 	case elapsed > 0:
 		m.results.WithLabelValues(to, "ok").Inc()

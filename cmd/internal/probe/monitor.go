@@ -82,6 +82,9 @@ func (m *Monitor) SetSettings(s Settings) { m.settings.Store(&s) }
 // Run probes until ctx ends. All regions probe at the same multiples of the interval, so that reports can compare their
 // results. It returns early if it cannot read the earlier results.
 func (m *Monitor) Run(ctx context.Context) {
+	for region := range m.cfg.Targets() {
+		m.metrics.failures(region)
+	}
 	kinds, err := m.cfg.Record.LatestProbes(ctx, memory)
 	if err != nil {
 		m.cfg.Logger.Debug("cannot read the results of earlier probes", "err", err)
