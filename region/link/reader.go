@@ -180,19 +180,14 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *time.Timer,
 	silenceTimer.Reset(maxSilence)
 	readCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	sentAt, via := r.peer.now(), r.peer.conn.route().via // the stream ends when the route changes
-	stream, err := r.peer.client.Read(readCtx, &linkpb.ReadRequest{
+	via := r.peer.conn.route().via // the stream ends when the route changes
+	stream, rows, err := r.peer.startReading(readCtx, &linkpb.ReadRequest{
 		Region: r.region.Name(), Shard: uint32(r.shard), Shards: uint32(len(r.region.Shards())), //nolint:gosec // small counts
 		Origin: position.GetOrigin(), After: position.GetRow(), Zones: r.zones,
 	})
 	if err != nil {
 		return err
 	}
-	rows, err := stream.Recv() // confirms only that the link works
-	if err != nil {
-		return err
-	}
-	r.peer.compareClock(sentAt, rows.GetClock())
 	source := rows.GetClock().GetNode()
 	r.log.Info("link established", "origin", rows.GetOrigin(), "position", rows.GetAfter())
 	onConnected()
@@ -354,4 +349,20 @@ func (p *peer) warnClockAhead(e *event.Event) {
 		p.log.Error("another region's clock is more than a minute ahead of this region's",
 			"of", region, "event", e.ID(), "ahead", time.UnixMilli(e.Stamp.TS).Sub(now).Round(time.Second))
 	}
+}
+
+// startReading opens a stream of rows, and returns it with its first message, which confirms only that the link works.
+func (p *peer) startReading(ctx context.Context, q *linkpb.ReadRequest) (linkpb.Region_ReadClient, *linkpb.Rows, error) {
+	stream, err := p.client.Read(ctx, q)
+	if err != nil {
+		return nil, nil, err
+	}
+	// Read first waits for a connection. Half of that time would pass for a difference between the clocks.
+	sentAt := p.now()
+	rows, err := stream.Recv()
+	if err != nil {
+		return nil, nil, err
+	}
+	p.compareClock(sentAt, rows.GetClock())
+	return stream, rows, nil
 }

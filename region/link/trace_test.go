@@ -1,14 +1,18 @@
 package link
 
 import (
+	"context"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"google.golang.org/grpc"
 
 	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/clock/clocktest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
 func TestTracesIgnoreJumpsOfWallClocks(t *testing.T) {
@@ -34,5 +38,36 @@ func TestTracesIgnoreJumpsOfWallClocks(t *testing.T) {
 		check("after it")
 		ahead, _, _ := p.clock.Ahead(p.now())
 		assert.Equal(t, -2*time.Hour, ahead, "the check for wrong clocks sees the jumps")
+	})
+}
+
+// distantRegion is 60 ms away, and takes three round trips to connect to.
+type distantRegion struct {
+	linkpb.RegionClient
+	linkpb.Region_ReadClient
+}
+
+func (r distantRegion) Read(context.Context, *linkpb.ReadRequest, ...grpc.CallOption) (linkpb.Region_ReadClient, error) {
+	time.Sleep(360 * time.Millisecond) // virtual time
+	return r, nil
+}
+
+func (distantRegion) Recv() (*linkpb.Rows, error) {
+	time.Sleep(60 * time.Millisecond) // virtual time
+	s := &Service{Node: "aa-1"}
+	sample := s.clockAtReply(s.clockAtRequest())
+	time.Sleep(60 * time.Millisecond) // virtual time
+	return &linkpb.Rows{Clock: sample}, nil
+}
+
+func TestTimeToConnectIsNoDifferenceBetweenClocks(t *testing.T) {
+	t.Parallel()
+	clocktest.Bubble(t, func(t *testing.T) {
+		p := &peer{client: distantRegion{}, now: time.Now, steady: clock.NewSteady(time.Now)}
+		_, _, err := p.startReading(t.Context(), &linkpb.ReadRequest{})
+		require.NoError(t, err)
+		ahead, uncertainty, _ := p.steadyClock.Ahead(time.Now())
+		assert.Zero(t, ahead)
+		assert.Equal(t, 60*time.Millisecond, uncertainty)
 	})
 }
