@@ -43,6 +43,9 @@ const (
 	SlowRequests   = "slow_requests"
 	Downtime       = "downtime" // in seconds
 	LongWaits      = "long_waits"
+	// ReportedWaits include those of a lone user, so they spend no budget.
+	// Only an incident without other effects has them.
+	ReportedWaits = "reported_waits"
 )
 
 // culprit is a fault, or else a stage in a place.
@@ -76,6 +79,9 @@ func (l *ledger) add(f *fault, a account, n float64) {
 	switch {
 	case f != nil:
 		who = culprit{fault: f.root}
+	case a.effect == ReportedWaits:
+		l.bad[a.effect] += n
+		return
 	case a.stage == slo.Commit:
 		who.place.To = a.From
 	case a.stage == slo.Write || a.stage == slo.HandOver:
@@ -195,7 +201,7 @@ func (l *ledger) cause(r *Report, c *charge, faults []*fault) Cause {
 		cause.Title = r.faultTitle(&cause)
 	}
 	for _, what := range slices.Sorted(maps.Keys(c.bad)) {
-		if n := count(c.bad[what]); n > 0 {
+		if n := count(c.bad[what]); n > 0 && (what != ReportedWaits || len(c.bad) == 1) {
 			share := round(c.bad[what]/l.bad[what], 1000)
 			cause.Effects = append(cause.Effects, Effect{What: what, Bad: n, Share: share})
 		}

@@ -169,6 +169,19 @@ func TestLeadNamesLongWaitsEvenIfNoObjectiveIsMissed(t *testing.T) {
 	require.Contains(t, r.Summary.Text, "; clients reported 30 long waits: node us-east-1 cut off for 40\u00a0s")
 }
 
+func TestWaitsOfALoneUserNameAnIncidentButSpendNothing(t *testing.T) {
+	s := newScene()
+	s.deliver(Pair{"us-east", "us-east"}, 100, 0, time.Millisecond, "")
+	for _, second := range []int{10, 11, 12, 50} {
+		s.Add(sceneTime(second), "us-east", "us-east", 0, slo.Timing{What: slo.ReportedWait(""), Time: 2 * time.Second})
+	}
+	r := s.report(t, incidentIn("us-east", slo.KindNodeDown, "node us-east-1 down", 10, 20))
+	require.Len(t, r.Causes, 1)
+	require.Equal(t, "node us-east-1 down", r.Causes[0].Incident.Text)
+	require.Equal(t, []Effect{{ReportedWaits, 3, .75}}, r.Causes[0].Effects)
+	require.Zero(t, r.Causes[0].Share)
+}
+
 func TestDowntimeIsDividedAmongOutages(t *testing.T) {
 	r := &Report{From: morning.Add(-time.Hour), To: morning, Incidents: []Incident{
 		incidentIn("us-east", slo.KindOutage, "region us-east down", 300, 310),

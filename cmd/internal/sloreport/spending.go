@@ -48,6 +48,9 @@ func (b *Builder) addLosses(c slo.Aggregate, others []slo.Aggregate) {
 		slow = LongWaits
 	case slo.Send, slo.Connect, slo.Resume:
 	default:
+		if _, ok := slo.ParseReportedWait(c.What); ok {
+			b.addSlow(account{Pair: Pair{c.From, c.To}, effect: ReportedWaits, isCounted: true}, events(c), c, nil)
+		}
 		return
 	}
 	type verdict struct {
