@@ -35,8 +35,10 @@ func (b *Builder) addUnreachable(records []slo.Incident) []slo.Incident {
 		}
 		for _, g := range gaps {
 			shortest := max(minUnreachable, 2*g.every) // a single failure is no evidence of downtime
-			if g.isCut {
-				shortest += recoverySlack // probes and heartbeats do not see an outage begin and end at the same time
+			// Probes and heartbeats do not see an outage begin and end at the same time. And probes of a node that has
+			// just failed take a while to move to the others, which keep serving.
+			if g.isCut || beginsWithNodeFault(g, region, records) {
+				shortest += recoverySlack
 			}
 			if earlier(g.end, b.cfg.To).Sub(g.start) >= shortest {
 				i := slo.Incident{Start: g.start, End: g.end, Region: region, Kind: slo.KindUnreachable}
@@ -46,6 +48,14 @@ func (b *Builder) addUnreachable(records []slo.Incident) []slo.Incident {
 		}
 	}
 	return records
+}
+
+// beginsWithNodeFault reports whether one of a region's nodes failed when a gap began.
+func beginsWithNodeFault(g probeGap, region string, records []slo.Incident) bool {
+	return slices.ContainsFunc(records, func(i slo.Incident) bool {
+		isFault := i.Node != "" && i.Kind != slo.KindElection
+		return isFault && i.Region == region && i.Start.Sub(g.start).Abs() <= noticeSlack
+	})
 }
 
 // probeGaps returns the periods in which no region's probes reached a region, in order. A failed probe stands for the

@@ -43,6 +43,10 @@ func TestFailedProbesSpendAvailabilityOnce(t *testing.T) {
 			every: 10, from: 100, to: 300, records: incident(slo.KindOutage, "", 102, 142),
 			want: []string{url + " 142-300", "region a down 102-142"}, down: 198, cause: url,
 		},
+		"probes move to another node": {
+			every: 1, from: 100, to: 107, records: incident(slo.KindNodeHung, "a1", 100, 125),
+			want: []string{"node a1 unresponsive 100-125"},
+		},
 		"its URL leads to a failed node": {
 			every: 10, from: 100, to: 130, records: incident(slo.KindNodeHung, "a1", 95, 125),
 			want: []string{url + " 100-130", "node a1 unresponsive 95-125"}, down: 30, cause: "node a1 unresponsive",
