@@ -116,6 +116,15 @@ check-slo: ## test the alerts against a real Prometheus and real nodes (2 minute
 	go test -count=1 -timeout 10m -run 'TestAlertsFireOnASlowLinkAlone|TestEachEventCountsOnce' ./cmd/parley
 	go test -count=1 -run TestRegionsProbeEachOther ./cmd/internal/node
 
+# FAULTS=cut,kill causes only those. SAVE=1 replaces the recordings that make test replays.
+FAULTS ?=
+SAVE   ?=
+
+.PHONY: check-reports
+check-reports: ## compare SLO reports with what clients see during each fault of the drill (10 minutes, as root on Linux)
+	go test -count=1 -timeout 30m -run TestReportsMatchWhatClientsSee -v ./cmd/internal/drill \
+	  -faults '$(FAULTS)' $(if $(SAVE),-save testdata/reports)
+
 # The commits that count as released: everything written for them, and by them, keeps working.
 RELEASED := 4fd94ec 824251b0
 # The version of the log's entries that each of them writes.

@@ -28,6 +28,13 @@ type user struct {
 	name, region string
 	client       *client.Client
 	latest       map[messageStream]int // number of the latest message from each sender; owned by the client's goroutine
+	welcomedAt   time.Duration         // when its latest session began; owned by the client's goroutine
+}
+
+// receipt is the arrival of a message at one user.
+type receipt struct {
+	at         time.Duration
+	welcomedAt time.Duration // when the session began that received it
 }
 
 // messageStream identifies the messages that arrive in the order in which they were sent.
@@ -45,8 +52,9 @@ type message struct {
 	answeredAt time.Duration // 0 while there is no answer
 	isRefused  bool
 	arrivedAt  time.Duration // the latest arrival
-	receivedBy map[string]bool
-	key        string // idempotency key of the received event
+	receivedBy map[string]receipt
+	key        string      // idempotency key of the received event
+	stamp      event.Stamp // of the received event
 }
 
 // conversation is the talk of all users.
@@ -70,10 +78,11 @@ func newConversation(ctx context.Context, w *world) (*conversation, error) {
 	c := &conversation{byKey: make(map[string]*message), changed: make(chan struct{}), began: time.Now()}
 	var names []string
 	for _, r := range w.regions {
-		for i := range perRegion {
+		for i, nodes := range w.nodesOfUsers(r) {
 			t := &user{name: fmt.Sprintf("%s-user-%d", r.name, i+1), region: r.name, latest: make(map[messageStream]int)}
 			var err error
-			if t.client, err = w.connect(t.name, r.name, []*region{r}, true, client.Handlers{
+			if t.client, err = w.connect(t.name, r.name, []*region{nodes}, true, client.Handlers{
+				State:     func(client.State) { t.welcomedAt = time.Since(c.began) },
 				Event:     func(e *event.Event) { c.received(t, e) },
 				Violation: func(v client.Violation) { c.addViolation("%s received %s", t.name, v) },
 			}); err != nil {
@@ -106,6 +115,23 @@ func newConversation(ctx context.Context, w *world) (*conversation, error) {
 	return c, nil
 }
 
+// nodesOfUsers returns, for each user of a region, its nodes in the order in which the user tries them.
+func (w *world) nodesOfUsers(r *region) (all []*region) {
+	if w.usersPerNode == 0 {
+		return slices.Repeat([]*region{r}, perRegion)
+	}
+	for _, n := range r.nodes {
+		all = append(all, r.startingAt(n))
+	}
+	return slices.Repeat(all, w.usersPerNode)
+}
+
+// startingAt returns the region's nodes, beginning with one of them, or with the first if n is nil.
+func (r *region) startingAt(n *node) *region {
+	first := max(0, slices.Index(r.nodes, n))
+	return &region{nodes: slices.Concat(r.nodes[first:], r.nodes[:first])}
+}
+
 // sendMessages sends messages at a rate per second, from random users in random rooms, until ctx ends. Only one call may
 // run.
 func (c *conversation) sendMessages(ctx context.Context, rate float64, random *rand.Rand) {
@@ -119,7 +145,7 @@ func (c *conversation) sendMessages(ctx context.Context, rate float64, random *r
 		}
 		t := c.users[random.IntN(len(c.users))]
 		number := len(c.messages) + 1 // only this goroutine appends to them
-		m := &message{conv: c.rooms[random.IntN(len(c.rooms))], from: t, number: number, sentAt: time.Since(c.began), receivedBy: make(map[string]bool)}
+		m := &message{conv: c.rooms[random.IntN(len(c.rooms))], from: t, number: number, sentAt: time.Since(c.began), receivedBy: make(map[string]receipt)}
 		c.mu.Lock()
 		c.messages = append(c.messages, m)
 		c.byKey[t.name+" "+strconv.Itoa(number)] = m
@@ -164,11 +190,12 @@ func (c *conversation) received(t *user, e *event.Event) {
 		case m == nil || m.conv != e.Conv:
 			c.violations = append(c.violations, fmt.Sprintf(
 				"%s received message %d from %s, which was not sent to that room", t.name, number, e.From))
-		case m.receivedBy[t.name] && (number == last || e.Key != m.key): // two regions may both have accepted it, under one key
+		case m.isReceivedBy(t) && (number == last || e.Key != m.key): // two regions may both have accepted it, under one key
 			c.violations = append(c.violations, fmt.Sprintf("%s received message %d from %s twice",
 				t.name, number, e.From))
 		default:
-			m.receivedBy[t.name], m.key, m.arrivedAt = true, e.Key, time.Since(c.began)
+			m.key, m.stamp, m.arrivedAt = e.Key, e.Stamp, time.Since(c.began)
+			m.receivedBy[t.name] = receipt{at: m.arrivedAt, welcomedAt: t.welcomedAt}
 		}
 	})
 }
@@ -221,6 +248,11 @@ func (c *conversation) waitFor(ctx context.Context, done func(*message) bool) bo
 func (m *message) isAnswered() bool { return m.answeredAt > 0 }
 
 func (m *message) isAcknowledged() bool { return m.isAnswered() && !m.isRefused }
+
+func (m *message) isReceivedBy(t *user) bool {
+	_, ok := m.receivedBy[t.name]
+	return ok
+}
 
 func (c *conversation) close() {
 	for _, t := range c.users {

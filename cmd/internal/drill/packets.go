@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync/atomic"
 
 	"github.com/parley-chat/parley/region/retry"
 )
@@ -14,6 +15,9 @@ import (
 
 // firstGroup is the group of the first node. No account needs to have it.
 const firstGroup = 61000
+
+// usedGroups counts the groups that nodes have, so that a fault never matches the packets of another world.
+var usedGroups atomic.Uint32
 
 // packets selects packets, as the condition of an nftables rule.
 type packets string
@@ -32,8 +36,8 @@ func (w *world) setUpNetwork(ctx context.Context) error {
 		// The sender would learn of a packet that is dropped on output.
 		"add chain ip drill drops { type filter hook input priority 0; }",
 	}
-	for i, n := range w.nodes() {
-		n.group = firstGroup + uint32(i) //nolint:gosec // at most 15 nodes
+	for _, n := range w.nodes() {
+		n.group = firstGroup + usedGroups.Add(1) - 1
 		commands = append(commands, fmt.Sprintf("add rule ip drill marks ct state new meta skgid %d ct mark set %[1]d", n.group))
 	}
 	return runTool(ctx, "nft", strings.Join(commands, "\n"))

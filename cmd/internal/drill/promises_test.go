@@ -17,7 +17,7 @@ func testConversation() (c *conversation, bob *user, receive func(number int, ke
 	room := event.NewRoom()
 	c = &conversation{users: []*user{alice, bob}, rooms: []event.Conv{room}, byKey: make(map[string]*message), changed: make(chan struct{}), began: time.Now()}
 	for number := 1; number <= 3; number++ {
-		m := &message{conv: room, from: alice, number: number, answeredAt: 1, receivedBy: make(map[string]bool)}
+		m := &message{conv: room, from: alice, number: number, answeredAt: 1, receivedBy: make(map[string]receipt)}
 		c.messages, c.byKey["alice "+strconv.Itoa(number)] = append(c.messages, m), m
 	}
 	return c, bob, func(number int, key string) {

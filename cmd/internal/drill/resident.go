@@ -3,7 +3,6 @@ package drill
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/parley-chat/parley/edge/client"
@@ -24,10 +23,7 @@ type resident struct {
 
 // newResident connects the owner of some belongings to a node of their home region. It knows the other nodes too.
 func (w *world) newResident(ctx context.Context, b *belongings, at *node) (*resident, error) {
-	nodes := b.home.nodes
-	first := max(0, slices.Index(nodes, at))
-	startingThere := &region{nodes: slices.Concat(nodes[first:], nodes[:first])}
-	app, err := w.connect(b.owner, b.home.name, []*region{startingThere}, true, client.Handlers{})
+	app, err := w.connect(b.owner, b.home.name, []*region{b.home.startingAt(at)}, true, client.Handlers{})
 	if err != nil {
 		return nil, err
 	}

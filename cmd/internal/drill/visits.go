@@ -29,7 +29,11 @@ func (w *world) connect(user, home string, regions []*region, roam bool, handler
 		return nil, err
 	}
 	log := w.log.With("user", user)
+	onState := handlers.State
 	handlers.State = func(s client.State) {
+		if onState != nil {
+			onState(s)
+		}
 		if s.Welcome != nil {
 			log.Info("connected", "url", s.URL, "region", s.Welcome.Region, "home", s.Welcome.Home)
 		}

@@ -41,6 +41,8 @@ type world struct {
 	outage   time.Duration // how long a fault lasts
 	patience time.Duration // how long a service may take to recover after a fault
 
+	usersPerNode int // 0 means perRegion users on each region's first node
+
 	ctx        context.Context //nolint:containedctx // of all connections between regions
 	cancel     context.CancelFunc
 	forwarding sync.WaitGroup
