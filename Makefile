@@ -121,7 +121,7 @@ FAULTS ?=
 SAVE   ?=
 
 .PHONY: check-reports
-check-reports: ## compare SLO reports with what clients see during each fault of the drill (10 minutes, as root on Linux)
+check-reports: ## compare SLO reports with what clients see during each fault of the drill (11 minutes, as root on Linux)
 	go test -count=1 -timeout 30m -run TestReportsMatchWhatClientsSee -v ./cmd/internal/drill \
 	  -faults '$(FAULTS)' $(if $(SAVE),-save testdata/reports)
 

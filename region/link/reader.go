@@ -352,7 +352,9 @@ func (p *peer) warnClockAhead(e *event.Event) {
 }
 
 // startReading opens a stream of rows, and returns it with its first message, which confirms only that the link works.
-func (p *peer) startReading(ctx context.Context, q *linkpb.ReadRequest) (linkpb.Region_ReadClient, *linkpb.Rows, error) {
+func (p *peer) startReading(
+	ctx context.Context, q *linkpb.ReadRequest,
+) (linkpb.Region_ReadClient, *linkpb.Rows, error) {
 	stream, err := p.client.Read(ctx, q)
 	if err != nil {
 		return nil, nil, err

@@ -47,7 +47,9 @@ type distantRegion struct {
 	linkpb.Region_ReadClient
 }
 
-func (r distantRegion) Read(context.Context, *linkpb.ReadRequest, ...grpc.CallOption) (linkpb.Region_ReadClient, error) {
+func (r distantRegion) Read(
+	context.Context, *linkpb.ReadRequest, ...grpc.CallOption,
+) (linkpb.Region_ReadClient, error) {
 	time.Sleep(360 * time.Millisecond) // virtual time
 	return r, nil
 }

@@ -145,7 +145,10 @@ func (c *conversation) sendMessages(ctx context.Context, rate float64, random *r
 		}
 		t := c.users[random.IntN(len(c.users))]
 		number := len(c.messages) + 1 // only this goroutine appends to them
-		m := &message{conv: c.rooms[random.IntN(len(c.rooms))], from: t, number: number, sentAt: time.Since(c.began), receivedBy: make(map[string]receipt)}
+		m := &message{
+			conv: c.rooms[random.IntN(len(c.rooms))], from: t, number: number, sentAt: time.Since(c.began),
+			receivedBy: make(map[string]receipt),
+		}
 		c.mu.Lock()
 		c.messages = append(c.messages, m)
 		c.byKey[t.name+" "+strconv.Itoa(number)] = m
@@ -190,7 +193,7 @@ func (c *conversation) received(t *user, e *event.Event) {
 		case m == nil || m.conv != e.Conv:
 			c.violations = append(c.violations, fmt.Sprintf(
 				"%s received message %d from %s, which was not sent to that room", t.name, number, e.From))
-		case m.isReceivedBy(t) && (number == last || e.Key != m.key): // two regions may both have accepted it, under one key
+		case m.isReceivedBy(t) && (number == last || e.Key != m.key): // two regions may accept it, under one key
 			c.violations = append(c.violations, fmt.Sprintf("%s received message %d from %s twice",
 				t.name, number, e.From))
 		default:

@@ -92,10 +92,12 @@ func (c *comparison) mismatches() map[string]string {
 // isFault reports whether a cause has the kind, the place and the time of the recorded fault.
 func (rec *recording) isFault(cause sloreport.Cause) bool {
 	i := cause.Incident
-	if i == nil || i.Kind != incidentKinds[rec.Fault] || i.Start.After(rec.End) || i.End == nil || i.End.Before(rec.Start) {
+	if i == nil || i.Kind != incidentKinds[rec.Fault] {
 		return false
 	}
 	switch {
+	case i.Start.After(rec.End) || i.End == nil || i.End.Before(rec.Start):
+		return false
 	case len(rec.Regions) == 2:
 		return slices.Contains(rec.Regions, i.Region) && slices.Contains(rec.Regions, i.Peer)
 	case rec.Node != "":
