@@ -27,7 +27,7 @@ import (
 // like any other and then dropped, so no reader of the commit log sees it.
 
 const (
-	probeTokenPrefix = "parley-probe~"
+	probeTokenPrefix = "parley-probe~" //nolint:gosec // only a prefix
 	// probeSender is not a valid user name, so it is a member of no conversation.
 	probeSender = "parley/probe"
 	// probeName is the name that a probe sees for itself.

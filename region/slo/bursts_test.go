@@ -9,8 +9,8 @@ import (
 
 func TestBurstsJoinConsecutiveSeconds(t *testing.T) {
 	a, minute := NewAggregator(), time.Unix(1_800_000_000, 0)
-	for _, second := range []time.Duration{3, 4, 4, 5, 9} {
-		a.Add(minute.Add(second*time.Second), "a", "a", 0, Timing{What: Send, Time: 3 * time.Second})
+	for _, second := range []int{3, 4, 4, 5, 9} {
+		a.Add(minute.Add(time.Duration(second)*time.Second), "a", "a", 0, Timing{What: Send, Time: 3 * time.Second})
 	}
 	a.Add(minute, "a", "a", 0, Timing{What: Send, Time: time.Millisecond})
 	a.AddFailure(minute.Add(6*time.Second), "a", "a", Send)

@@ -44,12 +44,15 @@ func TestRegionsProbeEachOtherAndSayWhyNot(t *testing.T) {
 	}
 	stored := func(n *Node) (all []slo.Aggregate) {
 		sum := slo.NewSum()
-		assert.NoError(t, n.latency.ReadMeasurements(t.Context(), nil, 0, func(part *logpb.Measurements) error {
+		err := n.latency.ReadMeasurements(t.Context(), nil, 0, func(part *logpb.Measurements) error {
 			for _, m := range part.GetMinutes() {
 				assert.NoError(t, sum.Add(m))
 			}
 			return nil
-		}))
+		})
+		if err != nil {
+			t.Error(err) // not require: Eventually calls this on another goroutine
+		}
 		return sum.Aggregates()
 	}
 	waitFor := func(what string, matches func(slo.Aggregate) bool) {

@@ -82,10 +82,10 @@ func request[T wire.ServerFrame](socket *websocket.Conn, f wire.ClientFrame) (re
 		var frame wire.ServerFrame
 		frame, err = wire.DecodeServer(msg)
 		switch frame := frame.(type) {
-		case T:
-			return frame, nil
 		case *wire.Error:
 			err = frame
+		case T:
+			return frame, nil
 		}
 	}
 	return response, err
