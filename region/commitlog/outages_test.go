@@ -100,6 +100,12 @@ func TestTimeWithoutALeaderIsObservedWhenItEnds(t *testing.T) {
 		cfg.Logger = slog.New(slog.NewTextHandler(lines[name], nil))
 		cfg.ObserveLeaderless = func(_ int, lasted time.Duration) { observed[name] <- lasted }
 	})
+	// On a busy machine, the first election is slow enough to be logged, and may not need the vote of n1.
+	for len(lines["n1"]) > 0 {
+		if strings.Contains(<-lines["n1"], "the shard has no leader") {
+			lines["n1"].wait("the shard has a leader again")
+		}
+	}
 	v.stop("n2")
 	v.stop("n3")
 	lines["n1"].wait("the shard has no leader")
