@@ -189,7 +189,10 @@ func (f *shardBootstrap) writeMark() error {
 func (s *service) Found(_ context.Context, q *clusterpb.FoundRequest) (*clusterpb.FoundReply, error) {
 	number := int(q.GetShard())
 	if local, err := s.cluster.localShard(number); err == nil {
-		return &clusterpb.FoundReply{Has: !local.IsEmpty(), Ready: local.IsEmpty(), Last: local.LastEntry(), Failed: local.CheckFitness() != nil || local.IsDiskLow()}, nil
+		return &clusterpb.FoundReply{
+			Has: !local.IsEmpty(), Ready: local.IsEmpty(), Last: local.LastEntry(),
+			Failed: local.CheckFitness() != nil || local.IsDiskLow() || s.cluster.isLeadershipDeclined(number),
+		}, nil
 	}
 	s.cluster.mu.Lock()
 	f := s.cluster.bootstrapping[number]

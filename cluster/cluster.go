@@ -85,6 +85,7 @@ type Cluster struct {
 	changed       chan struct{}           // closed and replaced when log or its set of shards changes
 	conns         map[string]*conn        // by name and address
 	bootstrapping map[int]*shardBootstrap // shards without a log, by number
+	declinedUntil map[int]time.Time       // by shard, see declineLeadership
 }
 
 type conn struct {
@@ -107,6 +108,7 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 		changed:       make(chan struct{}),
 		conns:         make(map[string]*conn),
 		bootstrapping: make(map[int]*shardBootstrap),
+		declinedUntil: make(map[int]time.Time),
 	}
 	c.sharedVersion.Store(1)
 	if c.cfg.Log.Now == nil {

@@ -23,7 +23,7 @@ import (
 // shards. The controller moves the shards afterward.
 func (c *Cluster) changePool(ctx context.Context, request *clusterpb.VotersRequest) ([]Voters, error) {
 	var leader string
-	err := c.callLeader(ctx, c.callTimeout(), 0, func(client clusterpb.NodeClient) error {
+	err := c.callLeader(ctx, c.changeTimeout(), 0, func(client clusterpb.NodeClient) error {
 		r, err := client.Voters(ctx, request)
 		leader = r.GetLeader()
 		return fromStatus(err)

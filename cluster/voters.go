@@ -73,9 +73,9 @@ func (c *Cluster) Voters(ctx context.Context) ([]Voters, error) {
 // callTimeout returns how long requests of operators wait for the leader of a shard.
 func (c *Cluster) callTimeout() time.Duration { return 2 * c.leaderTimeout() }
 
-// addTimeout is callTimeout for a node that becomes a voter. The voter that was added before it may have caused an election, which
-// takes long on a busy machine.
-func (c *Cluster) addTimeout() time.Duration { return 6 * c.leaderTimeout() }
+// changeTimeout is callTimeout for adding or removing a voter. Either may cause an election, which takes long on a busy
+// machine.
+func (c *Cluster) changeTimeout() time.Duration { return 6 * c.leaderTimeout() }
 
 // AddVoter makes a node a voter of all shards. The node gets its vote once it has caught up. In a placed region,
 // AddVoter adds the node to the pool, and shards move to it afterward.
@@ -106,8 +106,8 @@ func (c *Cluster) voters(ctx context.Context, newRequest func(shard uint32) *clu
 	all := make([]Voters, len(c.shards))
 	for i := range all {
 		request, timeout := newRequest(uint32(i)), c.callTimeout() //nolint:gosec // a small number
-		if request.GetAdd() != "" {
-			timeout = c.addTimeout()
+		if request.GetAdd() != "" || request.GetRemove() != "" {
+			timeout = c.changeTimeout()
 		}
 		err := c.callLeader(ctx, timeout, i, func(leader clusterpb.NodeClient) error {
 			r, err := leader.Voters(ctx, request)
@@ -305,12 +305,28 @@ func (s *service) remove(ctx context.Context, number int, local *commitlog.Shard
 			return fmt.Errorf("%w: no other voter has caught up yet", shard.ErrUnavailable)
 		}
 		to := remaining[next]
+		s.cluster.declineLeadership(number)
 		if err := l.TransferTo(to); err != nil {
 			return fmt.Errorf("%w: transfer leadership to %s: %w", shard.ErrUnavailable, to, err)
 		}
 		return &commitlog.NotLeader{Leader: to} // the next leader removes it
 	}
 	return l.RemoveVoter(name)
+}
+
+// declineLeadership keeps other voters from handing a shard to this node for as long as its removal may take. If this
+// node is the preferred leader, the next one would otherwise hand the shard back before it has removed this node.
+func (c *Cluster) declineLeadership(shard int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.declinedUntil[shard] = time.Now().Add(c.changeTimeout())
+}
+
+// isLeadershipDeclined reports whether declineLeadership is in effect for a shard.
+func (c *Cluster) isLeadershipDeclined(shard int) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return time.Now().Before(c.declinedUntil[shard])
 }
 
 // absentVoters returns the voters that do not answer or have no log. It asks each voter, because gossip and Raft detect a

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cluster/gossip"
+	"github.com/parley-chat/parley/cluster/internal/clusterpb"
 	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -271,4 +272,23 @@ func TestReplaceVoter(t *testing.T) {
 	require.ErrorContains(t, err, "removing this voter would leave b, c without a majority, because c is down")
 	r.say("a", 10)
 	r.holds("d")
+}
+
+// A leader that steps down to be removed does not get the shard back, although it is the preferred leader.
+func TestVoterThatIsBeingRemovedDeclinesLeadership(t *testing.T) {
+	t.Parallel()
+	r := startNodes(t, "a", "b")
+	a, err := r.all["b"].client("a")
+	require.NoError(t, err)
+	declines := func(shard uint32) bool {
+		reply, err := a.Found(r.ctx, &clusterpb.FoundRequest{Shard: shard})
+		require.NoError(t, err)
+		return reply.GetFailed()
+	}
+	for !declines(0) { // the request has no effect while a does not lead
+		require.True(t, retry.Sleep(r.ctx, 10*time.Millisecond), "a still accepts the leadership")
+		_, err := a.Voters(r.ctx, &clusterpb.VotersRequest{Shard: 0, Remove: "a"})
+		require.ErrorIs(t, fromStatus(err), shard.ErrUnavailable)
+	}
+	require.False(t, declines(2), "other shards are not affected")
 }
