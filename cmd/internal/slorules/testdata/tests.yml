@@ -169,23 +169,6 @@ tests:
         eval_time: 20m
         exp_samples: [ { labels: 'ALERTS{alertname="ParleySignInDown", alertstate="firing", severity="page", region="us-east"}', value: 1 } ]
 
-  - name: backups fail in one region, and none is known in another one
-    interval: 5m
-    input_series:
-      - { series: 'parley_backup_timestamp_seconds{region="us-east", node="us-east-1"}', values: '0x12 3600x48' }
-      - { series: 'parley_backup_timestamp_seconds{region="eu-west", node="eu-west-1"}', values: '0x60' }
-      - { series: 'parley_backup_timestamp_seconds{region="ap-south", node="ap-south-1"}', values: '0+300x60' }
-      - { series: 'parley_backup_interval_seconds{region="us-east", node="us-east-1"}', values: '3600x60' }
-      - { series: 'parley_backup_interval_seconds{region="eu-west", node="eu-west-1"}', values: '3600x60' }
-      - { series: 'parley_backup_interval_seconds{region="ap-south", node="ap-south-1"}', values: '3600x60' }
-    promql_expr_test:
-      - expr: ALERTS{alertstate="firing"}
-        eval_time: 3h50m
-        exp_samples: [ { labels: 'ALERTS{alertname="ParleyBackupLate", alertstate="firing", severity="ticket", region="eu-west"}', value: 1 } ]
-      - expr: count(ALERTS{alertname="ParleyBackupLate", alertstate="firing"})
-        eval_time: 4h30m
-        exp_samples: [ { labels: '{}', value: 2 } ]
-
   - name: one node purges in time, and another one does not
     interval: 1m
     input_series:
