@@ -94,12 +94,14 @@ BULK_PACKAGES += ./region/link
 race: export TESTED_PARLEY := $(TOOLS)/tested/parley
 race: export GOFLAGS := $(shell go env GOFLAGS) -trimpath
 race: export GORACE := atexit_sleep_ms=0
+# A larger heap saves processor time, in the tests and in the Go programs that they run.
+race: export GOGC := 400
 race: ## run all tests, with the race detector where there are goroutines
 	go build -ldflags='-s -w' -o $(TESTED_PARLEY) ./cmd/parley # for tests that start nodes
-	go test -vet=off -count=1 -timeout 4m -p $(PARALLEL) $(SEQUENTIAL)
-	go test -vet=off -count=1 -timeout 4m -p $(PARALLEL) -run '$(BULK_TESTS)' $(BULK_PACKAGES)
-	go test -race -vet=off -count=1 -timeout 4m -run TestReadDuringRestore ./region/commitlog/state
-	go test -race -vet=off -count=1 -timeout 4m -p $(PARALLEL) -parallel $(TESTS) -skip '$(BULK_TESTS)' \
+	.ci/in-memory go test -vet=off -count=1 -timeout 4m -p $(PARALLEL) $(SEQUENTIAL)
+	.ci/in-memory go test -vet=off -count=1 -timeout 4m -p $(PARALLEL) -run '$(BULK_TESTS)' $(BULK_PACKAGES)
+	.ci/in-memory go test -race -vet=off -count=1 -timeout 4m -run TestReadDuringRestore ./region/commitlog/state
+	.ci/in-memory go test -race -vet=off -count=1 -timeout 4m -p $(PARALLEL) -parallel $(TESTS) -skip '$(BULK_TESTS)' \
 	  $$(go list ./... | grep -vxF "$$(go list $(SEQUENTIAL))")
 
 ##@ Slow tests and measurements

@@ -10,6 +10,11 @@ import (
 // Build returns the path of the program: that in $TESTED_PARLEY, which `make race` builds once for all packages, or one that it
 // builds in dir. The program has no race detector, unless GOFLAGS sets one: a dozen nodes with it are too much for a small machine.
 func Build(dir string) (string, error) {
+	// `make race` sets GOGC for the tests. Nodes would inherit it, and not tune their garbage collector as they do in
+	// production.
+	if err := os.Unsetenv("GOGC"); err != nil {
+		return "", err
+	}
 	if program := os.Getenv("TESTED_PARLEY"); program != "" {
 		return program, nil
 	}
