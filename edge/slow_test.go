@@ -151,6 +151,7 @@ func TestFragmentedFramesAreRead(t *testing.T) {
 	t.Parallel()
 	n := startPipes(t, nil)
 	p, _ := n.connect("ann")
+	p.ws.SetPingHandler(func(string) error { return nil }) // an answer to a heartbeat could land inside a split frame
 	const masked = 0x80
 	frame := func(kind byte, text string) []byte {
 		return append([]byte{kind, masked | byte(len(text)), 0, 0, 0, 0}, text...) // a mask of zeros changes nothing
