@@ -740,6 +740,7 @@ components:
         merge_marks: { type: boolean, description: The client supports `others` in `mark` frames. }
         requests_only: { type: boolean, description: 'The session only handles requests. It receives no events, read marks or typing indicators.' }
         partial: { type: boolean, description: The client supports `incomplete` in `welcome` and `outage` frames. }
+        listening_ms: { type: integer, minimum: 0, maximum: 9007199254740991, description: For how long the client has wanted to be connected without a break. }
     client.send:
       type: object
       required: [t, id, conv, key]

@@ -675,6 +675,7 @@ paths:
                 cursors: { type: object, propertyNames: { $ref: '#/components/schemas/conv' }, additionalProperties: { $ref: '#/components/schemas/cursor' } }
                 merge_marks: { type: boolean }
                 partial: { type: boolean }
+                listening_ms: { type: integer, minimum: 0 }
       responses:
         '200': { description: 'The frames, beginning with `welcome`', content: { text/event-stream: { schema: { type: string } } } }
         default: { $ref: '#/components/responses/problem' }

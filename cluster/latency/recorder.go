@@ -77,6 +77,7 @@ type Recorder struct {
 	cfg      Config
 	requests *slo.Aggregator // requests of clients
 	waits    waitFilter
+	catchUps waitFilter
 	metrics  *metrics
 	started  chan struct{}
 	running  sync.WaitGroup

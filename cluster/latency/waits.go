@@ -125,3 +125,15 @@ func (rec *Recorder) AddWait(user string, ms int64, node string) {
 		rec.metrics.waits.Observe(w.lasted.Seconds())
 	}
 }
+
+// AddCatchUp records that a message has reached a client of a user late, because the client was disconnected. That the
+// client wanted to be connected is its own claim, so a user's catch-ups have the same limit as their waits.
+func (rec *Recorder) AddCatchUp(user string, delay time.Duration) {
+	if rec == nil || delay < slo.MinWait {
+		return
+	}
+	now, lasted := rec.cfg.Now(), min(delay, slo.MaxWait)
+	if isRecorded, _ := rec.catchUps.add(user, wait{}, now); isRecorded {
+		rec.requests.Add(now.Add(-lasted), rec.cfg.Region, rec.cfg.Region, 0, slo.Timing{What: slo.CatchUp, Time: lasted})
+	}
+}

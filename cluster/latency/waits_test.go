@@ -78,3 +78,13 @@ func TestWaitNamesOnlyARecentNodeOfTheRegion(t *testing.T) {
 	r.report("ann", 1)
 	require.Equal(t, map[string]int{slo.ReportedWait(""): 1}, r.counts())
 }
+
+func TestLateCatchUpsAreRecordedUpToAUsersLimit(t *testing.T) {
+	r := newWaitRecorder(t)
+	r.AddCatchUp("ben", slo.MinWait-1)
+	for range 2 * maxUserWaits {
+		r.AddCatchUp("ann", time.Hour)
+	}
+	r.report("ann", 1)
+	require.Equal(t, map[string]int{slo.CatchUp: maxUserWaits, slo.ReportedWait(""): 1}, r.counts())
+}

@@ -251,12 +251,13 @@ func (l *connection) handshake(token string) (*wire.Welcome, error) {
 	c := l.c
 	l.extendDeadline()
 	hello := &wire.Hello{
-		ID:         c.newID(),
-		Token:      token,
-		Device:     c.cfg.Device,
-		Cursors:    c.resume(c.cfg.helloBytes),
-		MergeMarks: true,
-		Partial:    true,
+		ID:          c.newID(),
+		Token:       token,
+		Device:      c.cfg.Device,
+		Cursors:     c.resume(c.cfg.helloBytes),
+		MergeMarks:  true,
+		Partial:     true,
+		ListeningMS: c.listeningMS(),
 	}
 	if err := l.send(wire.AppendClient(nil, hello)); err != nil {
 		return nil, err

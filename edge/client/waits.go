@@ -20,6 +20,7 @@ type waits struct {
 	node      string    // of the latest welcome
 	troubleAt time.Time // the latest reconnect, or refusal as unavailable
 	resumedAt time.Time // when a slow handler last returned; earlier time does not count
+	firstAt   time.Time // the first welcome, or the first hello after the device has slept
 	// Messages that were queued before backlogAt were behind a delayed one, whose wait began at backlogNode.
 	backlogAt   time.Time
 	backlogNode string
@@ -33,6 +34,7 @@ func (w *waits) noteWelcome(node string, isFirst bool, now time.Time) {
 	w.node, w.troubleAt = node, now
 	if isFirst { // a prompt first connection is no trouble
 		w.troubleAt = now.Add(-minWait)
+		w.firstAt = now
 	}
 }
 
@@ -94,4 +96,18 @@ func (c *Client) noteHandled(start time.Time) {
 		defer c.mu.Unlock()
 		c.waits.resumedAt = time.Now()
 	}
+}
+
+// listeningMS returns Hello.ListeningMS.
+func (c *Client) listeningMS() int64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	w, now := &c.waits, time.Now()
+	if w.firstAt.IsZero() {
+		return 0
+	}
+	if now.Round(0).Sub(w.firstAt)-now.Sub(w.firstAt) >= minWait { // the monotonic clock stops during sleep
+		w.firstAt = now
+	}
+	return min(now.Sub(w.firstAt), now.Sub(w.resumedAt)).Milliseconds()
 }

@@ -39,6 +39,20 @@ func TestWaitsAreReportedOnceWithTheNodeWhereTheyBegan(t *testing.T) {
 	})
 }
 
+func TestHelloSaysForHowLongTheClientHasListened(t *testing.T) {
+	play(t, nil, func(t *testing.T, s *server, c *Client, _ *record) {
+		p, hello := s.welcome(wire.Welcome{})
+		require.Zero(t, hello.ListeningMS)
+		_, err := c.Connected(t.Context())
+		require.NoError(t, err)
+		start := time.Now()
+		p.send(&wire.Goaway{Reason: "cut off", RetryMS: 40_000})
+		p.closeWith(wire.CloseGoingAway)
+		_, hello = s.welcome(wire.Welcome{})
+		require.Equal(t, time.Since(start).Milliseconds(), hello.ListeningMS)
+	})
+}
+
 func TestWaitsThatEndDuringAReportShareTheNextOne(t *testing.T) {
 	play(t, nil, func(t *testing.T, s *server, c *Client, _ *record) {
 		p, _ := s.welcome(wire.Welcome{})

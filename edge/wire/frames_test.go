@@ -99,6 +99,7 @@ func clientFrames() []ClientFrame {
 		&Ping{ID: 12},
 		&Ping{ID: MaxInt, RTT: map[string]float64{"us-east": 80.25, "ap-south": 0}, Away: true},
 		&Ping{ID: 7, Waits: []Wait{{MS: 40_000, Node: "us-east-2"}, {MS: MinWaitMS}}},
+		&Hello{ID: 1, Token: "eyJ.x.y", ListeningMS: 90_000},
 	}
 }
 

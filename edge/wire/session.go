@@ -45,6 +45,9 @@ type Hello struct {
 	// Partial means that the client supports Welcome.Incomplete and Outage. Other clients cannot sign in while a part
 	// of the region is unavailable.
 	Partial bool
+	// ListeningMS is for how long the client has wanted to be connected without a break, while its device was awake
+	// and online. The messages that it has missed in that time appear as late in SLO reports.
+	ListeningMS int64
 }
 
 // ConvCursor is the position up to which a client has the events of a conversation.
@@ -78,6 +81,7 @@ func (f *Hello) appendTo(dst []byte) []byte {
 	dst = optBoolField(dst, "merge_marks", f.MergeMarks)
 	dst = optBoolField(dst, "requests_only", f.RequestsOnly)
 	dst = optBoolField(dst, "partial", f.Partial)
+	dst = optIntField(dst, "listening_ms", f.ListeningMS)
 	return append(dst, '}')
 }
 
@@ -88,6 +92,7 @@ func (f *Hello) decode(r reader) *Error {
 	f.MergeMarks = r.boolean("merge_marks")
 	f.RequestsOnly = r.boolean("requests_only")
 	f.Partial = r.boolean("partial")
+	f.ListeningMS = r.number("listening_ms")
 	if f.Token == "" {
 		r.fail("token", CodeBadRequest, "empty: want a token")
 	}

@@ -10,7 +10,14 @@ import (
 // another user's confirm: a subset of ReportedWait. From and To are the user's home region.
 const Wait = "wait"
 
+// CatchUp is the kind of measurement for a message that was sent while a fault kept a client disconnected: the time
+// from its acceptance until it was queued for that client, if that is MinWait or more. Each client counts. From and To
+// are the user's home region.
+const CatchUp = "catch-up"
+
 const (
+	// MaxInterruption is for how long a client is believed to have tried to reconnect.
+	MaxInterruption = 24 * time.Hour
 	// MinWait is the shortest wait that is recorded.
 	MinWait = time.Second
 	// MaxWait is the value that is recorded for any longer wait.

@@ -25,7 +25,9 @@ var figures = []struct {
 	resolution float64
 }{
 	{name: "deliveries", of: func(c counts) float64 { return c.Deliveries }},
-	{name: "late", of: func(c counts) float64 { return c.Late }},
+	// A message that is close to a limit may be on either side of it.
+	{name: "late", of: func(c counts) float64 { return c.Late }, resolution: 2},
+	{name: "catch-ups", of: func(c counts) float64 { return c.CatchUps }, resolution: 2},
 	// Nodes measure up to the write to a socket, and the clients share their CPUs with nine nodes.
 	{name: "p99 ms", of: func(c counts) float64 { return c.P99MS }, resolution: 20},
 	{name: "waits", of: func(c counts) float64 { return c.Waits }},
@@ -63,6 +65,9 @@ func (rec *recording) compare(t *testing.T) *comparison {
 		if claimed.Waits += float64(w.Reported); w.LongestMS != nil {
 			claimed.LongestWaitMS = max(claimed.LongestWaitMS, *w.LongestMS)
 		}
+	}
+	for _, c := range r.CatchUps {
+		claimed.CatchUps += float64(c.Messages)
 	}
 	for _, a := range r.Availability {
 		claimed.DownSeconds += float64(a.DownSeconds)

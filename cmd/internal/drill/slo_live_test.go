@@ -153,6 +153,11 @@ func (c *conversation) count(w *world) (seen counts) {
 			seen.Waits++
 			seen.LongestWaitMS = max(seen.LongestWaitMS, float64(wait.Milliseconds()))
 		}
+		for name, r := range m.receivedBy {
+			if at := c.acceptedAt(m); name != m.from.name && r.welcomedAt > at && r.at-at >= longWait {
+				seen.CatchUps++
+			}
+		}
 		for _, r := range w.regions {
 			delay := c.delay(m, r)
 			if delays = append(delays, delay); delay > lateAfter {

@@ -48,6 +48,7 @@ type counts struct {
 	P99MS         float64 `json:"p99_ms"`     // of the deliveries
 	Waits         float64 `json:"waits"`      // acknowledgments that took longWait or longer
 	LongestWaitMS float64 `json:"longest_wait_ms"`
+	CatchUps      float64 `json:"catch_ups"`    // messages that a user missed while disconnected, and got after longWait
 	DownSeconds   float64 `json:"down_seconds"` // in which a region accepted no message
 }
 

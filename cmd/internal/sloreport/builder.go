@@ -179,7 +179,7 @@ func (b *Builder) Report() *Report {
 	r.Met = len(r.Missing) == 0 && slices.ContainsFunc(r.Objectives, func(o Result) bool { return o.State == Met }) &&
 		!slices.ContainsFunc(r.Objectives, func(o Result) bool { return o.State != Met && !o.isIdle() && !o.TooFew })
 
-	r.Waits = b.waits.report(r.Regions)
+	r.Waits, r.CatchUps = b.waits.report(r.Regions), b.catchUps(r.Regions)
 	b.explain(r)
 	r.Worst = append(r.Worst, b.worst()...)
 	r.Failed = append(r.Failed, b.failed()...)

@@ -38,7 +38,8 @@ type Report struct {
 	Causes   []Cause    `json:"causes"` // ordered by their share of the spent budget, the largest first
 	Timeline []Interval `json:"timeline"`
 
-	Waits []Waits `json:"waits"` // one for each region
+	Waits    []Waits    `json:"waits"` // one for each region
+	CatchUps []CatchUps `json:"catch_ups"`
 }
 
 // RegionAvailability is the share of time in which a region could commit messages, and answered probes.

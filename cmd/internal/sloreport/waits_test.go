@@ -40,3 +40,13 @@ func TestReportShowsTheLongestWaitAndNamesTheNode(t *testing.T) {
 	require.Equal(t, []uint64{32, 30, 28, 3}, []uint64{w.Reported, w.Counted, w.Nodes[0].Reported, w.Nodes[1].Reported})
 	require.InEpsilon(t, 40_000, *w.LongestMS, slo.Accuracy)
 }
+
+func TestReportShowsWhatClientsCaughtUpOn(t *testing.T) {
+	require.Empty(t, reportOnWaits(t, nil).CatchUps)
+	r := reportOnWaits(t, map[string]int{slo.CatchUp: 183})
+	require.Len(t, r.CatchUps, 1)
+	require.Equal(t,
+		"In us-east, clients that had lost their connection received 183 messages up to 40\u00a0s late.",
+		r.CatchUps[0].Text)
+	require.EqualValues(t, 1000, r.Summary.Messages, "they are no deliveries")
+}

@@ -206,8 +206,9 @@ export class Connection {
 
   async #hello() {
     this.greeted = true;
+    this.waits.noteActive(this.away());
     try {
-      this.#online(await this.#request({ t: 'hello', token: this.token, device: this.device, cursors: this.cursors(), merge_marks: true, partial: true }));
+      this.#online(await this.#request({ t: 'hello', token: this.token, device: this.device, cursors: this.cursors(), merge_marks: true, partial: true, listening_ms: this.waits.listening() }));
     } catch (error) {
       if (SIGN_IN_CODES.has(error.code) && this.places.away && isCookie(this.token)) this.#wait(`this browser is not signed in to ${this.places.at.name}`);
       else if (SIGN_IN_CODES.has(error.code)) this.#signOut(error.message);
@@ -391,6 +392,7 @@ export class Connection {
     const { clock } = this;
     const sentAt = this.env.now();
     this.pings++;
+    this.waits.noteActive(this.away());
     this.#timer('answer', ANSWER_WITHIN, () => this.#wait('the server stopped responding'));
     this.#timer('ping', this.pings < PING_FIRST_COUNT ? PING_FIRST : PING_EVERY, () => this.#ping());
     try {
@@ -430,6 +432,7 @@ export class Connection {
   #wait(reason, retryMs, code = '') {
     if (this.state === 'online') this.lostAt = null;
     this.lostAt ??= this.env.now();
+    this.waits.noteActive(this.away());
     this.#drop(reason);
     if (!this.offline) this.places.failed();
     const most = Math.min(RETRY_LONGEST, Math.max(RETRY_FIRST, RETRY_SHARE * (this.env.now() - this.lostAt)));

@@ -4,6 +4,7 @@
 const MIN_WAIT = 1000; // ms
 const MAX_UNREPORTED = 500; // further waits are dropped
 const MAX_PER_PING = 100;
+const ASLEEP_AFTER = 45_000; // ms; a running client pings or reconnects more often
 
 /** @typedef {{ms: number, node?: string}} Wait */
 
@@ -14,6 +15,8 @@ export class Waits {
   #now;
   #troubleAt = -Infinity; // the latest reconnect, or refusal as unavailable
   #onlineAt = -Infinity; // when the device last got its network back
+  #listeningAt = Infinity; // since when the page has been visible and running
+  #activeAt = -Infinity; // the latest call of noteActive
   /** @type {{at: number, node?: string}} messages from before `at` were behind one whose wait began at `node` */
   #backlog = { at: -Infinity };
   /** @type {Wait[]} */
@@ -31,6 +34,23 @@ export class Waits {
   noteWelcome(node) {
     this.#troubleAt = this.#now() - (this.node === undefined ? MIN_WAIT : 0);
     this.node = node;
+  }
+
+  /**
+   * Records that the client is running. A long pause between two calls means that the device has slept.
+   * @param {boolean} isAway whether the page is hidden
+   */
+  noteActive(isAway) {
+    const now = this.#now();
+    if (isAway) this.#listeningAt = Infinity;
+    else if (now - this.#activeAt > ASLEEP_AFTER || this.#listeningAt > now) this.#listeningAt = now;
+    this.#activeAt = now;
+  }
+
+  /** @returns {number | undefined} `listening_ms` for a hello */
+  listening() {
+    const ms = Math.round(this.#now() - Math.max(this.#listeningAt, this.#onlineAt));
+    return this.node !== undefined && ms > 0 ? ms : undefined;
   }
 
   /** Records that the server has refused a message as unavailable. */

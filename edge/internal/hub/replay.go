@@ -69,6 +69,7 @@ func (s *Subscriber) deliverLocked(lc *localConversation, delivered event.Cursor
 	// The events in a gap are lost with their log. Pages have a replacement for each.
 	hasGap := delivered.Get(m.Event.Origin)+1 < m.Event.Seq
 	if !hasGap && s.welcomed && s.queue.PushEvent(m) {
+		s.noteQueuedLocked(m.Event)
 		return true
 	}
 	s.setPositionLocked(lc.id, &replayPosition{cursor: delivered, isBehind: true})
@@ -210,6 +211,7 @@ func (s *Subscriber) nextReplayLocked() (event.Conv, *replayPosition) {
 func (s *Subscriber) queueReplayedLocked(id event.Conv, p *replayPosition, events []*event.Event) {
 	for _, e := range events {
 		s.queue.Push(&sendqueue.Message{Event: e})
+		s.noteQueuedLocked(e)
 		p.cursor = p.cursor.With(e.Origin, e.Seq)
 	}
 	if p.stopAt != nil {

@@ -2,6 +2,7 @@ package hub
 
 import (
 	"slices"
+	"time"
 
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/wire"
@@ -28,6 +29,7 @@ type Subscriber struct {
 	hasOutage     bool                // the latest outage frame has named conversations
 	welcomed      bool
 	onCaughtUp    func() // see Greeting; nil once it was called
+	interruption  interruption
 	positions     map[event.Conv]*replayPosition
 	replayQueue   []event.Conv // conversations with missing events, in the order in which to read them
 	replays       int          // number of goroutines in replay
@@ -114,6 +116,8 @@ type Greeting struct {
 	Cursors []wire.ConvCursor
 	// IsPartial means that the client supports outage frames.
 	IsPartial bool
+	// ListeningMS is that of the hello.
+	ListeningMS int64
 	// Rank is the place of each conversation in the user's list. Missed events are replayed in this order.
 	Rank map[event.Conv]int
 	// NotFound returns the error for a cursor in a conversation that the user is not in.
@@ -132,6 +136,7 @@ func (s *Subscriber) Welcome(g Greeting) bool {
 	}
 	s.queue.Send(g.Welcome)
 	s.replayQueue, s.isPartial = nil, g.IsPartial
+	s.interruption = interruptionOf(g.ListeningMS, time.Now())
 	for _, c := range g.Cursors {
 		if s.Lacks(c.Conv.Shard(len(s.hub.shards))) {
 			s.missingConvs = append(s.missingConvs, c.Conv)

@@ -31,10 +31,11 @@ func (s *Session) Welcome(frame *wire.Welcome, views []*state.View, hello *wire.
 	}
 	leftAtHome := roomsLeftAtHome(s, hello.Cursors, rank)
 	return s.Subscriber.Welcome(hub.Greeting{
-		Welcome:   frame,
-		Cursors:   hello.Cursors,
-		IsPartial: hello.Partial,
-		Rank:      rank,
+		Welcome:     frame,
+		Cursors:     hello.Cursors,
+		IsPartial:   hello.Partial,
+		ListeningMS: hello.ListeningMS,
+		Rank:        rank,
 		NotFound: func(conv event.Conv) *wire.Error {
 			if leftAtHome[conv] {
 				return unavailableIn(0, conv, notOnStandby)

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Waits } from '../../client/js/waits.mjs';
 import { CONV, event, Tab, US } from './fake.mjs';
 
 const sent = (seq) => ({ t: 'sent', conv: CONV, origin: US, seq, ts: seq * 10, n: 0 });
@@ -59,3 +60,30 @@ for (const [code, waits] of [['rate_limited', []], ['unavailable', [{ ms: 3000, 
     assert.deepEqual(reported(t), waits);
   });
 }
+
+test('a reconnect says for how long the client has listened', async () => {
+  const t = await Tab.start();
+  const start = t.time.t;
+  await t.socket.drop();
+  await t.time.pass(t.client.connection.retryAt - t.time.t);
+  t.socket.open();
+  assert.equal(t.socket.take('hello')[0].listening_ms, Math.round(t.time.t - start));
+});
+
+test('a client that was hidden or asleep has not listened', () => {
+  let now = 0;
+  const waits = new Waits(() => now);
+  const after = (/** @type {number} */ ms, isAway = false) => {
+    now += ms;
+    waits.noteActive(isAway);
+    return waits.listening();
+  };
+  after(0);
+  assert.equal(after(1000), undefined, 'before the first welcome');
+  waits.noteWelcome('us-east-1');
+  assert.equal(after(15_000), 16_000);
+  assert.equal(after(3_600_000), undefined, 'asleep');
+  assert.equal(after(2000), 2000);
+  assert.equal(after(1000, true), undefined, 'hidden');
+  assert.equal(after(1000), undefined, 'just visible again');
+});

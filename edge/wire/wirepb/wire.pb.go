@@ -1112,6 +1112,7 @@ type Hello struct {
 	MergeMarks    *bool                  `protobuf:"varint,50,opt,name=merge_marks,json=mergeMarks,proto3,oneof" json:"merge_marks,omitempty"`
 	RequestsOnly  *bool                  `protobuf:"varint,330,opt,name=requests_only,json=requestsOnly,proto3,oneof" json:"requests_only,omitempty"`
 	Partial       *bool                  `protobuf:"varint,1100,opt,name=partial,proto3,oneof" json:"partial,omitempty"`
+	ListeningMs   *uint64                `protobuf:"varint,5,opt,name=listening_ms,json=listeningMs,proto3,oneof" json:"listening_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1193,6 +1194,13 @@ func (x *Hello) GetPartial() bool {
 		return *x.Partial
 	}
 	return false
+}
+
+func (x *Hello) GetListeningMs() uint64 {
+	if x != nil && x.ListeningMs != nil {
+		return *x.ListeningMs
+	}
+	return 0
 }
 
 // ConvCursor is an entry of an object in JSON.
@@ -6060,7 +6068,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\vinvitations\x18\xff\x02 \x01(\v2\x1d.parley.client.v1.InvitationsH\x00R\vinvitations\x120\n" +
 	"\x05found\x18\xe0\x03 \x01(\v2\x17.parley.client.v1.FoundH\x00R\x05found\x12:\n" +
 	"\x06notify\x18\x88\x04 \x01(\v2\x1f.parley.client.v1.NotificationsH\x00R\x06notifyB\a\n" +
-	"\x05frame\"\xac\x02\n" +
+	"\x05frame\"\xe5\x02\n" +
 	"\x05Hello\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\tR\x05token\x12\x1b\n" +
@@ -6069,12 +6077,14 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\vmerge_marks\x182 \x01(\bH\x01R\n" +
 	"mergeMarks\x88\x01\x01\x12)\n" +
 	"\rrequests_only\x18\xca\x02 \x01(\bH\x02R\frequestsOnly\x88\x01\x01\x12\x1e\n" +
-	"\apartial\x18\xcc\b \x01(\bH\x03R\apartial\x88\x01\x01B\t\n" +
+	"\apartial\x18\xcc\b \x01(\bH\x03R\apartial\x88\x01\x01\x12&\n" +
+	"\flistening_ms\x18\x05 \x01(\x04H\x04R\vlisteningMs\x88\x01\x01B\t\n" +
 	"\a_deviceB\x0e\n" +
 	"\f_merge_marksB\x10\n" +
 	"\x0e_requests_onlyB\n" +
 	"\n" +
-	"\b_partial\"8\n" +
+	"\b_partialB\x0f\n" +
+	"\r_listening_ms\"8\n" +
 	"\n" +
 	"ConvCursor\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\tR\x04conv\x12\x16\n" +
