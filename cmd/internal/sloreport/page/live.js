@@ -1,10 +1,12 @@
 // Keeps the live report current. Unlike a reload, it keeps the reader's place, and the last report if the node is down.
 
+const TIMEOUT = 60_000; // ms; a hung node makes the report stale, too
 const interval = Number(document.body.dataset.refresh) * 1000;
 
 /** Replaces the report with the node's current one. */
 async function refresh() {
-  const response = await fetch(location.origin + location.pathname + location.search);
+  const signal = AbortSignal.timeout(TIMEOUT);
+  const response = await fetch(location.origin + location.pathname + location.search, { signal });
   if (!response.ok) throw new Error(await response.text());
   const next = new DOMParser().parseFromString(await response.text(), 'text/html');
   for (const details of document.querySelectorAll('details[open]')) {
