@@ -14,7 +14,7 @@ import (
 type unheard struct {
 	shared, unknown, left *room
 	late                  *room // unknown to cc too, and bb lacks its beginning
-	deleted               event.ID
+	deleted, lastWords    event.ID
 }
 
 // loseWithUnheardEvents cuts cc off from all regions, so that no detour exists, lets aa write events that reach only bb,
@@ -29,7 +29,8 @@ func (w *testRegions) loseWithUnheardEvents() (u unheard) {
 	w.setCut("cc", "aa", true)
 	w.setCut("cc", "bb", true)
 
-	u.shared.add(aa.say(u.shared.id, "ann", "last words"))
+	u.lastWords = aa.say(u.shared.id, "ann", "last words")
+	u.shared.add(u.lastWords)
 	u.shared.add(aa.do(u.shared.id, &logpb.Command{PostEvent: &logpb.Event{
 		Conv: u.shared.id[:], From: "ann", Key: "delete", Kind: event.KindDelete, RefOrigin: u.deleted.Origin, RefSeq: u.deleted.Seq,
 	}}))
@@ -57,6 +58,7 @@ func (w *testRegions) requireHeard(u unheard) {
 		require.Equal(w.t, bb.eventTexts(r.id, nil), cc.eventTexts(r.id, nil))
 	}
 	require.Contains(w.t, cc.eventTexts(u.shared.id, nil), "message last words")
+	w.requireMeasured("cc", u.shared.id, u.lastWords)
 	require.Contains(w.t, cc.eventTexts(u.unknown.id, nil), "message a new room")
 	deleted, err := cc.ShardOf(u.shared.id).Event(w.t.Context(), u.shared.id, u.deleted)
 	require.NoError(w.t, err)

@@ -296,6 +296,7 @@ func (r *reader) fetchMissing(ctx context.Context, rows *linkpb.Rows, refusal *s
 	}
 	r.log.Info("fetching missing events", "conversation", refusal.Conv, "have", refusal.Have, "want", refusal.Want)
 	return r.fetch(ctx, missing{conv: refusal.Conv, after: refusal.Have, upto: refusal.Want, write: func(items []*logpb.ReplicationItem) error {
+		r.peer.traceFetched(items, r.region.Name())
 		return r.writeFetched(ctx, rows, items)
 	}})
 }

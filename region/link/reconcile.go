@@ -99,7 +99,7 @@ func (r *reader) reconcile(ctx context.Context, silenceTimer *time.Timer, former
 		}
 		for _, item := range last.GetItems() {
 			if snapshot := item.GetSnapshot(); len(snapshot.GetHeads()) > 0 {
-				err := r.fetchDifferences(ctx, last, snapshot, formerOrigin != "")
+				err := r.fetchDifferences(ctx, last, snapshot, formerOrigin != "" || r.lost != "")
 				if r.lost != "" && errors.Is(err, shard.ErrUnavailable) {
 					skipped = fmt.Errorf("reconcile %x: %w", snapshot.GetConv(), err)
 				} else if err != nil {
@@ -136,10 +136,10 @@ func (r *reader) writeReconciled(ctx context.Context, source *linkpb.ReconcileBa
 }
 
 // fetchDifferences fetches the events of a conversation that this region lacks: those above its heads, and those in
-// gaps. If the link had a position, they are late deliveries and are measured. Otherwise they are history that a new or
-// recovered log copies.
+// gaps. They are late deliveries, and are measured, if the link had a position or they come from a lost region.
+// Otherwise they are history that a new or recovered log copies.
 func (r *reader) fetchDifferences(
-	ctx context.Context, source *linkpb.ReconcileBatch, snapshot *logpb.ConversationSnapshot, hadPosition bool,
+	ctx context.Context, source *linkpb.ReconcileBatch, snapshot *logpb.ConversationSnapshot, areLate bool,
 ) error {
 	conv, err := event.ConvFromBytes(snapshot.GetConv())
 	if err != nil {
@@ -157,7 +157,7 @@ func (r *reader) fetchDifferences(
 		conv: conv, after: logpb.ToCursor(own.GetHeads()), upto: heads,
 		isReconciling: r.lost == "", // otherwise no reconciliation with the lost region follows that would fill gaps
 		write: func(items []*logpb.ReplicationItem) error {
-			if hadPosition {
+			if areLate {
 				r.peer.traceFetched(items, r.region.Name())
 			}
 			return r.writeReconciled(ctx, source, false, items)
