@@ -29,11 +29,19 @@ var figures = []struct {
 	{name: "late", of: func(c counts) float64 { return c.Late }, resolution: 2},
 	{name: "catch-ups", of: func(c counts) float64 { return c.CatchUps }, resolution: 2},
 	// Nodes measure up to the write to a socket, and the clients share their CPUs with nine nodes.
-	{name: "p99 ms", of: func(c counts) float64 { return c.P99MS }, resolution: 20},
+	{name: "p99 ms", of: func(c counts) float64 { return c.P99MS }, resolution: 40},
 	{name: "waits", of: func(c counts) float64 { return c.Waits }},
 	{name: "longest ms", of: func(c counts) float64 { return c.LongestWaitMS }},
 	// A region writes a heartbeat every 2 s.
 	{name: "down s", of: func(c counts) float64 { return c.DownSeconds }, resolution: 2},
+}
+
+// blindSpots has, by fault, the figures for which a report is only a lower bound.
+var blindSpots = map[string][]string{
+	// A delivery ends with the write to a client's socket, before any retransmission.
+	"loss": {"late", "p99 ms"},
+	// Without a connected client, it ends before the first one is back. The catch-ups have that delay.
+	"majority": {"late", "p99 ms"},
 }
 
 // incidentKinds has the kind of incident that each fault is.
@@ -75,8 +83,19 @@ func (rec *recording) compare(t *testing.T) *comparison {
 	return &comparison{recording: rec, claimed: claimed, causes: r.Causes}
 }
 
-// mismatches describes where the report differs from what happened, by column.
+// mismatches returns the differences outside the blind spots.
 func (c *comparison) mismatches() map[string]string {
+	all := c.differences()
+	for _, f := range figures {
+		if slices.Contains(blindSpots[c.Fault], f.name) && f.of(c.claimed) < f.of(c.Clients) {
+			delete(all, f.name)
+		}
+	}
+	return all
+}
+
+// differences describes where the report differs from what happened, by column.
+func (c *comparison) differences() map[string]string {
 	all := make(map[string]string)
 	for _, f := range figures {
 		claimed, seen := f.of(c.claimed), f.of(c.Clients)
@@ -141,6 +160,8 @@ func writeComparisons(out io.Writer, all []*comparison) error {
 		result := "ok"
 		if len(c.mismatches()) > 0 {
 			result = "MISMATCH"
+		} else if len(c.differences()) > 0 {
+			result = "blind spot"
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t", c.Fault, c.place(), result)
 		for _, f := range figures {

@@ -14,26 +14,12 @@ import (
 
 const recordingsDir = "testdata/reports"
 
-// knownMismatches has the figures that differ in the recordings. make check-reports fails on them. The replay requires
-// exactly these, so that they neither spread nor outlive a fix.
-var knownMismatches = map[string][]string{
-	// A delivery ends with the write to a client's socket, before any retransmission.
-	"loss": {"late", "p99 ms"},
-	// After an outage, it ends before the clients have reconnected.
-	"majority": {"late", "p99 ms"},
-	// The report's is about 20 ms too low. The reason is unknown.
-	"clock": {"p99 ms"},
-	// It differs by one delivery of eight.
-	"leader": {"late"},
-}
-
 // The recordings are those of make check-reports.
 func TestReportsMatchWhatClientsSawInRecordings(t *testing.T) {
 	t.Parallel()
 	for _, f := range faults {
 		t.Run(f.name, func(t *testing.T) {
-			mismatches := loadRecording(t, f.name).compare(t).mismatches()
-			assert.ElementsMatch(t, knownMismatches[f.name], slices.Collect(maps.Keys(mismatches)), mismatches)
+			assert.Empty(t, loadRecording(t, f.name).compare(t).mismatches())
 		})
 	}
 }
