@@ -30,7 +30,7 @@ var layers = [][]string{
 	{"region/commitlog", "region/internal/disk", "region/internal/lsm"},
 	{"config", "docs", "region/transport"},
 	{"region/commitlog/logpb", "region/storage"},
-	{"region/clock", "region/event", "region/retry"},
+	{"region/clock", "region/event", "region/markdown", "region/retry"},
 }
 
 // goPackage is a package of this module, with paths relative to the module's root.
