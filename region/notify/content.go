@@ -8,6 +8,7 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/markdown"
 )
 
 const (
@@ -50,10 +51,10 @@ func (w *worker) hidesContentOf(chat *state.View) bool {
 	return w.cfg.HidesContent || chat.ID.IsPinned()
 }
 
-// textOf returns the text of a message, or the names of its files.
+// textOf returns the text of a message without its formatting, or the names of its files.
 func textOf(e *event.Event) string {
 	if e.Text != "" {
-		return shorten(e.Text, maxPreview)
+		return shorten(markdown.Plain(e.Text, cmp.Or(e.Forwarded, e.From)), maxPreview)
 	}
 	var files []string
 	for i := range e.Files {
