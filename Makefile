@@ -9,6 +9,8 @@ NFPM_VERSION     := v2.48.0
 NFPM             := $(TOOLS)/nfpm-$(NFPM_VERSION)
 VERSITY_VERSION  := v1.8.0
 VERSITY          := $(TOOLS)/versitygw-$(VERSITY_VERSION)/versitygw
+ALERTS_VERSION   := v0.28.1
+ALERTMANAGER     := $(TOOLS)/alertmanager-$(ALERTS_VERSION)/alertmanager
 
 # Packages tested at the same time. With more, elections time out on two busy cores.
 PARALLEL ?= 3
@@ -246,6 +248,10 @@ check-export: ## export events to RabbitMQ while it is stopped and killed
 	go test -count=1 -timeout 10m -run TestPeopleAndAlertmanager -v ./edge
 	go test -count=1 -timeout 10m -run TestRabbitMQ -v ./region/export
 
+.PHONY: check-webhooks
+check-webhooks: $(ALERTMANAGER) ## have an Alertmanager that checks the response fire and resolve an alert
+	ALERTMANAGER=$(ALERTMANAGER) go test -count=1 -run TestAlertmanagerFiresAndResolves -v ./edge
+
 .PHONY: check-notifications
 check-notifications: ## send digests to a real mail server (mailpit), and pushes across a node crash
 	@command -v mailpit >/dev/null || { echo "missing: mailpit (from https://mailpit.axllent.org, or conda-forge)" >&2; exit 1; }
@@ -296,6 +302,9 @@ $(GOLANGCI):
 
 $(VERSITY):
 	GOBIN=$(@D) CGO_ENABLED=0 go install -ldflags='-s -w' github.com/versity/versitygw/cmd/versitygw@$(VERSITY_VERSION)
+
+$(ALERTMANAGER):
+	GOBIN=$(@D) CGO_ENABLED=0 go install -ldflags='-s -w' github.com/prometheus/alertmanager/cmd/alertmanager@$(ALERTS_VERSION)
 
 $(NFPM):
 	GOARCH= GOBIN=$(TOOLS) CGO_ENABLED=0 go install -ldflags='-s -w' github.com/goreleaser/nfpm/v2/cmd/nfpm@$(NFPM_VERSION)

@@ -365,6 +365,8 @@ paths:
                 text: { type: string }
                 attachments: { type: array, items: { type: object } }
                 blocks: { type: array, items: { type: object } }
+                mrkdwn: { type: boolean, default: true, description: 'Whether `text` has emphasis, code and quotes' }
+                link_names: { type: boolean, default: false, description: Whether a bare `@name` is a mention }
             example: { text: The build is green }
       responses:
         '200': { description: The text `ok`, content: { text/plain: { schema: { type: string } } } }

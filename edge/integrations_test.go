@@ -128,7 +128,10 @@ func TestExamplesOfBotsAndWebhooksWork(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	bob, _ := n.connect("bob")
-	for section, text := range map[string]string{"Create a bot": "The disk is nearly full", "Slack-compatible webhooks": "Build 7 (https://ci.example.net/7) is green"} {
+	for section, text := range map[string]string{
+		"Create a bot":              "The disk is nearly full",
+		"Slack-compatible webhooks": "Build [7](https://ci.example.net/7) is green",
+	} {
 		commands := examples(t, section, "sh")
 		require.Len(t, commands, 1)
 		out, err := n.command(commands[0]).CombinedOutput()
@@ -199,10 +202,10 @@ func TestPeopleAndAlertmanagerTalkOverAllInterfaces(t *testing.T) {
 	alice.say(conv, "It is. I am looking")
 	aliceReads("alice", "It is")
 	bobReads("It is. I am looking")
-	alert(t, printed[2])
-	aliceReads("alice:alerts", `^\[FIRING:1\] .*DiskFull`)
+	startAlertmanager(t, "prometheus-alertmanager", printed[2])(time.Now().Add(time.Hour))
+	aliceReads("alice:alerts", `^\*\*\[\[FIRING:1\] .*DiskFull`)
 	bobReads("DiskFull")
-	queueGets("carol: Is the shop slow", "alice: It is. I am looking", "alice:alerts: [FIRING:1]")
+	queueGets("carol: Is the shop slow", "alice: It is. I am looking", "alice:alerts: **[[FIRING:1]")
 }
 
 // exportToRabbitMQ exports the node's events to a server, as the manual configures it, and runs the commands that read them. It
@@ -242,27 +245,33 @@ func (n *node) exportToRabbitMQ(commands string) (gets func(texts ...string)) {
 	}
 }
 
-// alert starts an Alertmanager that posts to the URL of a webhook, as the manual configures it, and gives it an alert.
-func alert(t *testing.T, hook string) {
+// startAlertmanager starts an Alertmanager that posts to the URL of a webhook, as the manual configures it. setAlert
+// gives it an alert that fires until a time.
+func startAlertmanager(t *testing.T, binary, hook string) (setAlert func(until time.Time)) {
 	t.Helper()
 	config := examples(t, "Slack-compatible webhooks", "yaml")
 	require.Len(t, config, 1)
 	dir := t.TempDir()
 	text := strings.Replace(config[0], "HOOK_URL", hook, 1)
-	text = strings.Replace(text, "  receiver: parley\n", "  receiver: parley\n  group_wait: 0s\n", 1)
+	text = strings.Replace(text, "route:\n", "route:\n  group_wait: 0s\n  group_interval: 5s\n", 1)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "alertmanager.yml"), []byte(text), 0o600))
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	address := l.Addr().String()
 	require.NoError(t, l.Close())
-	c := exec.CommandContext(t.Context(), "prometheus-alertmanager", "--config.file="+filepath.Join(dir, "alertmanager.yml"), //nolint:gosec // the manual's configuration
+	c := exec.CommandContext(t.Context(), binary, "--config.file="+filepath.Join(dir, "alertmanager.yml"), //nolint:gosec // the manual's configuration
 		"--storage.path="+dir, "--web.listen-address="+address, "--cluster.listen-address=")
 	require.NoError(t, c.Start())
 	t.Cleanup(func() { _ = c.Wait() }) // ends with the test's context
-	require.Eventually(t, func() bool {
-		r, err := http.Post("http://"+address+"/api/v2/alerts", "application/json", strings.NewReader(`[{"labels":{"alertname":"DiskFull","severity":"page"}}]`))
-		return err == nil && errors.Join(r.Body.Close()) == nil && r.StatusCode == http.StatusOK
-	}, time.Minute, 50*time.Millisecond)
+	return func(until time.Time) {
+		alerts := `[{"labels":{"alertname":"DiskFull","severity":"page"},` +
+			`"annotations":{"summary":"free < 5 and load > 90"},` +
+			`"startsAt":"2020-01-01T00:00:00Z","endsAt":"` + until.Format(time.RFC3339) + `"}]`
+		require.Eventually(t, func() bool {
+			r, err := http.Post("http://"+address+"/api/v2/alerts", "application/json", strings.NewReader(alerts))
+			return err == nil && errors.Join(r.Body.Close()) == nil && r.StatusCode == http.StatusOK
+		}, time.Minute, 50*time.Millisecond)
+	}
 }
 
 // The example in the manual of the JavaScript client works.

@@ -16,7 +16,7 @@ import (
 type frameFields map[string]json.RawMessage
 
 func (f frameFields) set(name string, value any) {
-	f[name], _ = json.Marshal(value) // only strings and lists of them
+	f[name], _ = json.Marshal(value) // only strings, bytes and lists of strings
 }
 
 // frame returns a frame. An id of 0 is left out.

@@ -1,42 +1,70 @@
 package api
 
 import (
+	"bytes"
+	"io"
 	"mime"
+	"mime/multipart"
 	"net/http"
 	"net/url"
 
+	"github.com/parley-chat/parley/edge/internal/slack"
 	"github.com/parley-chat/parley/edge/wire"
 )
 
 // serveHook posts a message in Slack's format to a room. The path has the token of a bot.
 func (h *handler) serveHook(w http.ResponseWriter, r *http.Request) {
-	text, failure := hookText(r)
-	if failure != nil {
-		writeError(w, failure)
+	message, err := slack.Convert(hookPayload(r.Header.Get("Content-Type"), callOf(r).body))
+	if err != nil {
+		writeError(w, &wire.Error{Code: wire.CodeBadRequest, Message: err.Error()})
 		return
 	}
 	fields := make(frameFields)
-	fields.set("text", text)
+	fields.set("text", message.Text)
+	if message.Data != nil {
+		fields.set("data", message.Data)
+	}
+	if message.Mentions != nil {
+		fields.set("mentions", message.Mentions)
+	}
 	fields.set("kind", "message")
 	fields.set("conv", r.PathValue("conv"))
 	addKey(r, fields)
-	_, failure = h.withSession(r, wire.TypeSend, func(s *tokenSession) (answer, *wire.Error) {
+	_, failure := h.withSession(r, wire.TypeSend, func(s *tokenSession) (answer, *wire.Error) {
 		return s.request(r.Context(), wire.TypeSend, fields)
 	})
 	if failure != nil {
 		writeError(w, failure)
 		return
 	}
-	write(w, "text/plain; charset=utf-8", http.StatusOK, []byte("ok")) // as Slack answers
+	writeHeader(w, "text/plain; charset=utf-8", http.StatusOK)
+	_, _ = w.Write([]byte("ok")) // without a newline: Alertmanager and Grafana treat any other body as a failure
 }
 
-// hookText returns the text of the message in a request: JSON, or a form with JSON in its field payload.
-func hookText(r *http.Request) (string, *wire.Error) {
-	body := callOf(r).body
-	if kind, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type")); kind == "application/x-www-form-urlencoded" {
-		if form, err := url.ParseQuery(string(body)); err == nil && form.Has("payload") {
-			body = []byte(form.Get("payload"))
+// hookPayload returns the JSON in the body of a request: the field payload of a form, or else the body itself. Scripts
+// often send JSON as a form, or a form with the wrong content type, so the body decides.
+func hookPayload(contentType string, body []byte) []byte {
+	if kind, parameters, _ := mime.ParseMediaType(contentType); kind == "multipart/form-data" {
+		form := multipart.NewReader(bytes.NewReader(body), parameters["boundary"])
+		for part, err := form.NextPart(); err == nil; part, err = form.NextPart() {
+			if part.FormName() == "payload" {
+				payload, _ := io.ReadAll(part) // a truncated payload is refused as invalid JSON
+				return payload
+			}
 		}
 	}
-	return slackText(body)
+	if bytes.HasPrefix(bytes.TrimSpace(body), []byte("{")) {
+		return body
+	}
+	form, _ := url.ParseQuery(string(body)) // it has the fields that are valid
+	payload := bytes.TrimSpace([]byte(form.Get("payload")))
+	// curl -d doesn't encode its argument, so a %, ; or & in the text breaks the form.
+	isWhole := bytes.HasPrefix(payload, []byte("{")) && bytes.HasSuffix(payload, []byte("}"))
+	if !isWhole && bytes.HasPrefix(body, []byte("payload={")) {
+		return body[len("payload="):]
+	}
+	if form.Has("payload") {
+		return payload
+	}
+	return body
 }

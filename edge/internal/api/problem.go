@@ -59,14 +59,19 @@ func writeProblem(w http.ResponseWriter, status int, e *wire.Error) {
 	write(w, "application/problem+json", status, body)
 }
 
+// write responds with a body and a final newline.
 func write(w http.ResponseWriter, contentType string, status int, body []byte) {
+	writeHeader(w, contentType, status)
+	// Clip: requests that share body must not write into it; the client may have disconnected.
+	_, _ = w.Write(append(slices.Clip(body), '\n'))
+}
+
+func writeHeader(w http.ResponseWriter, contentType string, status int) {
 	header := w.Header()
 	header.Set("Content-Type", contentType)
 	header.Set("Cache-Control", "no-store")
 	header.Set("X-Content-Type-Options", "nosniff")
 	w.WriteHeader(status)
-	// Clip: requests that share body must not write into it; the client may have disconnected.
-	_, _ = w.Write(append(slices.Clip(body), '\n'))
 }
 
 func unavailable(message string) *wire.Error {
