@@ -28,6 +28,7 @@ type rowLook struct {
 	chosen, isDark, hasEndLine              bool // hasEndLine: end has its own line if there is no room beside the text
 	width                                   int
 	cells                                   cells
+	color                                   string // of the bar beside an alert, or ""
 }
 
 // drawnRow caches the lines of a row until its look changes.
@@ -135,7 +136,7 @@ func (m *model) look(r *row) rowLook {
 	case r.text == "" && len(r.Files) == 0:
 		v.text = "(this message can't be displayed)"
 	default:
-		v.text = paragraphs(r.text)
+		v.text, v.color = paragraphs(r.readableText()), r.color()
 	}
 	for _, f := range r.Files {
 		v.text = strings.TrimPrefix(v.text+"\n", "\n") + "(file: " + oneLine(f.Name) + ")"
@@ -145,7 +146,7 @@ func (m *model) look(r *row) rowLook {
 	}
 	switch {
 	case r.quoted != nil:
-		v.quote = oneLine(r.quoted.From + ": " + r.quoted.text)
+		v.quote = oneLine(r.quoted.From + ": " + r.quoted.readableText())
 		if r.quoted.deleted {
 			v.quote = oneLine(r.quoted.From) + ": (message deleted)"
 		}
@@ -187,6 +188,9 @@ func (m *model) draw(v rowLook) []string {
 		lead := margin
 		if i == 0 {
 			lead = m.styles.dim.Render(m.cells.fit(v.at, indent))
+		}
+		if v.color != "" {
+			lead = ansi.Truncate(lead, indent-1, "") + m.styles.alertBar(v.color)
 		}
 		switch {
 		case v.author == "":

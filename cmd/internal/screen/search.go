@@ -13,7 +13,7 @@ import (
 
 // listLine returns a message as a line of a list. where is text before its sender.
 func (m *model) listLine(e *event.Event, where string) string {
-	text := e.Text
+	text := readableText(e.Text, e)
 	for _, f := range e.Files {
 		text = strings.TrimSpace(text + " [" + f.Name + "]")
 	}

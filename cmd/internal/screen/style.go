@@ -38,3 +38,8 @@ func (s styles) author(name string) lipgloss.Style {
 	_, _ = h.Write([]byte(name))                       // never fails
 	return s.authors[h.Sum32()%uint32(len(s.authors))] //nolint:gosec // six
 }
+
+// alertBar returns one cell of the bar beside an alert.
+func (styles) alertBar(color string) string {
+	return lipgloss.NewStyle().Foreground(lipgloss.Color(color)).Render("▌")
+}

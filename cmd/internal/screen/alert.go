@@ -1,0 +1,35 @@
+package screen
+
+import (
+	"cmp"
+	"encoding/json"
+	"strings"
+
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/markdown"
+)
+
+// readableText returns the text of a message or of its edit for display. That of a person is shown as typed. That of a
+// bot, whose name has a colon, was written for a renderer, so it loses its marks and escapes.
+func readableText(text string, e *event.Event) string {
+	if author := cmp.Or(e.Forwarded, e.From); strings.Contains(author, ":") {
+		return markdown.Readable(text, author)
+	}
+	return text
+}
+
+func (r *row) readableText() string { return readableText(r.text, r.Event) }
+
+// color returns the color of the first attachment in a webhook's message, or "" if there is none.
+func (r *row) color() string {
+	var data struct{ Layout []struct{ Color string } }
+	if r.edited || len(r.Data) == 0 || json.Unmarshal(r.Data, &data) != nil {
+		return ""
+	}
+	for _, section := range data.Layout {
+		if strings.HasPrefix(section.Color, "#") {
+			return section.Color
+		}
+	}
+	return ""
+}
