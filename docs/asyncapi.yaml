@@ -712,6 +712,7 @@ components:
         user: { $ref: '#/components/schemas/user' }
         name: { type: string, description: The display name. Empty if the user has not set one. }
         picture: { type: string, description: 'The path of the profile image, relative to any region''s URL. The path changes when the image does.' }
+        bot: { type: boolean, description: The user is or was a bot. Omitted for people. }
     member:
       type: object
       required: [user, home]
@@ -1232,6 +1233,7 @@ components:
         user: { $ref: '#/components/schemas/user' }
         name: { type: string }
         picture: { type: string, description: 'The path of the profile image, relative to any region''s URL. The path changes when the image does.' }
+        bot: { type: boolean, description: 'May be omitted even for a bot, so keep the value from `profiles`.' }
     server.profiles:
       type: object
       required: [t, re, users]

@@ -139,3 +139,14 @@ func TestUsersJoinByALink(t *testing.T) {
 	ann.send(&wire.Members{ID: 55, Conv: room, Limit: 10})
 	require.Len(t, answer[*wire.MembersReply](ann, 55).Members, 4)
 }
+
+func TestProfilesTellBotsFromPeople(t *testing.T) {
+	t.Parallel()
+	n := start(t, nil)
+	ann, _ := n.connect("ann")
+	n.connect("ann:smith")
+	n.apiUser("ann").bot(`{"name":"ci"}`)
+	ann.send(&wire.GetProfiles{ID: 50, Users: []string{"ann", "ann:ci", "ann:smith"}})
+	want := []wire.Profile{{User: "ann"}, {User: "ann:ci", IsBot: true}, {User: "ann:smith"}}
+	require.Equal(t, want, answer[*wire.Profiles](ann, 50).Users)
+}

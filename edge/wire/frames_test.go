@@ -144,6 +144,8 @@ func serverFrames() []ServerFrame {
 		&Bots{Re: 15, Bots: []*Bot{{Name: "deploys", User: "alice:deploys", Created: 1797707138269}}},
 		&Profile{User: "bob", Name: "Bob", Picture: "/v1/pictures/bob/0a1b"},
 		&Profiles{Re: 18, Users: []Profile{{User: "bob", Name: "Bob", Picture: "/v1/pictures/bob/0a1b"}, {User: "carol"}}},
+		&Profile{User: "alice:alerts", IsBot: true},
+		&Profiles{Re: 18, Users: []Profile{{User: "alice:alerts", IsBot: true}}},
 		invitation,
 		&Found{Re: 24, Results: []FoundMessage{{Event: sampleEvent(), Spans: []Span{{0, 5}, {11, 14}}}, {Event: sampleEvent()}}, After: "c2l4", More: true},
 		&Found{Re: 24, Incomplete: true},

@@ -57,6 +57,7 @@ type Profile struct {
 	User    string
 	Name    string // "" if the user has set none
 	Picture string // the path of the image at the URL of any region; "" for none
+	IsBot   bool   // servers set it only in Profiles
 }
 
 // Type returns "profile".
@@ -70,6 +71,7 @@ func (f *Profile) appendTo(dst []byte) []byte {
 	dst = strField(dst, "user", f.User)
 	dst = strField(dst, "name", f.Name)
 	dst = optStrField(dst, "picture", f.Picture)
+	dst = optBoolField(dst, "bot", f.IsBot)
 	return append(dst, '}')
 }
 
@@ -161,9 +163,15 @@ func appendProfile(dst []byte, p Profile) []byte {
 	dst = appendString(append(dst, `{"user":`...), p.User)
 	dst = strField(dst, "name", p.Name)
 	dst = optStrField(dst, "picture", p.Picture)
+	dst = optBoolField(dst, "bot", p.IsBot)
 	return append(dst, '}')
 }
 
 func (r *reader) profile() Profile {
-	return Profile{User: r.str("user", anySize), Name: r.str("name", anySize), Picture: r.optStr("picture", anySize)}
+	return Profile{
+		User:    r.str("user", anySize),
+		Name:    r.str("name", anySize),
+		Picture: r.optStr("picture", anySize),
+		IsBot:   r.boolean("bot"),
+	}
 }

@@ -114,7 +114,23 @@ func getProfiles(ctx context.Context, s *Session, f *wire.GetProfiles) (wire.Ser
 			response.Users[i] = DescribeProfile(byUser[user])
 		}
 	}
+	markBots(ctx, s, response.Users)
 	return response, nil
+}
+
+// markBots marks the profiles of bots, including removed ones. A person's name can have a colon too, so the name
+// doesn't decide. A bot whose creator's shard is unavailable stays unmarked, rather than fail the request.
+func markBots(ctx context.Context, s *Session, profiles []wire.Profile) {
+	byCreator := make(map[string][]*logpb.Bot)
+	for i, p := range profiles {
+		creator := state.BotCreator(p.User)
+		if _, isKnown := byCreator[creator]; !isKnown && creator != "" {
+			byCreator[creator], _ = s.Region.Accounts.Bots(ctx, creator)
+		}
+		profiles[i].IsBot = slices.ContainsFunc(byCreator[creator], func(b *logpb.Bot) bool {
+			return b.GetUser() == p.User
+		})
+	}
 }
 
 // findUsers responds with the users whom the operator lets this user find.
@@ -149,6 +165,7 @@ func findUsers(ctx context.Context, s *Session, f *wire.Find) (wire.ServerFrame,
 	for _, x := range found[:min(len(found), f.Limit)] {
 		response.Users = append(response.Users, DescribeProfile(x))
 	}
+	markBots(ctx, s, response.Users)
 	return response, nil
 }
 

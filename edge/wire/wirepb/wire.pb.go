@@ -3860,6 +3860,7 @@ type Profile struct {
 	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	Name          string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
 	Picture       *string                `protobuf:"bytes,3,opt,name=picture,proto3,oneof" json:"picture,omitempty"`
+	Bot           *bool                  `protobuf:"varint,1200,opt,name=bot,proto3,oneof" json:"bot,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3913,6 +3914,13 @@ func (x *Profile) GetPicture() string {
 		return *x.Picture
 	}
 	return ""
+}
+
+func (x *Profile) GetBot() bool {
+	if x != nil && x.Bot != nil {
+		return *x.Bot
+	}
+	return false
 }
 
 type Profiles struct {
@@ -6335,13 +6343,15 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\b_changed\"7\n" +
 	"\vLevelOfConv\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\tR\x04conv\x12\x14\n" +
-	"\x05level\x18\x02 \x01(\tR\x05level\"\\\n" +
+	"\x05level\x18\x02 \x01(\tR\x05level\"|\n" +
 	"\aProfile\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x1d\n" +
-	"\apicture\x18\x03 \x01(\tH\x00R\apicture\x88\x01\x01B\n" +
+	"\apicture\x18\x03 \x01(\tH\x00R\apicture\x88\x01\x01\x12\x16\n" +
+	"\x03bot\x18\xb0\t \x01(\bH\x01R\x03bot\x88\x01\x01B\n" +
 	"\n" +
-	"\b_picture\"K\n" +
+	"\b_pictureB\x06\n" +
+	"\x04_bot\"K\n" +
 	"\bProfiles\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12/\n" +
 	"\x05users\x18\x02 \x03(\v2\x19.parley.client.v1.ProfileR\x05users\"\xb6\x01\n" +
