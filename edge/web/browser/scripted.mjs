@@ -64,12 +64,12 @@ export class Scripted {
   }
 
   // send appends an event and delivers it. late is how long ago it was accepted.
-  send(from, id, { kind = 'message', text, ref, key = randomUUID(), late = 0, forward }) {
+  send(from, id, { kind = 'message', text, ref, key = randomUUID(), late = 0, forward, data }) {
     const conv = this.conversations.get(id);
     const origin = `${this.homes[from]}.k3f9ab`;
     const seq = (conv.heads.get(origin) ?? 0) + 1;
     this.ts = Math.max(this.ts + 1, this.now() - late);
-    const event = { conv: id, origin, seq, ts: this.ts, n: 0, from, key, kind, text, ref, forwarded: forward && this.#author(forward) };
+    const event = { conv: id, origin, seq, ts: this.ts, n: 0, from, key, kind, text, data, ref, forwarded: forward && this.#author(forward) };
     conv.heads.set(origin, seq);
     conv.events.push(event);
     for (const s of this.sessions) {
@@ -158,6 +158,9 @@ export class Scripted {
         else answer(page);
         break;
       }
+      case 'users':
+        answer({ t: 'profiles', users: frame.users.map((user) => ({ user, name: '', bot: user.includes(':') })) });
+        break;
       case 'push': this.subscriptions.set(frame.subscription.endpoint, session.user); answer({ t: 'ok' }); break;
       case 'unpush': this.subscriptions.delete(frame.endpoint); answer({ t: 'ok' }); break;
       case 'notify': answer(this.#notify(session.user, frame)); break;

@@ -5,7 +5,7 @@ import { DESK, launch } from './person.mjs';
 import { Scripted } from './scripted.mjs';
 import { enter } from './world.mjs';
 
-export const world = new Scripted({ alice: 'us-east', bob: 'eu-west', carol: 'ap-south' });
+export const world = new Scripted({ alice: 'us-east', bob: 'eu-west', carol: 'ap-south', 'bob:alerts': 'eu-west' });
 const staying = [];
 const browser = await launch();
 const desk = await browser.newContext(DESK); // pages do not change each other's state, so they can share a context

@@ -25,3 +25,13 @@ test('a server without profiles is asked once on each connection', async () => {
   await t.time.pass(30);
   assert.deepEqual([t.client.profiles.isSupported, t.socket.take('users')], [false, []]);
 });
+
+test('a bot stays a bot when its profile changes', async () => {
+  const t = await Tab.start();
+  const { profiles } = t.client;
+  profiles.of('bob:ci');
+  await t.time.pass(30);
+  await t.socket.answer('users', { t: 'profiles', users: [{ user: 'bob:ci', name: '', bot: true }] });
+  await t.socket.frame({ t: 'profile', user: 'bob:ci', name: 'Builds' });
+  assert.deepEqual(profiles.of('bob:ci'), { name: 'Builds', picture: '', bot: true });
+});

@@ -20,6 +20,20 @@ test('messages are shown as text, never as markup, and addresses in them are lin
   assert.deepEqual(made, ['<a href="https://example.org/a?b=1#c" target="_blank" rel="noopener noreferrer nofollow" tabindex="-1">https://example.org/a?b=1#c</a>']);
 });
 
+test('an alert has a colored bar, buttons and a bot badge, and an edit removes its layout', async () => {
+  const { send } = room('Alerts');
+  await alice.choose('Alerts');
+  const layout = [{ color: '#ff0000', parts: [{ role: 'title', lines: 1 }, { role: 'button', lines: 1 }] }];
+  const data = btoa(JSON.stringify({ layout }));
+  const alert = send('bob:alerts', '**DiskFull**\n[Silence](https://example.org/s)', { data });
+  const bar = alice.page.locator('.attachment');
+  assert.equal(await bar.evaluate((el) => getComputedStyle(el).borderLeftColor), 'rgb(255, 0, 0)');
+  assert.equal(await bar.locator('.part-button a').getAttribute('href'), 'https://example.org/s');
+  await alice.page.locator('.sender .bot-badge').waitFor();
+  send('bob:alerts', 'two\nlines', { kind: 'edit', ref: idOf(alert) });
+  await bar.waitFor({ state: 'detached' });
+});
+
 test('a message shows its time, and in the network view its region and delivery time', async () => {
   const { send } = room('Regions');
   const { page } = alice;

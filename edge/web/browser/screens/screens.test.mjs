@@ -8,7 +8,7 @@ import { DESK, eventually, launch, PHONE } from '../person.mjs';
 import { Scripted } from '../scripted.mjs';
 import { enter, PAGE } from '../world.mjs';
 
-const world = new Scripted({ alice: 'us-east', bob: 'eu-west', carol: 'ap-south' });
+const world = new Scripted({ alice: 'us-east', bob: 'eu-west', carol: 'ap-south', 'bob:alerts': 'eu-west' });
 let browser;
 
 before(async () => { browser = await launch(); });
@@ -19,6 +19,10 @@ const send = (from, text, more) => world.send(from, id, { text, ...more });
 const one = send('bob', '**Two** things, @alice: see https://example.org\n- `one`\n- two\n> a quote\n```\nlet a = 1;\n```');
 send('alice', 'an answer', { ref: `${one.origin}/${one.seq}` });
 send('carol', '👍', { kind: 'reaction', ref: `${one.origin}/${one.seq}` });
+const parts = ['title', 'field', 'field', 'button', 'footer'].map((role) => ({ role, lines: 1, short: true }));
+send('bob:alerts', '**DiskFull**\n**Free:** 4%\n**Severity:** page\n[Silence](https://example.org/s)\nMonitoring', {
+  data: btoa(JSON.stringify({ layout: [{ color: '#d93025', parts }] })),
+});
 send('carol', 'שלום לכולם');
 Object.assign(world.conversations.get(id), { topic: 'All about the launch', pins: [`${one.origin}/${one.seq}`] });
 world.create('alice', { kind: 'dm', members: ['bob'] });

@@ -8,7 +8,7 @@ export class Profiles {
   constructor(client) {
     this.client = client;
     this.isSupported = true; // until the server refuses
-    this.known = new Map(); // user -> {name, picture}
+    this.known = new Map(); // user -> {name, picture, bot?}
     this.asked = new Map(); // user whose profile was requested on this connection -> local time
     this.waiting = new Set(); // users whose profile is to be requested
     client.onFrame('profile', (profile) => this.#take(profile));
@@ -22,7 +22,9 @@ export class Profiles {
   // restore takes up what an earlier page has stored for the user.
   restore() {
     const { store, me } = this.client;
-    for (const [user, name, picture] of store.get(`profiles.${me}/`) ?? []) this.known.set(user, { name, picture });
+    for (const [user, name, picture, bot] of store.get(`profiles.${me}/`) ?? []) {
+      this.known.set(user, { name, picture, bot });
+    }
   }
 
   // of returns the profile of a user as far as it is known, and requests it if it was not.
@@ -70,13 +72,14 @@ export class Profiles {
     }
   }
 
-  #take({ user, name = '', picture = '' }) {
+  #take({ user, name = '', picture = '', bot = this.known.get(user)?.bot }) { // a change doesn't repeat bot
     this.asked.set(user, this.client.now());
-    this.known.set(user, { name, picture });
+    this.known.set(user, { name, picture, bot });
   }
 
   #keep() {
     const { store, me } = this.client;
-    store.set(`profiles.${me}/`, [...this.known].filter(([, { name, picture }]) => name || picture).slice(-ASKED).map(([user, { name, picture }]) => [user, name, picture]));
+    const rows = [...this.known].map(([user, { name, picture, bot }]) => [user, name, picture, bot]);
+    store.set(`profiles.${me}/`, rows.filter(([, ...fields]) => fields.some(Boolean)).slice(-ASKED));
   }
 }

@@ -6,6 +6,7 @@ import { contentOf } from '../state/items.mjs';
 import { plain } from '../shared/markdown.mjs';
 import { calls, mentioned, withNames, mentionName } from '../shared/mentions.mjs';
 import { files } from './view_files.mjs';
+import { laidOut } from './view_layout.mjs';
 import { written } from './view_text.mjs';
 
 const JUMBO = /^[\p{Extended_Pictographic}\p{Emoji_Modifier}\p{Regional_Indicator}\u200d\ufe0f]{1,9}$/u; // a few emoji alone
@@ -24,6 +25,7 @@ export function face(item, { me, room, users, seenId, online, thread, profiles }
     type, key, id: item.id, mine, from: event.from, ...profiles.of(event.from), room, group: item.group, followed: item.followed,
     text: words(item), users: mentioned(item.text, (user) => users.has(user) || item.mentions?.includes(user)).map((user) => [user, mentionName(user, nameOf)]), calls: !mine && !item.deleted && calls(item, me), plain: item.deleted || !item.text, conv: event.conv ?? event.unsent?.conv, files: item.deleted ? null : item.files, deleted: item.deleted, forwarded: !item.deleted && item.forwarded ? profiles.name(item.forwarded) : '',
     quoted: item.replyTo && !item.group && !item.deleted ? { id: item.replyTo, from: item.quoted && profiles.name(item.quoted.event.from), text: item.quoted ? clip(brief(item.quoted, nameOf), 240) : 'View original message' } : null,
+    data: item.edited ? undefined : event.data,
     replies: item.id === thread ? 0 : item.replies,
     reactions: item.deleted ? [] : [...item.reactions].map(([text, users]) => [text, clip(text, REACTION), [...users.keys()].map(nameOf), users.has(me)]),
     at: time(item.ts), edited: item.edited && !item.deleted, changing: item.changing, seen: item.id === seenId,
@@ -59,14 +61,16 @@ export function draw(f, on) {
   return h('li', { class: classes.filter(Boolean).join(' '), 'data-id': unsent ? null : f.id, tabindex: -1 },
     f.room && !mine && (f.group ? h('span', { class: 'avatar' }) : avatar(f.from, 'person', '', { name: f.name || f.from, picture: f.picture })),
     h('div', { class: 'msg-main' },
-      h('span', { class: `sender ${hue(f.from)}${f.room && !mine && !f.group ? '' : ' sr'}`, title: f.name && f.from }, f.name || f.from),
+      h('span', { class: `sender ${hue(f.from)}${f.room && !mine && !f.group ? '' : ' sr'}`, title: f.name && f.from }, f.name || f.from,
+        f.bot && [' ', h('span', { class: 'bot-badge' }, 'Bot')]),
       f.calls && h('span', { class: 'sr' }, ' mentions you'),
       h('div', { class: 'bubble-line' },
         h('div', { class: `bubble${f.plain ? ' plain' : ''}${JUMBO.test(f.text) ? ' jumbo' : ''}`, onclick: (event) => touched(event, f, on) },
           f.quoted && quote(f.quoted, on),
           f.forwarded && h('div', { class: 'forwarded' }, 'Forwarded from ', h('bdi', {}, f.forwarded)),
           f.files && files(f.conv, f.files, on.url),
-          f.plain ? !f.files && h('p', { dir: 'auto' }, f.text) : written(f.text, f.users, on)),
+          f.plain ? !f.files && h('p', { dir: 'auto' }, f.text)
+            : laidOut(f.text, f.data, (text) => written(text, f.users, on))),
         !unsent && iconButton('more', `More actions for message from ${f.name || f.from}`, (event) => on.menu(f.id, event.currentTarget), { tabindex: -1, class: 'more-button', 'aria-haspopup': 'menu' })),
       f.reactions.length > 0 && h('div', { class: 'reactions' }, f.reactions.map(([text, shown, users, own]) => h('button', {
         type: 'button', class: 'chip', tabindex: -1, title: users.join(', '), 'aria-pressed': String(own),
