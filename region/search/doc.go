@@ -11,8 +11,9 @@
 //   - The log never waits for the index. The indexes of a node share a quarter of a processor, and stop while the disk lacks
 //     space or fails. Searches then fail with an error that says why.
 //   - After Indexes.Purge, the files of an index no longer have the words of the messages that were deleted before.
-//   - Words match regardless of case and accents, and without spaces in Chinese, Japanese, Korean and Thai. Arabic words match
-//     with and without their attached article.
+//   - Words match regardless of case, accents, invisible characters and the script of digits, and without spaces in
+//     Chinese, Japanese, Korean and Thai. Arabic words match with and without their attached article.
+//   - Rewrite resolves names and time zones on the client's node, so that indexes of any version can answer the query.
 //
 // # The index
 //

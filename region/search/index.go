@@ -28,10 +28,10 @@ const (
 	cacheBytes = 64 << 20
 	// MaxOpenFiles bounds the open files of an index.
 	MaxOpenFiles = 100
-	// format changes when an index must be built again.
-	format = 4
+	// format rises when earlier versions must build an index again, and oldestFormat when this one must.
+	format, oldestFormat = 5, 4
 	// revision rises when an index must be compared with all messages. It answers searches meanwhile.
-	revision = 1
+	revision = 2
 )
 
 // meta describes an index. It is written with each change.

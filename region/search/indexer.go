@@ -268,7 +268,7 @@ func (ix *indexer) checkOrigin(x *index) error {
 	}
 	return ix.replica.Read(func(r state.Reader) error {
 		log, err := r.Meta()
-		if err == nil && (m.Format != format || m.Origin != log.GetBootstrap().GetOrigin()) {
+		if err == nil && (m.Format < oldestFormat || m.Format > format || m.Origin != log.GetBootstrap().GetOrigin()) {
 			err = errOtherLog
 		}
 		return err

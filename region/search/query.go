@@ -109,27 +109,21 @@ func parse(text string) (*query, error) {
 		return nil, fmt.Errorf("This search is too long. Use at most %d characters.", event.MaxQuery)
 	}
 	words, endsInWord := 0, false
-	for rest := strings.TrimSpace(text); rest != ""; rest = strings.TrimSpace(rest) {
-		var part string
-		var isQuoted bool
-		name, after, _ := strings.Cut(rest, ":")
-		if set := operators[strings.ToLower(name)]; set != nil && after != "" || set != nil && strings.HasSuffix(rest, ":") {
-			var value string
-			value, rest, _ = nextPart(after)
-			if err := set(q, value); err != nil {
-				return nil, fmt.Errorf("%s:%s isn't a valid filter. Use %w.", name, value, err)
+	for _, part := range partsOf(text) {
+		if part.operator != "" {
+			if err := operators[part.operator](q, part.text); err != nil {
+				return nil, fmt.Errorf("%s:%s isn't a valid filter. Use %w.", part.operator, part.text, err)
 			}
 			continue
 		}
-		part, rest, isQuoted = nextPart(rest)
-		p := phraseOf(part)
+		p := phraseOf(part.text)
 		if len(p) == 0 {
 			continue
 		}
 		if words += len(p); words > maxWords {
 			return nil, fmt.Errorf("This search is too long. Use at most %d words.", maxWords)
 		}
-		q.phrases, endsInWord = append(q.phrases, p), !isQuoted
+		q.phrases, endsInWord = append(q.phrases, p), !part.isQuoted
 	}
 	if endsInWord { // the user may not have typed all of it yet
 		p := q.phrases[len(q.phrases)-1]
@@ -151,19 +145,6 @@ func parse(text string) (*query, error) {
 		return nil, errors.New(`Enter a word, a "phrase" or a filter (from:, in:, before:, after:, on: or has:).`)
 	}
 	return q, nil
-}
-
-// nextPart returns the text up to the next space or, if it begins with a quote, up to the next one.
-func nextPart(text string) (part, rest string, isQuoted bool) {
-	if quoted, ok := strings.CutPrefix(text, `"`); ok {
-		part, rest, _ = strings.Cut(quoted, `"`)
-		return part, rest, true
-	}
-	end := strings.IndexFunc(text, func(r rune) bool { return unicode.IsSpace(r) || r == '"' })
-	if end < 0 {
-		end = len(text)
-	}
-	return text[:end], text[end:], false
 }
 
 // phraseOf returns the words of a text in their order. The last character of a sequence without spaces is in the word before
@@ -195,10 +176,11 @@ func charactersIn(text string) (n int) {
 }
 
 // Conversations returns the names of conversations to which a query is limited.
-func Conversations(text string) []string {
-	q, err := parse(text)
-	if err != nil {
-		return nil
+func Conversations(text string) (names []string) {
+	for _, p := range partsOf(text) {
+		if p.operator == "in" {
+			names = append(names, p.text)
+		}
 	}
-	return q.in
+	return names
 }

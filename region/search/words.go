@@ -31,7 +31,11 @@ func wordsOf(text string) []word {
 			continue
 		}
 		r, size := firstCharacter(text[i:])
-		s.add(r, i, i+size)
+		if r == nonJoiner && s.endsInArabic() {
+			s.endWord() // Persian writes it instead of a space between the parts of a word
+		} else {
+			s.add(r, i, i+size)
+		}
 		i += size
 	}
 	s.endWord()
@@ -103,6 +107,12 @@ func (s *splitter) add(r rune, start, end int) {
 	}
 }
 
+// endsInArabic reports whether the word that is being read ends with a letter of the Arabic script.
+func (s *splitter) endsInArabic() bool {
+	last, _ := utf8.DecodeLastRune(s.current)
+	return unicode.Is(unicode.Arabic, last)
+}
+
 func (s *splitter) endWord() {
 	if len(s.current) == 0 {
 		return
@@ -140,15 +150,41 @@ func (s *splitter) endCharacters() {
 // its words.
 var withoutSpaces = []*unicode.RangeTable{
 	unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul, unicode.Bopomofo, unicode.Thai, unicode.Lao, unicode.Khmer, unicode.Myanmar,
+	japaneseMarks,
+}
+
+// japaneseMarks are the letters of Japanese that Unicode assigns to no script, such as the long vowel mark in エラー.
+var japaneseMarks = &unicode.RangeTable{R16: []unicode.Range16{
+	{Lo: 0x3006, Hi: 0x3006, Stride: 1}, {Lo: 0x3031, Hi: 0x3035, Stride: 1}, {Lo: 0x303c, Hi: 0x303c, Stride: 1},
+	{Lo: 0x30fc, Hi: 0x30fc, Stride: 1},
+}}
+
+// nonJoiner is the zero-width non-joiner.
+const nonJoiner = '\u200c'
+
+// isInvisible reports whether a character has no shape, such as a soft hyphen, a zero-width space or a direction mark.
+func isInvisible(r rune) bool {
+	return unicode.In(r, unicode.Cf, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point)
+}
+
+// asciiDigit returns the ASCII digit for a decimal digit of any script, and any other character as it is.
+func asciiDigit(r rune) rune {
+	if !unicode.IsDigit(r) {
+		return r
+	}
+	first := r // Unicode encodes digits in runs from 0 to 9, and some runs are adjacent
+	for unicode.IsDigit(first - 1) {
+		first--
+	}
+	return '0' + (r-first)%10
 }
 
 // accents are the marks that a search ignores: accents of Latin, Greek and Cyrillic letters, points of Hebrew and Arabic
-// ones, and the selectors of variants. In other scripts, marks are vowels.
+// ones. In other scripts, marks are vowels.
 var accents = &unicode.RangeTable{R16: []unicode.Range16{
 	{Lo: 0x0300, Hi: 0x036f, Stride: 1}, {Lo: 0x0591, Hi: 0x05c7, Stride: 1}, {Lo: 0x0610, Hi: 0x061a, Stride: 1},
 	{Lo: 0x0640, Hi: 0x0640, Stride: 1}, {Lo: 0x064b, Hi: 0x065f, Stride: 1}, {Lo: 0x0670, Hi: 0x0670, Stride: 1},
 	{Lo: 0x06d6, Hi: 0x06dc, Stride: 1}, {Lo: 0x06df, Hi: 0x06e8, Stride: 1}, {Lo: 0x06ea, Hi: 0x06ed, Stride: 1},
-	{Lo: 0xfe00, Hi: 0xfe0f, Stride: 1},
 }}
 
 // replacements are what users type instead of letters that Unicode does not decompose.
@@ -157,9 +193,10 @@ var replacements = map[rune]string{
 	'ى': "ي", 'ی': "ي", 'ة': "ه", 'ک': "ك",
 }
 
-// fold appends a character in the form in which it is compared. It appends nothing for an accent.
+// fold appends a character in the form in which it is compared. It appends nothing for an accent or an invisible
+// character.
 func fold(dst []byte, r rune) []byte {
-	if unicode.Is(accents, r) {
+	if unicode.Is(accents, r) || isInvisible(r) {
 		return dst
 	}
 	var buf [utf8.UTFMax]byte
@@ -178,7 +215,7 @@ func fold(dst []byte, r rune) []byte {
 }
 
 func appendLower(dst []byte, r rune) []byte {
-	r = unicode.ToLower(r)
+	r = asciiDigit(unicode.ToLower(r))
 	if other, ok := replacements[r]; ok {
 		return append(dst, other...)
 	}
