@@ -25,7 +25,8 @@ var (
 // mentions a user and @room all members, except in code and links. Punctuation after a name is no part of it. Only the first
 // event.MaxMentions count.
 //
-// The names need not be those of members: the server ignores others. A server or log of an earlier version ignores the field.
+// @here and @channel mean @room. The names need not be those of members: the server corrects their case, and ignores
+// others. A server or log of an earlier version ignores the field.
 func Mentions(text string) (users []string) {
 	if !strings.Contains(text, "@") {
 		return nil
@@ -34,7 +35,7 @@ func Mentions(text string) (users []string) {
 		paragraph = link.ReplaceAllString(withoutCodeSpans(paragraph), " ")
 		for _, found := range mention.FindAllStringSubmatch(emphasis.ReplaceAllString(paragraph, " $1 "), -1) {
 			user := strings.TrimRight(found[1], ".:@-")
-			if user == "room" {
+			if slices.Contains([]string{"room", "here", "channel"}, strings.ToLower(user)) {
 				user = event.MentionRoom
 			}
 			if user != "" && len(users) < event.MaxMentions && !slices.Contains(users, user) {

@@ -102,7 +102,7 @@ func (r Reader) Bindings(q *logpb.BindingsQuery) ([]*logpb.Binding, error) {
 	}
 	if event.CheckUser(q.GetName()) == nil {
 		for _, table := range []byte{tableBinding, tableUserHome, tableProfile} { // profiles name users of other regions
-			found, err := r.spellings(table, q.GetName())
+			found, err := r.spellings([]byte{table}, q.GetName())
 			if err != nil {
 				return nil, err
 			}
@@ -137,7 +137,7 @@ func (r Reader) bindingsTo(issuer, afterUser string) (page []*logpb.Binding, err
 
 // spellings returns the users in a table, which is keyed by user, whose names equal name if case is ignored. It extends
 // the prefixes that exist by one character at a time, so it needs no index and reads few keys.
-func (r Reader) spellings(table byte, name string) ([]string, error) {
+func (r Reader) spellings(table []byte, name string) ([]string, error) {
 	prefixes := []string{""}
 	for i := range len(name) {
 		var longer []string
@@ -146,7 +146,7 @@ func (r Reader) spellings(table byte, name string) ([]string, error) {
 		cases := slices.Compact([]string{c, swapCase(c)})
 		for _, prefix := range prefixes[:min(len(prefixes), maxSpellings)] {
 			for _, c := range cases {
-				low := append([]byte{table}, prefix+c...)
+				low := slices.Concat(table, []byte(prefix+c))
 				high := keyAfter(low)
 				if i == len(name)-1 {
 					high = append(slices.Clone(low), 0) // the name itself, not a longer one

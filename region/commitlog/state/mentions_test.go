@@ -1,6 +1,7 @@
 package state
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -39,4 +40,38 @@ func TestMentionsStayWithTheirEvent(t *testing.T) {
 		require.True(t, e.Stored)
 		require.Equal(t, want, e.Mentions)
 	}
+}
+
+// Voters of earlier versions store mentions as they are, so the case is only corrected in later entries.
+func TestMentionsMatchMembersRegardlessOfCase(t *testing.T) {
+	rs := newTestRegions(t, "aa")
+	defer rs.close()
+	aa, room := rs.at("aa"), event.KeyedRoom("a0", "names")
+	var members []*logpb.Member
+	for _, user := range []string{"a0", "bob", "bobby", "McKay", "sam", "Sam", "kim", "Kim", "eve"} {
+		members = append(members, &logpb.Member{User: user, Home: "aa", Role: event.RoleOwner})
+	}
+	aa.do(&logpb.Command{CreateConversation: &logpb.ConversationChange{
+		Conv: room[:], By: "a0", Kind: event.ConvRoom, Members: members,
+	}})
+	aa.do(&logpb.Command{RemoveMembers: &logpb.ConversationChange{Conv: room[:], By: "a0", Members: members[7:]}})
+	stored := func(names string) string {
+		e, err := aa.Event(room, aa.do(&logpb.Command{PostEvent: &logpb.Event{
+			Conv: room[:], From: "a0", Key: names, Kind: event.KindMessage, Text: "hi", Mentions: strings.Fields(names),
+		}}))
+		require.NoError(t, err)
+		return strings.Join(e.Mentions, " ")
+	}
+	for names, want := range map[string]string{
+		"Bob BOB bob":    "bob",
+		"mckay A0":       "McKay a0",
+		"Sam sam SAM":    "Sam sam SAM",
+		"Kim KIM EVE":    "Kim kim EVE",
+		"BO BOBB nobody": "BO BOBB nobody",
+		"@here @Channel": "@room",
+	} {
+		require.Equal(t, want, stored(names), names)
+	}
+	aa.version = versionMentionCase - 1
+	require.Equal(t, "Bob @here", stored("Bob @here"))
 }

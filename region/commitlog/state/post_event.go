@@ -68,6 +68,9 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 			return Result{}, err
 		}
 	}
+	if e.Mentions, err = t.resolveMentions(c, e.Mentions); err != nil {
+		return Result{}, err
+	}
 	t.assignSeq(c, e)
 	if err := e.Check(); err != nil {
 		return refuse(BadRequest, "%v", err), nil

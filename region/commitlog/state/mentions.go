@@ -1,0 +1,60 @@
+package state
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/parley-chat/parley/region/event"
+)
+
+// versionMentionCase is the first version of entries whose mentions match members regardless of case.
+const versionMentionCase = 4
+
+// resolveMentions returns mentions with the usernames as the members spell them, each once. A name stays as it is if it
+// is exactly that of a present or former member, or if it matches no member or several.
+func (t *txn) resolveMentions(c *conversation, names []string) ([]string, error) {
+	if t.version < versionMentionCase || len(names) == 0 || len(names) > event.MaxMentions {
+		return names, nil
+	}
+	users := make([]string, 0, len(names))
+	for _, name := range names {
+		user, err := t.resolveMention(c, name)
+		if err != nil {
+			return nil, err
+		}
+		if !slices.Contains(users, user) {
+			users = append(users, user)
+		}
+	}
+	return users, nil
+}
+
+func (t *txn) resolveMention(c *conversation, name string) (string, error) {
+	if name == event.MentionRoom || event.CheckUser(name) != nil {
+		return name, nil
+	}
+	if exact, err := t.membership(c, name); err != nil || exact != nil {
+		return name, err
+	}
+	if slices.Contains([]string{event.MentionRoom, "@here", "@channel"}, strings.ToLower(name)) {
+		return event.MentionRoom, nil
+	}
+	spellings, err := t.spellings(membershipKey(c.id, ""), name)
+	if err != nil {
+		return "", err
+	}
+	var members []string
+	for _, user := range spellings {
+		membership, err := t.membership(c, user)
+		if err != nil {
+			return "", err
+		}
+		if membership != nil && !membership.GetLeft() {
+			members = append(members, user)
+		}
+	}
+	if len(members) != 1 {
+		return name, nil
+	}
+	return members[0], nil
+}
