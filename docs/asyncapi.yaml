@@ -654,6 +654,9 @@ components:
     conv: { type: string, pattern: '^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$', description: A conversation ID. }
     user: { type: string, pattern: '^[A-Za-z0-9._:@-]{1,64}$' }
     botName: { type: string, pattern: '^[A-Za-z0-9._@-]{1,32}$' }
+    typedName: { type: string, minLength: 1, maxLength: 128, description: 'A username in any case or, with `display_names`, a display name.' }
+    typedNames: { type: array, minItems: 1, maxItems: 200, items: { $ref: '#/components/schemas/typedName' } }
+    displayNames: { type: boolean, default: false, description: 'A person has typed the names, so they may be display names too.' }
     users: { type: array, minItems: 1, maxItems: 200, items: { $ref: '#/components/schemas/user' } }
     region: { type: string, pattern: '^[a-z][a-z0-9-]{0,31}$' }
     origin: { type: string, pattern: '^[a-z][a-z0-9-]{0,31}\.[0-9a-z]{1,10}$', description: Identifies the commit log that accepted an event. }
@@ -793,7 +796,8 @@ components:
         id: { $ref: '#/components/schemas/id' }
         kind: { $ref: '#/components/schemas/convKind' }
         name: { type: string, maxLength: 256 }
-        members: { type: array, maxItems: 200, items: { $ref: '#/components/schemas/user' } }
+        members: { type: array, maxItems: 200, items: { $ref: '#/components/schemas/typedName' } }
+        display_names: { $ref: '#/components/schemas/displayNames' }
         key: { $ref: '#/components/schemas/key' }
         zone: { type: string, pattern: '^[a-z][a-z0-9-]{0,31}$', description: Permanently pins the room to one of the `zones` in `welcome`. }
     client.members:
@@ -812,7 +816,8 @@ components:
         t: { const: add }
         id: { $ref: '#/components/schemas/id' }
         conv: { $ref: '#/components/schemas/conv' }
-        users: { $ref: '#/components/schemas/users' }
+        users: { $ref: '#/components/schemas/typedNames' }
+        display_names: { $ref: '#/components/schemas/displayNames' }
     client.remove:
       type: object
       required: [t, id, conv, users]
@@ -950,6 +955,7 @@ components:
         order: { type: string, enum: [newest, best], default: newest }
         after: { type: string, maxLength: 128, description: The `after` value from the previous page. }
         limit: { type: integer, minimum: 1, maximum: 200, default: 50 }
+        time_zone: { type: string, maxLength: 64, default: UTC, description: 'The time zone of the days in `query`, as an IANA name or an offset such as +01:00.' }
     client.invite:
       type: object
       required: [t, id, conv]

@@ -53,7 +53,8 @@ paths:
               properties:
                 kind: { type: string, enum: [room, dm], default: room }
                 name: { type: string, maxLength: 256 }
-                members: { type: array, maxItems: 200, items: { $ref: '#/components/schemas/user' }, description: The other members }
+                members: { type: array, maxItems: 200, items: { $ref: '#/components/schemas/typedName' }, description: The other members }
+                display_names: { $ref: '#/components/schemas/displayNames' }
                 zone: { type: string, pattern: '^[a-z][a-z0-9-]{0,31}$', description: Permanently pins the room to this zone }
             examples:
               room: { value: { name: Tea, members: [bob, carol] } }
@@ -239,7 +240,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: { type: object, required: [users], properties: { users: { $ref: '#/components/schemas/users' } } }
+            schema: { type: object, required: [users], properties: { users: { $ref: '#/components/schemas/typedNames' }, display_names: { $ref: '#/components/schemas/displayNames' } } }
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
@@ -516,6 +517,7 @@ paths:
       parameters:
         - { name: query, in: query, required: true, schema: { type: string, maxLength: 512 }, example: 'from:bob "tea time"' }
         - { name: conv, in: query, description: Search only this conversation, schema: { $ref: '#/components/schemas/conv' } }
+        - { name: time_zone, in: query, description: 'The time zone of the days in `query`, as an IANA name or an offset such as +01:00', schema: { type: string, maxLength: 64, default: UTC } }
         - { name: order, in: query, schema: { type: string, enum: [newest, best], default: newest } }
         - { name: after, in: query, description: The `after` value from the previous page, schema: { type: string, maxLength: 128 } }
         - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 200, default: 50 } }

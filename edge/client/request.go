@@ -195,6 +195,13 @@ func (c *Client) Add(ctx context.Context, conv event.Conv, users ...string) erro
 	return err
 }
 
+// AddByName is Add for names that a person has typed, which may be display names.
+func (c *Client) AddByName(ctx context.Context, conv event.Conv, names ...string) error {
+	f := &wire.Add{ID: c.newID(), Conv: conv, Users: names, DisplayNames: true}
+	_, err := replyAs[*wire.OK](c.roundTrip(ctx, f))
+	return err
+}
+
 // Remove removes users from a room. A user leaves any conversation by removing themselves.
 func (c *Client) Remove(ctx context.Context, conv event.Conv, users ...string) error {
 	_, err := replyAs[*wire.OK](c.roundTrip(ctx, &wire.Remove{ID: c.newID(), Conv: conv, Users: users}))

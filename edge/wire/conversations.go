@@ -23,6 +23,8 @@ type Create struct {
 	Members []string // without duplicates; the sender is always added
 	Key     string   // the same user and key always result in the same room; "" for none
 	Zone    string   // pins the room to one of Welcome.Zones, for good; "" for none
+	// DisplayNames means that a person has typed Members, so they may be display names too.
+	DisplayNames bool
 }
 
 // Type returns "create".
@@ -39,6 +41,7 @@ func (f *Create) appendTo(dst []byte) []byte {
 	dst = listField(dst, "members", f.Members, appendString)
 	dst = optStrField(dst, "key", f.Key)
 	dst = optStrField(dst, "zone", f.Zone)
+	dst = optBoolField(dst, "display_names", f.DisplayNames)
 	return append(dst, '}')
 }
 
@@ -48,14 +51,15 @@ func (f *Create) decode(r reader) *Error {
 	f.Name = r.optStr("name", event.MaxName)
 	f.Key = r.checked("key", event.CheckKey)
 	f.Zone = r.checked("zone", event.CheckZone)
+	f.DisplayNames = r.boolean("display_names")
 	switch f.Kind {
 	case event.ConvDM:
-		f.Members = r.users("members", 1, 2)
+		f.Members = r.names("members", 1, 2, f.DisplayNames)
 		if f.Zone != "" {
 			r.fail("zone", CodeBadRequest, "not allowed with kind dm: only rooms can be pinned to a zone")
 		}
 	case event.ConvRoom:
-		f.Members = r.users("members", 0, MaxUsers)
+		f.Members = r.names("members", 0, MaxUsers, f.DisplayNames)
 	default:
 		r.fail("kind", CodeBadRequest, `%.80q: want "dm" or "room"`, f.Kind)
 	}

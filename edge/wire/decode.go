@@ -196,11 +196,18 @@ func (r *reader) convs(name string, limit int) []event.Conv {
 }
 
 // users reads a required array of users, without repetitions.
-func (r *reader) users(name string, low, high int) []string {
+func (r *reader) users(name string, low, high int) []string { return r.names(name, low, high, false) }
+
+// names is users for an array that may have display names too.
+func (r *reader) names(name string, low, high int, hasDisplayNames bool) []string {
 	var users []string
 	for _, value := range elements(r.container(name, r.need(name), '[')) {
 		user := r.text(name, value, anySize)
-		if err := event.CheckUser(user); err != nil {
+		if hasDisplayNames {
+			if user == "" || len(user) > event.MaxDisplayName {
+				r.fail(name, CodeBadRequest, "%.80q: want a name of 1 to %d bytes", user, event.MaxDisplayName)
+			}
+		} else if err := event.CheckUser(user); err != nil {
 			r.bad(name, err)
 		}
 		if r.err != nil {

@@ -97,6 +97,8 @@ type Add struct {
 	ID    uint64
 	Conv  event.Conv
 	Users []string // without duplicates
+	// DisplayNames means that a person has typed Users, so they may be display names too.
+	DisplayNames bool
 }
 
 // Type returns "add".
@@ -110,13 +112,15 @@ func (f *Add) appendTo(dst []byte) []byte {
 	dst = intField(dst, "id", f.ID)
 	dst = convField(dst, "conv", f.Conv)
 	dst = listField(dst, "users", f.Users, appendString)
+	dst = optBoolField(dst, "display_names", f.DisplayNames)
 	return append(dst, '}')
 }
 
 func (f *Add) decode(r reader) *Error {
 	f.ID = r.positive("id")
 	f.Conv = r.conv("conv")
-	f.Users = r.users("users", 1, MaxUsers)
+	f.DisplayNames = r.boolean("display_names")
+	f.Users = r.names("users", 1, MaxUsers, f.DisplayNames)
 	return r.err
 }
 

@@ -21,6 +21,9 @@ const (
 // maxSearchAfter is the maximum size of Search.After, in bytes.
 const maxSearchAfter = 128
 
+// maxTimeZone is the maximum size of Search.TimeZone, in bytes.
+const maxTimeZone = 64
+
 // Search requests messages that match a query.
 type Search struct {
 	ID    uint64
@@ -29,6 +32,9 @@ type Search struct {
 	Order string     // OrderNewest or OrderBest; "" for OrderNewest
 	After string     // Found.After of the previous page; "" for the first page
 	Limit int
+	// TimeZone is where the days in Query begin: an IANA name such as Europe/Berlin, or an offset such as +01:00. ""
+	// means UTC.
+	TimeZone string
 }
 
 // Type returns "search".
@@ -47,6 +53,7 @@ func (f *Search) appendTo(dst []byte) []byte {
 	dst = optStrField(dst, "order", f.Order)
 	dst = optStrField(dst, "after", f.After)
 	dst = optIntField(dst, "limit", f.Limit)
+	dst = optStrField(dst, "time_zone", f.TimeZone)
 	return append(dst, '}')
 }
 
@@ -56,6 +63,7 @@ func (f *Search) decode(r reader) *Error {
 	f.Conv = r.optConv("conv")
 	f.After = r.optStr("after", maxSearchAfter)
 	f.Limit = r.limit()
+	f.TimeZone = r.optStr("time_zone", maxTimeZone)
 	f.Order = OrderNewest
 	if r.opt("order") != nil {
 		if f.Order = r.str("order", anySize); f.Order != OrderNewest && f.Order != OrderBest {

@@ -56,6 +56,8 @@ export interface Create {
   kind: 'room' | 'dm';
   name?: string;
   members?: string[];
+  /** A person has typed `members`, so they may be display names too. */
+  display_names?: boolean;
   /** A request with the same key returns the same room. */
   key?: string;
   /** Pins a room to one of the `zones` in `welcome`, permanently: only the regions of that zone store it. */

@@ -55,7 +55,7 @@ func addMembers(ctx context.Context, s *Session, f *wire.Add) (wire.ServerFrame,
 	if err := s.checkKnownMember(f.Conv); err != nil {
 		return nil, err
 	}
-	members, err := s.Region.Homes.ResolveMembers(ctx, f.Users, event.RoleMember)
+	members, err := s.membersNamed(ctx, f.Users, f.DisplayNames)
 	if err != nil {
 		return nil, err
 	}

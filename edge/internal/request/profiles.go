@@ -144,22 +144,11 @@ func findUsers(ctx context.Context, s *Session, f *wire.Find) (wire.ServerFrame,
 		limit = maxCandidates
 	}
 	found, err := s.Region.Directory.FindProfiles(ctx, wordsOf(f.Text), limit)
+	if err == nil && directory != DirectoryAll {
+		found, err = s.onlyContacts(found)
+	}
 	if err != nil {
 		return nil, err
-	}
-	if directory != DirectoryAll && len(found) > 0 {
-		users := make([]string, len(found))
-		for i, x := range found {
-			users[i] = x.GetUser()
-		}
-		contacts, err := s.Watches.Contacts(users)
-		if err != nil {
-			return nil, err
-		}
-		found = slices.DeleteFunc(found, func(x *logpb.Profile) bool {
-			contact, isContact := contacts[x.GetUser()]
-			return !isContact || contact.IsBlocked
-		})
 	}
 	response := &wire.Profiles{Re: f.ID}
 	for _, x := range found[:min(len(found), f.Limit)] {
@@ -167,6 +156,25 @@ func findUsers(ctx context.Context, s *Session, f *wire.Find) (wire.ServerFrame,
 	}
 	markBots(ctx, s, response.Users)
 	return response, nil
+}
+
+// onlyContacts removes the profiles of users who share no conversation with this one, or of whom one blocks the other.
+func (s *Session) onlyContacts(profiles []*logpb.Profile) ([]*logpb.Profile, error) {
+	if len(profiles) == 0 {
+		return nil, nil
+	}
+	users := make([]string, len(profiles))
+	for i, x := range profiles {
+		users[i] = x.GetUser()
+	}
+	contacts, err := s.Watches.Contacts(users)
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(profiles, func(x *logpb.Profile) bool {
+		contact, isContact := contacts[x.GetUser()]
+		return !isContact || contact.IsBlocked
+	}), nil
 }
 
 // ServePicture serves the picture of a profile. The path contains a hash of the picture. So only clients that have

@@ -26,14 +26,15 @@ func createCost(f *wire.Create) int {
 // create creates a conversation. The response for a new one is its announcement, which the hub sends when it reads the
 // user's join. So the response precedes the first event.
 func create(ctx context.Context, s *Session, f *wire.Create) (wire.ServerFrame, error) {
-	conv, names, err := conversationOf(s, f)
+	others := slices.DeleteFunc(slices.Clone(f.Members), func(name string) bool { return name == s.User })
+	if f.Kind == event.ConvDM && len(others) > 1 {
+		return nil, refusal(state.BadRequest, "members: want at most one other user in a direct conversation")
+	}
+	members, err := s.membersNamed(ctx, append([]string{s.User}, others...), f.DisplayNames)
 	if err != nil {
 		return nil, err
 	}
-	members, err := s.Region.Homes.ResolveMembers(ctx, names, event.RoleMember)
-	if err != nil {
-		return nil, err
-	}
+	conv := conversationOf(s, f, members)
 	if f.Kind == event.ConvRoom {
 		members[0].Role = event.RoleOwner
 	}
@@ -60,27 +61,17 @@ func create(ctx context.Context, s *Session, f *wire.Create) (wire.ServerFrame, 
 	return describe(ctx, s, f.ID, conv)
 }
 
-// conversationOf returns the ID of the conversation to create, and its members, with the user first.
-func conversationOf(s *Session, f *wire.Create) (event.Conv, []string, error) {
-	others := slices.DeleteFunc(slices.Clone(f.Members), func(name string) bool { return name == s.User })
-	names := append([]string{s.User}, others...)
-	if f.Kind == event.ConvDM {
-		switch len(others) {
-		case 0:
-			return event.Direct(s.User, s.User), names, nil
-		case 1:
-			return event.Direct(s.User, others[0]), names, nil
-		}
-		return event.Conv{}, nil, refusal(state.BadRequest,
-			"members: want at most one other user in a direct conversation")
+// conversationOf returns the ID of the conversation to create. The user is the first of its members.
+func conversationOf(s *Session, f *wire.Create, members []event.Member) event.Conv {
+	switch {
+	case f.Kind == event.ConvDM:
+		return event.Direct(s.User, members[len(members)-1].User)
+	case f.Zone != "":
+		return event.PinnedRoom(s.User, f.Key, f.Zone)
+	case f.Key != "":
+		return event.KeyedRoom(s.User, f.Key)
 	}
-	if f.Zone != "" {
-		return event.PinnedRoom(s.User, f.Key, f.Zone), names, nil
-	}
-	if f.Key != "" {
-		return event.KeyedRoom(s.User, f.Key), names, nil
-	}
-	return event.NewRoom(), names, nil
+	return event.NewRoom()
 }
 
 // createCommand returns the command that creates a conversation, pinned to a zone unless that is "".

@@ -3,7 +3,9 @@ package request
 import (
 	"context"
 	"encoding/base64"
+	"errors"
 	"strings"
+	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/commitlog"
@@ -25,14 +27,15 @@ func searchMessages(ctx context.Context, s *Session, f *wire.Search) (wire.Serve
 	if s.NoSearch {
 		return nil, refusal(wire.CodeUnsupported, "t: message search is disabled on this server")
 	}
-	if err := search.Check(f.Query); err != nil {
-		return nil, refusal(state.BadRequest, "query: %v", err)
+	query, err := s.resolveQuery(ctx, f)
+	if err != nil {
+		return nil, err
 	}
 	after, err := base64.RawURLEncoding.DecodeString(f.After)
 	if err != nil || len(after) > 0 && !search.IsSortKey(after, f.Order == wire.OrderBest) {
 		return nil, refusal(state.BadRequest, "after: want the value from the previous response, with the same order")
 	}
-	q := commitlog.Search{User: s.User, Query: f.Query, Best: f.Order == wire.OrderBest, After: after, Limit: f.Limit}
+	q := commitlog.Search{User: s.User, Query: query, Best: f.Order == wire.OrderBest, After: after, Limit: f.Limit}
 	if s.Scope != nil {
 		q.Convs = s.Scope.Convs
 	}
@@ -62,7 +65,7 @@ func searchMessages(ctx context.Context, s *Session, f *wire.Search) (wire.Serve
 	response := &wire.Found{Re: f.ID, More: found.More, Incomplete: found.IsIncomplete}
 	for _, m := range found.Messages {
 		result := wire.FoundMessage{Event: m.Event}
-		for _, span := range search.Spans(m.Text, f.Query) {
+		for _, span := range search.Spans(m.Text, query) {
 			if result.Spans = append(result.Spans, wire.Span(span)); len(result.Spans) == maxSpans {
 				break
 			}
@@ -76,4 +79,43 @@ func searchMessages(ctx context.Context, s *Session, f *wire.Search) (wire.Serve
 		response.After = base64.RawURLEncoding.EncodeToString(found.Messages[n-1].SortKey)
 	}
 	return response, nil
+}
+
+// resolveQuery returns the query of a search with usernames and times, and refuses an invalid one.
+func (s *Session) resolveQuery(ctx context.Context, f *wire.Search) (string, error) {
+	location, err := locationOf(f.TimeZone)
+	if err != nil {
+		return "", err
+	}
+	// The directory doesn't hide contacts from a search: the user sees their names on the messages.
+	names := &nameResolver{Session: s, directory: DirectoryContacts, hasDisplayNames: true, exists: s.isKnownHere}
+	resolve := func(name string) (string, error) {
+		user, err := names.resolve(ctx, name)
+		if errors.Is(err, shard.ErrLost) { // the other shards can answer for the name as it was typed
+			return "", nil
+		}
+		return user, err
+	}
+	query, err := search.Rewrite(f.Query, search.Searcher{User: s.User, Location: location, Resolve: resolve})
+	if err != nil {
+		return "", err
+	}
+	if err := search.Check(query); err != nil {
+		return "", refusal(state.BadRequest, "query: %v", err)
+	}
+	return query, nil
+}
+
+// locationOf returns the time zone with an IANA name or an offset, or UTC for "".
+func locationOf(zone string) (*time.Location, error) {
+	if at, err := time.Parse("-07:00", zone); err == nil {
+		_, offset := at.Zone()
+		return time.FixedZone(zone, offset), nil
+	}
+	location, err := time.LoadLocation(zone)
+	if err != nil || zone == "Local" {
+		return nil, refusal(state.BadRequest,
+			"time_zone: %q: want an IANA time zone, such as Europe/Berlin, or an offset, such as +01:00", zone)
+	}
+	return location, nil
 }

@@ -173,7 +173,7 @@ func (x *FromClient) GetMembers() *MembersRequest {
 	return nil
 }
 
-func (x *FromClient) GetAdd() *Users {
+func (x *FromClient) GetAdd() *Add {
 	if x != nil {
 		if x, ok := x.Frame.(*FromClient_Add); ok {
 			return x.Add
@@ -476,7 +476,7 @@ type FromClient_Members struct {
 }
 
 type FromClient_Add struct {
-	Add *Users `protobuf:"bytes,8,opt,name=add,proto3,oneof"`
+	Add *Add `protobuf:"bytes,8,opt,name=add,proto3,oneof"`
 }
 
 type FromClient_Remove struct {
@@ -1748,6 +1748,7 @@ type Create struct {
 	Members       []string               `protobuf:"bytes,4,rep,name=members,proto3" json:"members,omitempty"`
 	Key           *string                `protobuf:"bytes,5,opt,name=key,proto3,oneof" json:"key,omitempty"`
 	Zone          *string                `protobuf:"bytes,1000,opt,name=zone,proto3,oneof" json:"zone,omitempty"`
+	DisplayNames  *bool                  `protobuf:"varint,1210,opt,name=display_names,json=displayNames,proto3,oneof" json:"display_names,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1824,6 +1825,13 @@ func (x *Create) GetZone() string {
 	return ""
 }
 
+func (x *Create) GetDisplayNames() bool {
+	if x != nil && x.DisplayNames != nil {
+		return *x.DisplayNames
+	}
+	return false
+}
+
 type MembersRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -1892,6 +1900,74 @@ func (x *MembersRequest) GetLimit() uint64 {
 	return 0
 }
 
+type Add struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Conv          string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
+	Users         []string               `protobuf:"bytes,3,rep,name=users,proto3" json:"users,omitempty"`
+	DisplayNames  *bool                  `protobuf:"varint,1210,opt,name=display_names,json=displayNames,proto3,oneof" json:"display_names,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Add) Reset() {
+	*x = Add{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Add) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Add) ProtoMessage() {}
+
+func (x *Add) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Add.ProtoReflect.Descriptor instead.
+func (*Add) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *Add) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *Add) GetConv() string {
+	if x != nil {
+		return x.Conv
+	}
+	return ""
+}
+
+func (x *Add) GetUsers() []string {
+	if x != nil {
+		return x.Users
+	}
+	return nil
+}
+
+func (x *Add) GetDisplayNames() bool {
+	if x != nil && x.DisplayNames != nil {
+		return *x.DisplayNames
+	}
+	return false
+}
+
 type Users struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -1903,7 +1979,7 @@ type Users struct {
 
 func (x *Users) Reset() {
 	*x = Users{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[13]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1915,7 +1991,7 @@ func (x *Users) String() string {
 func (*Users) ProtoMessage() {}
 
 func (x *Users) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[13]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1928,7 +2004,7 @@ func (x *Users) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Users.ProtoReflect.Descriptor instead.
 func (*Users) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{13}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Users) GetId() uint64 {
@@ -1963,7 +2039,7 @@ type Rename struct {
 
 func (x *Rename) Reset() {
 	*x = Rename{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[14]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1975,7 +2051,7 @@ func (x *Rename) String() string {
 func (*Rename) ProtoMessage() {}
 
 func (x *Rename) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[14]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1988,7 +2064,7 @@ func (x *Rename) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rename.ProtoReflect.Descriptor instead.
 func (*Rename) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{14}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Rename) GetId() uint64 {
@@ -2023,7 +2099,7 @@ type Topic struct {
 
 func (x *Topic) Reset() {
 	*x = Topic{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[15]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2035,7 +2111,7 @@ func (x *Topic) String() string {
 func (*Topic) ProtoMessage() {}
 
 func (x *Topic) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[15]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2048,7 +2124,7 @@ func (x *Topic) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Topic.ProtoReflect.Descriptor instead.
 func (*Topic) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{15}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Topic) GetId() uint64 {
@@ -2083,7 +2159,7 @@ type Pin struct {
 
 func (x *Pin) Reset() {
 	*x = Pin{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[16]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2095,7 +2171,7 @@ func (x *Pin) String() string {
 func (*Pin) ProtoMessage() {}
 
 func (x *Pin) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[16]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2108,7 +2184,7 @@ func (x *Pin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pin.ProtoReflect.Descriptor instead.
 func (*Pin) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{16}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Pin) GetId() uint64 {
@@ -2144,7 +2220,7 @@ type Pins struct {
 
 func (x *Pins) Reset() {
 	*x = Pins{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[17]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2156,7 +2232,7 @@ func (x *Pins) String() string {
 func (*Pins) ProtoMessage() {}
 
 func (x *Pins) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[17]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2169,7 +2245,7 @@ func (x *Pins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pins.ProtoReflect.Descriptor instead.
 func (*Pins) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{17}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Pins) GetId() uint64 {
@@ -2212,7 +2288,7 @@ type Role struct {
 
 func (x *Role) Reset() {
 	*x = Role{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[18]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2224,7 +2300,7 @@ func (x *Role) String() string {
 func (*Role) ProtoMessage() {}
 
 func (x *Role) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[18]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2237,7 +2313,7 @@ func (x *Role) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Role.ProtoReflect.Descriptor instead.
 func (*Role) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{18}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Role) GetId() uint64 {
@@ -2278,7 +2354,7 @@ type Mark struct {
 
 func (x *Mark) Reset() {
 	*x = Mark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[19]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2290,7 +2366,7 @@ func (x *Mark) String() string {
 func (*Mark) ProtoMessage() {}
 
 func (x *Mark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[19]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2303,7 +2379,7 @@ func (x *Mark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mark.ProtoReflect.Descriptor instead.
 func (*Mark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{19}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Mark) GetConv() string {
@@ -2329,7 +2405,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[20]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2341,7 +2417,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[20]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2354,7 +2430,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{20}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Typing) GetConv() string {
@@ -2374,7 +2450,7 @@ type Watch struct {
 
 func (x *Watch) Reset() {
 	*x = Watch{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[21]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2386,7 +2462,7 @@ func (x *Watch) String() string {
 func (*Watch) ProtoMessage() {}
 
 func (x *Watch) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[21]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2399,7 +2475,7 @@ func (x *Watch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Watch.ProtoReflect.Descriptor instead.
 func (*Watch) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{21}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Watch) GetId() uint64 {
@@ -2428,7 +2504,7 @@ type Ping struct {
 
 func (x *Ping) Reset() {
 	*x = Ping{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[22]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2440,7 +2516,7 @@ func (x *Ping) String() string {
 func (*Ping) ProtoMessage() {}
 
 func (x *Ping) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[22]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2453,7 +2529,7 @@ func (x *Ping) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ping.ProtoReflect.Descriptor instead.
 func (*Ping) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{22}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Ping) GetId() uint64 {
@@ -2494,7 +2570,7 @@ type Wait struct {
 
 func (x *Wait) Reset() {
 	*x = Wait{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2506,7 +2582,7 @@ func (x *Wait) String() string {
 func (*Wait) ProtoMessage() {}
 
 func (x *Wait) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2519,7 +2595,7 @@ func (x *Wait) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Wait.ProtoReflect.Descriptor instead.
 func (*Wait) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{23}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Wait) GetMs() uint64 {
@@ -2547,7 +2623,7 @@ type RegionRTT struct {
 
 func (x *RegionRTT) Reset() {
 	*x = RegionRTT{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2559,7 +2635,7 @@ func (x *RegionRTT) String() string {
 func (*RegionRTT) ProtoMessage() {}
 
 func (x *RegionRTT) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2572,7 +2648,7 @@ func (x *RegionRTT) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionRTT.ProtoReflect.Descriptor instead.
 func (*RegionRTT) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{24}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *RegionRTT) GetRegion() string {
@@ -2602,7 +2678,7 @@ type AddBot struct {
 
 func (x *AddBot) Reset() {
 	*x = AddBot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2614,7 +2690,7 @@ func (x *AddBot) String() string {
 func (*AddBot) ProtoMessage() {}
 
 func (x *AddBot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2627,7 +2703,7 @@ func (x *AddBot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddBot.ProtoReflect.Descriptor instead.
 func (*AddBot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{25}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *AddBot) GetId() uint64 {
@@ -2674,7 +2750,7 @@ type ListBots struct {
 
 func (x *ListBots) Reset() {
 	*x = ListBots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2686,7 +2762,7 @@ func (x *ListBots) String() string {
 func (*ListBots) ProtoMessage() {}
 
 func (x *ListBots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2699,7 +2775,7 @@ func (x *ListBots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListBots.ProtoReflect.Descriptor instead.
 func (*ListBots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{26}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *ListBots) GetId() uint64 {
@@ -2719,7 +2795,7 @@ type RemoveBot struct {
 
 func (x *RemoveBot) Reset() {
 	*x = RemoveBot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2731,7 +2807,7 @@ func (x *RemoveBot) String() string {
 func (*RemoveBot) ProtoMessage() {}
 
 func (x *RemoveBot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2744,7 +2820,7 @@ func (x *RemoveBot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveBot.ProtoReflect.Descriptor instead.
 func (*RemoveBot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{27}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *RemoveBot) GetId() uint64 {
@@ -2772,7 +2848,7 @@ type SetProfile struct {
 
 func (x *SetProfile) Reset() {
 	*x = SetProfile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2784,7 +2860,7 @@ func (x *SetProfile) String() string {
 func (*SetProfile) ProtoMessage() {}
 
 func (x *SetProfile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2797,7 +2873,7 @@ func (x *SetProfile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetProfile.ProtoReflect.Descriptor instead.
 func (*SetProfile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{28}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *SetProfile) GetId() uint64 {
@@ -2832,7 +2908,7 @@ type Find struct {
 
 func (x *Find) Reset() {
 	*x = Find{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2844,7 +2920,7 @@ func (x *Find) String() string {
 func (*Find) ProtoMessage() {}
 
 func (x *Find) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2857,7 +2933,7 @@ func (x *Find) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Find.ProtoReflect.Descriptor instead.
 func (*Find) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{29}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Find) GetId() uint64 {
@@ -2893,7 +2969,7 @@ type Invite struct {
 
 func (x *Invite) Reset() {
 	*x = Invite{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2905,7 +2981,7 @@ func (x *Invite) String() string {
 func (*Invite) ProtoMessage() {}
 
 func (x *Invite) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2918,7 +2994,7 @@ func (x *Invite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invite.ProtoReflect.Descriptor instead.
 func (*Invite) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{30}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Invite) GetId() uint64 {
@@ -2960,7 +3036,7 @@ type Uninvite struct {
 
 func (x *Uninvite) Reset() {
 	*x = Uninvite{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2972,7 +3048,7 @@ func (x *Uninvite) String() string {
 func (*Uninvite) ProtoMessage() {}
 
 func (x *Uninvite) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2985,7 +3061,7 @@ func (x *Uninvite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Uninvite.ProtoReflect.Descriptor instead.
 func (*Uninvite) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{31}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Uninvite) GetId() uint64 {
@@ -3019,7 +3095,7 @@ type Join struct {
 
 func (x *Join) Reset() {
 	*x = Join{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3031,7 +3107,7 @@ func (x *Join) String() string {
 func (*Join) ProtoMessage() {}
 
 func (x *Join) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3044,7 +3120,7 @@ func (x *Join) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Join.ProtoReflect.Descriptor instead.
 func (*Join) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{32}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Join) GetId() uint64 {
@@ -3069,13 +3145,14 @@ type Search struct {
 	Order         *string                `protobuf:"bytes,4,opt,name=order,proto3,oneof" json:"order,omitempty"`
 	After         *string                `protobuf:"bytes,5,opt,name=after,proto3,oneof" json:"after,omitempty"`
 	Limit         *uint64                `protobuf:"varint,6,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
+	TimeZone      *string                `protobuf:"bytes,1210,opt,name=time_zone,json=timeZone,proto3,oneof" json:"time_zone,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Search) Reset() {
 	*x = Search{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3087,7 +3164,7 @@ func (x *Search) String() string {
 func (*Search) ProtoMessage() {}
 
 func (x *Search) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3100,7 +3177,7 @@ func (x *Search) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Search.ProtoReflect.Descriptor instead.
 func (*Search) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{33}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Search) GetId() uint64 {
@@ -3145,6 +3222,13 @@ func (x *Search) GetLimit() uint64 {
 	return 0
 }
 
+func (x *Search) GetTimeZone() string {
+	if x != nil && x.TimeZone != nil {
+		return *x.TimeZone
+	}
+	return ""
+}
+
 type Push struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -3155,7 +3239,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3167,7 +3251,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3180,7 +3264,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{34}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Push) GetId() uint64 {
@@ -3207,7 +3291,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3219,7 +3303,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3232,7 +3316,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{35}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -3259,7 +3343,7 @@ type PushKeys struct {
 
 func (x *PushKeys) Reset() {
 	*x = PushKeys{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3271,7 +3355,7 @@ func (x *PushKeys) String() string {
 func (*PushKeys) ProtoMessage() {}
 
 func (x *PushKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3284,7 +3368,7 @@ func (x *PushKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushKeys.ProtoReflect.Descriptor instead.
 func (*PushKeys) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{36}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *PushKeys) GetP256Dh() string {
@@ -3311,7 +3395,7 @@ type Unpush struct {
 
 func (x *Unpush) Reset() {
 	*x = Unpush{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3323,7 +3407,7 @@ func (x *Unpush) String() string {
 func (*Unpush) ProtoMessage() {}
 
 func (x *Unpush) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3336,7 +3420,7 @@ func (x *Unpush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unpush.ProtoReflect.Descriptor instead.
 func (*Unpush) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{37}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Unpush) GetId() uint64 {
@@ -3369,7 +3453,7 @@ type Notify struct {
 
 func (x *Notify) Reset() {
 	*x = Notify{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3381,7 +3465,7 @@ func (x *Notify) String() string {
 func (*Notify) ProtoMessage() {}
 
 func (x *Notify) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3394,7 +3478,7 @@ func (x *Notify) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notify.ProtoReflect.Descriptor instead.
 func (*Notify) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{38}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Notify) GetId() uint64 {
@@ -3464,7 +3548,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3476,7 +3560,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3489,7 +3573,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{39}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *QuietHours) GetFrom() string {
@@ -3526,7 +3610,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3538,7 +3622,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3551,7 +3635,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{40}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Found) GetRe() uint64 {
@@ -3599,7 +3683,7 @@ type FoundMessage struct {
 
 func (x *FoundMessage) Reset() {
 	*x = FoundMessage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3611,7 +3695,7 @@ func (x *FoundMessage) String() string {
 func (*FoundMessage) ProtoMessage() {}
 
 func (x *FoundMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3624,7 +3708,7 @@ func (x *FoundMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundMessage.ProtoReflect.Descriptor instead.
 func (*FoundMessage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{41}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *FoundMessage) GetEvent() *Event {
@@ -3652,7 +3736,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3664,7 +3748,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3677,7 +3761,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{42}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Span) GetStart() uint64 {
@@ -3711,7 +3795,7 @@ type Notifications struct {
 
 func (x *Notifications) Reset() {
 	*x = Notifications{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3723,7 +3807,7 @@ func (x *Notifications) String() string {
 func (*Notifications) ProtoMessage() {}
 
 func (x *Notifications) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3736,7 +3820,7 @@ func (x *Notifications) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notifications.ProtoReflect.Descriptor instead.
 func (*Notifications) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{43}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Notifications) GetRe() uint64 {
@@ -3813,7 +3897,7 @@ type LevelOfConv struct {
 
 func (x *LevelOfConv) Reset() {
 	*x = LevelOfConv{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3825,7 +3909,7 @@ func (x *LevelOfConv) String() string {
 func (*LevelOfConv) ProtoMessage() {}
 
 func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3838,7 +3922,7 @@ func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LevelOfConv.ProtoReflect.Descriptor instead.
 func (*LevelOfConv) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{44}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *LevelOfConv) GetConv() string {
@@ -3867,7 +3951,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3879,7 +3963,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3892,7 +3976,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{45}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Profile) GetUser() string {
@@ -3933,7 +4017,7 @@ type Profiles struct {
 
 func (x *Profiles) Reset() {
 	*x = Profiles{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3945,7 +4029,7 @@ func (x *Profiles) String() string {
 func (*Profiles) ProtoMessage() {}
 
 func (x *Profiles) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3958,7 +4042,7 @@ func (x *Profiles) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profiles.ProtoReflect.Descriptor instead.
 func (*Profiles) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{46}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Profiles) GetRe() uint64 {
@@ -3991,7 +4075,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4003,7 +4087,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4016,7 +4100,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Invitation) GetRe() uint64 {
@@ -4086,7 +4170,7 @@ type Invitations struct {
 
 func (x *Invitations) Reset() {
 	*x = Invitations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4098,7 +4182,7 @@ func (x *Invitations) String() string {
 func (*Invitations) ProtoMessage() {}
 
 func (x *Invitations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4111,7 +4195,7 @@ func (x *Invitations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitations.ProtoReflect.Descriptor instead.
 func (*Invitations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Invitations) GetRe() uint64 {
@@ -4150,7 +4234,7 @@ type Bot struct {
 
 func (x *Bot) Reset() {
 	*x = Bot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4162,7 +4246,7 @@ func (x *Bot) String() string {
 func (*Bot) ProtoMessage() {}
 
 func (x *Bot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4175,7 +4259,7 @@ func (x *Bot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bot.ProtoReflect.Descriptor instead.
 func (*Bot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Bot) GetRe() uint64 {
@@ -4237,7 +4321,7 @@ type Bots struct {
 
 func (x *Bots) Reset() {
 	*x = Bots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4249,7 +4333,7 @@ func (x *Bots) String() string {
 func (*Bots) ProtoMessage() {}
 
 func (x *Bots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4262,7 +4346,7 @@ func (x *Bots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bots.ProtoReflect.Descriptor instead.
 func (*Bots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Bots) GetRe() uint64 {
@@ -4302,7 +4386,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4314,7 +4398,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4327,7 +4411,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Welcome) GetRe() uint64 {
@@ -4449,7 +4533,7 @@ type Limits struct {
 
 func (x *Limits) Reset() {
 	*x = Limits{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4461,7 +4545,7 @@ func (x *Limits) String() string {
 func (*Limits) ProtoMessage() {}
 
 func (x *Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4474,7 +4558,7 @@ func (x *Limits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limits.ProtoReflect.Descriptor instead.
 func (*Limits) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Limits) GetFrameBytes() uint64 {
@@ -4529,7 +4613,7 @@ type Place struct {
 
 func (x *Place) Reset() {
 	*x = Place{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4541,7 +4625,7 @@ func (x *Place) String() string {
 func (*Place) ProtoMessage() {}
 
 func (x *Place) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4554,7 +4638,7 @@ func (x *Place) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Place.ProtoReflect.Descriptor instead.
 func (*Place) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Place) GetName() string {
@@ -4583,7 +4667,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4595,7 +4679,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4608,7 +4692,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Conversations) GetRe() uint64 {
@@ -4661,7 +4745,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4673,7 +4757,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4686,7 +4770,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Conversation) GetRe() uint64 {
@@ -4799,7 +4883,7 @@ type Unread struct {
 
 func (x *Unread) Reset() {
 	*x = Unread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4811,7 +4895,7 @@ func (x *Unread) String() string {
 func (*Unread) ProtoMessage() {}
 
 func (x *Unread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4824,7 +4908,7 @@ func (x *Unread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unread.ProtoReflect.Descriptor instead.
 func (*Unread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Unread) GetMessages() uint64 {
@@ -4866,7 +4950,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4878,7 +4962,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4891,7 +4975,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Member) GetUser() string {
@@ -4927,7 +5011,7 @@ type Members struct {
 
 func (x *Members) Reset() {
 	*x = Members{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4939,7 +5023,7 @@ func (x *Members) String() string {
 func (*Members) ProtoMessage() {}
 
 func (x *Members) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4952,7 +5036,7 @@ func (x *Members) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Members.ProtoReflect.Descriptor instead.
 func (*Members) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Members) GetRe() uint64 {
@@ -5008,7 +5092,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5020,7 +5104,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5033,7 +5117,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Event) GetConv() string {
@@ -5170,7 +5254,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5182,7 +5266,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5195,7 +5279,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *File) GetId() string {
@@ -5263,7 +5347,7 @@ type Sent struct {
 
 func (x *Sent) Reset() {
 	*x = Sent{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5275,7 +5359,7 @@ func (x *Sent) String() string {
 func (*Sent) ProtoMessage() {}
 
 func (x *Sent) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5288,7 +5372,7 @@ func (x *Sent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sent.ProtoReflect.Descriptor instead.
 func (*Sent) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Sent) GetRe() uint64 {
@@ -5359,7 +5443,7 @@ type Page struct {
 
 func (x *Page) Reset() {
 	*x = Page{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5371,7 +5455,7 @@ func (x *Page) String() string {
 func (*Page) ProtoMessage() {}
 
 func (x *Page) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5384,7 +5468,7 @@ func (x *Page) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Page.ProtoReflect.Descriptor instead.
 func (*Page) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Page) GetRe() uint64 {
@@ -5425,7 +5509,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5437,7 +5521,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5450,7 +5534,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Gap) GetConv() string {
@@ -5480,7 +5564,7 @@ type MarkNotice struct {
 
 func (x *MarkNotice) Reset() {
 	*x = MarkNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5492,7 +5576,7 @@ func (x *MarkNotice) String() string {
 func (*MarkNotice) ProtoMessage() {}
 
 func (x *MarkNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5505,7 +5589,7 @@ func (x *MarkNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MarkNotice.ProtoReflect.Descriptor instead.
 func (*MarkNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *MarkNotice) GetConv() string {
@@ -5553,7 +5637,7 @@ type DmSettings struct {
 
 func (x *DmSettings) Reset() {
 	*x = DmSettings{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5565,7 +5649,7 @@ func (x *DmSettings) String() string {
 func (*DmSettings) ProtoMessage() {}
 
 func (x *DmSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5578,7 +5662,7 @@ func (x *DmSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DmSettings.ProtoReflect.Descriptor instead.
 func (*DmSettings) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *DmSettings) GetLeft() bool {
@@ -5605,7 +5689,7 @@ type MemberMark struct {
 
 func (x *MemberMark) Reset() {
 	*x = MemberMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5617,7 +5701,7 @@ func (x *MemberMark) String() string {
 func (*MemberMark) ProtoMessage() {}
 
 func (x *MemberMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5630,7 +5714,7 @@ func (x *MemberMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberMark.ProtoReflect.Descriptor instead.
 func (*MemberMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *MemberMark) GetFrom() string {
@@ -5657,7 +5741,7 @@ type TypingNotice struct {
 
 func (x *TypingNotice) Reset() {
 	*x = TypingNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5669,7 +5753,7 @@ func (x *TypingNotice) String() string {
 func (*TypingNotice) ProtoMessage() {}
 
 func (x *TypingNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5682,7 +5766,7 @@ func (x *TypingNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingNotice.ProtoReflect.Descriptor instead.
 func (*TypingNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *TypingNotice) GetConv() string {
@@ -5711,7 +5795,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5723,7 +5807,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5736,7 +5820,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Presence) GetUser() string {
@@ -5777,7 +5861,7 @@ type OK struct {
 
 func (x *OK) Reset() {
 	*x = OK{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5789,7 +5873,7 @@ func (x *OK) String() string {
 func (*OK) ProtoMessage() {}
 
 func (x *OK) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5802,7 +5886,7 @@ func (x *OK) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OK.ProtoReflect.Descriptor instead.
 func (*OK) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *OK) GetRe() uint64 {
@@ -5832,7 +5916,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5844,7 +5928,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5857,7 +5941,7 @@ func (x *Error) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Error.ProtoReflect.Descriptor instead.
 func (*Error) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Error) GetRe() uint64 {
@@ -5906,7 +5990,7 @@ type Goaway struct {
 
 func (x *Goaway) Reset() {
 	*x = Goaway{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5918,7 +6002,7 @@ func (x *Goaway) String() string {
 func (*Goaway) ProtoMessage() {}
 
 func (x *Goaway) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5931,7 +6015,7 @@ func (x *Goaway) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goaway.ProtoReflect.Descriptor instead.
 func (*Goaway) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Goaway) GetReason() string {
@@ -5964,7 +6048,7 @@ type Outage struct {
 
 func (x *Outage) Reset() {
 	*x = Outage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5976,7 +6060,7 @@ func (x *Outage) String() string {
 func (*Outage) ProtoMessage() {}
 
 func (x *Outage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5989,7 +6073,7 @@ func (x *Outage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outage.ProtoReflect.Descriptor instead.
 func (*Outage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Outage) GetConvs() []string {
@@ -6003,7 +6087,7 @@ var File_edge_wire_wirepb_wire_proto protoreflect.FileDescriptor
 
 const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
-	"\x1bedge/wire/wirepb/wire.proto\x12\x10parley.client.v1\"\xfc\x0e\n" +
+	"\x1bedge/wire/wirepb/wire.proto\x12\x10parley.client.v1\"\xfa\x0e\n" +
 	"\n" +
 	"FromClient\x12/\n" +
 	"\x05hello\x18\x01 \x01(\v2\x17.parley.client.v1.HelloH\x00R\x05hello\x12,\n" +
@@ -6012,8 +6096,8 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x04list\x18\x04 \x01(\v2\x16.parley.client.v1.ListH\x00R\x04list\x12,\n" +
 	"\x04info\x18\x05 \x01(\v2\x16.parley.client.v1.InfoH\x00R\x04info\x122\n" +
 	"\x06create\x18\x06 \x01(\v2\x18.parley.client.v1.CreateH\x00R\x06create\x12<\n" +
-	"\amembers\x18\a \x01(\v2 .parley.client.v1.MembersRequestH\x00R\amembers\x12+\n" +
-	"\x03add\x18\b \x01(\v2\x17.parley.client.v1.UsersH\x00R\x03add\x121\n" +
+	"\amembers\x18\a \x01(\v2 .parley.client.v1.MembersRequestH\x00R\amembers\x12)\n" +
+	"\x03add\x18\b \x01(\v2\x15.parley.client.v1.AddH\x00R\x03add\x121\n" +
 	"\x06remove\x18\t \x01(\v2\x17.parley.client.v1.UsersH\x00R\x06remove\x12,\n" +
 	"\x04mark\x18\n" +
 	" \x01(\v2\x16.parley.client.v1.MarkH\x00R\x04mark\x122\n" +
@@ -6147,24 +6231,32 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\b_partial\"*\n" +
 	"\x04Info\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
-	"\x04conv\x18\x02 \x01(\tR\x04conv\"\xaa\x01\n" +
+	"\x04conv\x18\x02 \x01(\tR\x04conv\"\xe7\x01\n" +
 	"\x06Create\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x17\n" +
 	"\x04name\x18\x03 \x01(\tH\x00R\x04name\x88\x01\x01\x12\x18\n" +
 	"\amembers\x18\x04 \x03(\tR\amembers\x12\x15\n" +
 	"\x03key\x18\x05 \x01(\tH\x01R\x03key\x88\x01\x01\x12\x18\n" +
-	"\x04zone\x18\xe8\a \x01(\tH\x02R\x04zone\x88\x01\x01B\a\n" +
+	"\x04zone\x18\xe8\a \x01(\tH\x02R\x04zone\x88\x01\x01\x12)\n" +
+	"\rdisplay_names\x18\xba\t \x01(\bH\x03R\fdisplayNames\x88\x01\x01B\a\n" +
 	"\x05_nameB\x06\n" +
 	"\x04_keyB\a\n" +
-	"\x05_zone\"~\n" +
+	"\x05_zoneB\x10\n" +
+	"\x0e_display_names\"~\n" +
 	"\x0eMembersRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x19\n" +
 	"\x05after\x18\x03 \x01(\tH\x00R\x05after\x88\x01\x01\x12\x19\n" +
 	"\x05limit\x18\x04 \x01(\x04H\x01R\x05limit\x88\x01\x01B\b\n" +
 	"\x06_afterB\b\n" +
-	"\x06_limit\"A\n" +
+	"\x06_limit\"|\n" +
+	"\x03Add\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
+	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x14\n" +
+	"\x05users\x18\x03 \x03(\tR\x05users\x12)\n" +
+	"\rdisplay_names\x18\xba\t \x01(\bH\x00R\fdisplayNames\x88\x01\x01B\x10\n" +
+	"\x0e_display_names\"A\n" +
 	"\x05Users\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x14\n" +
@@ -6256,18 +6348,21 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x1e\n" +
 	"\n" +
 	"invitation\x18\x02 \x01(\tR\n" +
-	"invitation\"\xbf\x01\n" +
+	"invitation\"\xf0\x01\n" +
 	"\x06Search\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x14\n" +
 	"\x05query\x18\x02 \x01(\tR\x05query\x12\x17\n" +
 	"\x04conv\x18\x03 \x01(\tH\x00R\x04conv\x88\x01\x01\x12\x19\n" +
 	"\x05order\x18\x04 \x01(\tH\x01R\x05order\x88\x01\x01\x12\x19\n" +
 	"\x05after\x18\x05 \x01(\tH\x02R\x05after\x88\x01\x01\x12\x19\n" +
-	"\x05limit\x18\x06 \x01(\x04H\x03R\x05limit\x88\x01\x01B\a\n" +
+	"\x05limit\x18\x06 \x01(\x04H\x03R\x05limit\x88\x01\x01\x12!\n" +
+	"\ttime_zone\x18\xba\t \x01(\tH\x04R\btimeZone\x88\x01\x01B\a\n" +
 	"\x05_convB\b\n" +
 	"\x06_orderB\b\n" +
 	"\x06_afterB\b\n" +
-	"\x06_limit\"^\n" +
+	"\x06_limitB\f\n" +
+	"\n" +
+	"_time_zone\"^\n" +
 	"\x04Push\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12F\n" +
 	"\fsubscription\x18\x02 \x01(\v2\".parley.client.v1.PushSubscriptionR\fsubscription\"^\n" +
@@ -6589,7 +6684,7 @@ func file_edge_wire_wirepb_wire_proto_rawDescGZIP() []byte {
 	return file_edge_wire_wirepb_wire_proto_rawDescData
 }
 
-var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 73)
+var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 74)
 var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*FromClient)(nil),       // 0: parley.client.v1.FromClient
 	(*FromServer)(nil),       // 1: parley.client.v1.FromServer
@@ -6604,66 +6699,67 @@ var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*Info)(nil),             // 10: parley.client.v1.Info
 	(*Create)(nil),           // 11: parley.client.v1.Create
 	(*MembersRequest)(nil),   // 12: parley.client.v1.MembersRequest
-	(*Users)(nil),            // 13: parley.client.v1.Users
-	(*Rename)(nil),           // 14: parley.client.v1.Rename
-	(*Topic)(nil),            // 15: parley.client.v1.Topic
-	(*Pin)(nil),              // 16: parley.client.v1.Pin
-	(*Pins)(nil),             // 17: parley.client.v1.Pins
-	(*Role)(nil),             // 18: parley.client.v1.Role
-	(*Mark)(nil),             // 19: parley.client.v1.Mark
-	(*Typing)(nil),           // 20: parley.client.v1.Typing
-	(*Watch)(nil),            // 21: parley.client.v1.Watch
-	(*Ping)(nil),             // 22: parley.client.v1.Ping
-	(*Wait)(nil),             // 23: parley.client.v1.Wait
-	(*RegionRTT)(nil),        // 24: parley.client.v1.RegionRTT
-	(*AddBot)(nil),           // 25: parley.client.v1.AddBot
-	(*ListBots)(nil),         // 26: parley.client.v1.ListBots
-	(*RemoveBot)(nil),        // 27: parley.client.v1.RemoveBot
-	(*SetProfile)(nil),       // 28: parley.client.v1.SetProfile
-	(*Find)(nil),             // 29: parley.client.v1.Find
-	(*Invite)(nil),           // 30: parley.client.v1.Invite
-	(*Uninvite)(nil),         // 31: parley.client.v1.Uninvite
-	(*Join)(nil),             // 32: parley.client.v1.Join
-	(*Search)(nil),           // 33: parley.client.v1.Search
-	(*Push)(nil),             // 34: parley.client.v1.Push
-	(*PushSubscription)(nil), // 35: parley.client.v1.PushSubscription
-	(*PushKeys)(nil),         // 36: parley.client.v1.PushKeys
-	(*Unpush)(nil),           // 37: parley.client.v1.Unpush
-	(*Notify)(nil),           // 38: parley.client.v1.Notify
-	(*QuietHours)(nil),       // 39: parley.client.v1.QuietHours
-	(*Found)(nil),            // 40: parley.client.v1.Found
-	(*FoundMessage)(nil),     // 41: parley.client.v1.FoundMessage
-	(*Span)(nil),             // 42: parley.client.v1.Span
-	(*Notifications)(nil),    // 43: parley.client.v1.Notifications
-	(*LevelOfConv)(nil),      // 44: parley.client.v1.LevelOfConv
-	(*Profile)(nil),          // 45: parley.client.v1.Profile
-	(*Profiles)(nil),         // 46: parley.client.v1.Profiles
-	(*Invitation)(nil),       // 47: parley.client.v1.Invitation
-	(*Invitations)(nil),      // 48: parley.client.v1.Invitations
-	(*Bot)(nil),              // 49: parley.client.v1.Bot
-	(*Bots)(nil),             // 50: parley.client.v1.Bots
-	(*Welcome)(nil),          // 51: parley.client.v1.Welcome
-	(*Limits)(nil),           // 52: parley.client.v1.Limits
-	(*Place)(nil),            // 53: parley.client.v1.Place
-	(*Conversations)(nil),    // 54: parley.client.v1.Conversations
-	(*Conversation)(nil),     // 55: parley.client.v1.Conversation
-	(*Unread)(nil),           // 56: parley.client.v1.Unread
-	(*Member)(nil),           // 57: parley.client.v1.Member
-	(*Members)(nil),          // 58: parley.client.v1.Members
-	(*Event)(nil),            // 59: parley.client.v1.Event
-	(*File)(nil),             // 60: parley.client.v1.File
-	(*Sent)(nil),             // 61: parley.client.v1.Sent
-	(*Page)(nil),             // 62: parley.client.v1.Page
-	(*Gap)(nil),              // 63: parley.client.v1.Gap
-	(*MarkNotice)(nil),       // 64: parley.client.v1.MarkNotice
-	(*DmSettings)(nil),       // 65: parley.client.v1.DmSettings
-	(*MemberMark)(nil),       // 66: parley.client.v1.MemberMark
-	(*TypingNotice)(nil),     // 67: parley.client.v1.TypingNotice
-	(*Presence)(nil),         // 68: parley.client.v1.Presence
-	(*OK)(nil),               // 69: parley.client.v1.OK
-	(*Error)(nil),            // 70: parley.client.v1.Error
-	(*Goaway)(nil),           // 71: parley.client.v1.Goaway
-	(*Outage)(nil),           // 72: parley.client.v1.Outage
+	(*Add)(nil),              // 13: parley.client.v1.Add
+	(*Users)(nil),            // 14: parley.client.v1.Users
+	(*Rename)(nil),           // 15: parley.client.v1.Rename
+	(*Topic)(nil),            // 16: parley.client.v1.Topic
+	(*Pin)(nil),              // 17: parley.client.v1.Pin
+	(*Pins)(nil),             // 18: parley.client.v1.Pins
+	(*Role)(nil),             // 19: parley.client.v1.Role
+	(*Mark)(nil),             // 20: parley.client.v1.Mark
+	(*Typing)(nil),           // 21: parley.client.v1.Typing
+	(*Watch)(nil),            // 22: parley.client.v1.Watch
+	(*Ping)(nil),             // 23: parley.client.v1.Ping
+	(*Wait)(nil),             // 24: parley.client.v1.Wait
+	(*RegionRTT)(nil),        // 25: parley.client.v1.RegionRTT
+	(*AddBot)(nil),           // 26: parley.client.v1.AddBot
+	(*ListBots)(nil),         // 27: parley.client.v1.ListBots
+	(*RemoveBot)(nil),        // 28: parley.client.v1.RemoveBot
+	(*SetProfile)(nil),       // 29: parley.client.v1.SetProfile
+	(*Find)(nil),             // 30: parley.client.v1.Find
+	(*Invite)(nil),           // 31: parley.client.v1.Invite
+	(*Uninvite)(nil),         // 32: parley.client.v1.Uninvite
+	(*Join)(nil),             // 33: parley.client.v1.Join
+	(*Search)(nil),           // 34: parley.client.v1.Search
+	(*Push)(nil),             // 35: parley.client.v1.Push
+	(*PushSubscription)(nil), // 36: parley.client.v1.PushSubscription
+	(*PushKeys)(nil),         // 37: parley.client.v1.PushKeys
+	(*Unpush)(nil),           // 38: parley.client.v1.Unpush
+	(*Notify)(nil),           // 39: parley.client.v1.Notify
+	(*QuietHours)(nil),       // 40: parley.client.v1.QuietHours
+	(*Found)(nil),            // 41: parley.client.v1.Found
+	(*FoundMessage)(nil),     // 42: parley.client.v1.FoundMessage
+	(*Span)(nil),             // 43: parley.client.v1.Span
+	(*Notifications)(nil),    // 44: parley.client.v1.Notifications
+	(*LevelOfConv)(nil),      // 45: parley.client.v1.LevelOfConv
+	(*Profile)(nil),          // 46: parley.client.v1.Profile
+	(*Profiles)(nil),         // 47: parley.client.v1.Profiles
+	(*Invitation)(nil),       // 48: parley.client.v1.Invitation
+	(*Invitations)(nil),      // 49: parley.client.v1.Invitations
+	(*Bot)(nil),              // 50: parley.client.v1.Bot
+	(*Bots)(nil),             // 51: parley.client.v1.Bots
+	(*Welcome)(nil),          // 52: parley.client.v1.Welcome
+	(*Limits)(nil),           // 53: parley.client.v1.Limits
+	(*Place)(nil),            // 54: parley.client.v1.Place
+	(*Conversations)(nil),    // 55: parley.client.v1.Conversations
+	(*Conversation)(nil),     // 56: parley.client.v1.Conversation
+	(*Unread)(nil),           // 57: parley.client.v1.Unread
+	(*Member)(nil),           // 58: parley.client.v1.Member
+	(*Members)(nil),          // 59: parley.client.v1.Members
+	(*Event)(nil),            // 60: parley.client.v1.Event
+	(*File)(nil),             // 61: parley.client.v1.File
+	(*Sent)(nil),             // 62: parley.client.v1.Sent
+	(*Page)(nil),             // 63: parley.client.v1.Page
+	(*Gap)(nil),              // 64: parley.client.v1.Gap
+	(*MarkNotice)(nil),       // 65: parley.client.v1.MarkNotice
+	(*DmSettings)(nil),       // 66: parley.client.v1.DmSettings
+	(*MemberMark)(nil),       // 67: parley.client.v1.MemberMark
+	(*TypingNotice)(nil),     // 68: parley.client.v1.TypingNotice
+	(*Presence)(nil),         // 69: parley.client.v1.Presence
+	(*OK)(nil),               // 70: parley.client.v1.OK
+	(*Error)(nil),            // 71: parley.client.v1.Error
+	(*Goaway)(nil),           // 72: parley.client.v1.Goaway
+	(*Outage)(nil),           // 73: parley.client.v1.Outage
 }
 var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	2,  // 0: parley.client.v1.FromClient.hello:type_name -> parley.client.v1.Hello
@@ -6673,89 +6769,89 @@ var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	10, // 4: parley.client.v1.FromClient.info:type_name -> parley.client.v1.Info
 	11, // 5: parley.client.v1.FromClient.create:type_name -> parley.client.v1.Create
 	12, // 6: parley.client.v1.FromClient.members:type_name -> parley.client.v1.MembersRequest
-	13, // 7: parley.client.v1.FromClient.add:type_name -> parley.client.v1.Users
-	13, // 8: parley.client.v1.FromClient.remove:type_name -> parley.client.v1.Users
-	19, // 9: parley.client.v1.FromClient.mark:type_name -> parley.client.v1.Mark
-	20, // 10: parley.client.v1.FromClient.typing:type_name -> parley.client.v1.Typing
-	21, // 11: parley.client.v1.FromClient.watch:type_name -> parley.client.v1.Watch
-	21, // 12: parley.client.v1.FromClient.unwatch:type_name -> parley.client.v1.Watch
-	22, // 13: parley.client.v1.FromClient.ping:type_name -> parley.client.v1.Ping
-	14, // 14: parley.client.v1.FromClient.rename:type_name -> parley.client.v1.Rename
-	18, // 15: parley.client.v1.FromClient.role:type_name -> parley.client.v1.Role
+	13, // 7: parley.client.v1.FromClient.add:type_name -> parley.client.v1.Add
+	14, // 8: parley.client.v1.FromClient.remove:type_name -> parley.client.v1.Users
+	20, // 9: parley.client.v1.FromClient.mark:type_name -> parley.client.v1.Mark
+	21, // 10: parley.client.v1.FromClient.typing:type_name -> parley.client.v1.Typing
+	22, // 11: parley.client.v1.FromClient.watch:type_name -> parley.client.v1.Watch
+	22, // 12: parley.client.v1.FromClient.unwatch:type_name -> parley.client.v1.Watch
+	23, // 13: parley.client.v1.FromClient.ping:type_name -> parley.client.v1.Ping
+	15, // 14: parley.client.v1.FromClient.rename:type_name -> parley.client.v1.Rename
+	19, // 15: parley.client.v1.FromClient.role:type_name -> parley.client.v1.Role
 	10, // 16: parley.client.v1.FromClient.block:type_name -> parley.client.v1.Info
 	10, // 17: parley.client.v1.FromClient.unblock:type_name -> parley.client.v1.Info
-	25, // 18: parley.client.v1.FromClient.add_bot:type_name -> parley.client.v1.AddBot
-	26, // 19: parley.client.v1.FromClient.list_bots:type_name -> parley.client.v1.ListBots
-	27, // 20: parley.client.v1.FromClient.remove_bot:type_name -> parley.client.v1.RemoveBot
+	26, // 18: parley.client.v1.FromClient.add_bot:type_name -> parley.client.v1.AddBot
+	27, // 19: parley.client.v1.FromClient.list_bots:type_name -> parley.client.v1.ListBots
+	28, // 20: parley.client.v1.FromClient.remove_bot:type_name -> parley.client.v1.RemoveBot
 	7,  // 21: parley.client.v1.FromClient.file:type_name -> parley.client.v1.OpenFile
-	28, // 22: parley.client.v1.FromClient.profile:type_name -> parley.client.v1.SetProfile
-	21, // 23: parley.client.v1.FromClient.users:type_name -> parley.client.v1.Watch
-	29, // 24: parley.client.v1.FromClient.find:type_name -> parley.client.v1.Find
-	30, // 25: parley.client.v1.FromClient.invite:type_name -> parley.client.v1.Invite
+	29, // 22: parley.client.v1.FromClient.profile:type_name -> parley.client.v1.SetProfile
+	22, // 23: parley.client.v1.FromClient.users:type_name -> parley.client.v1.Watch
+	30, // 24: parley.client.v1.FromClient.find:type_name -> parley.client.v1.Find
+	31, // 25: parley.client.v1.FromClient.invite:type_name -> parley.client.v1.Invite
 	10, // 26: parley.client.v1.FromClient.invitations:type_name -> parley.client.v1.Info
-	31, // 27: parley.client.v1.FromClient.uninvite:type_name -> parley.client.v1.Uninvite
-	32, // 28: parley.client.v1.FromClient.join:type_name -> parley.client.v1.Join
-	33, // 29: parley.client.v1.FromClient.search:type_name -> parley.client.v1.Search
-	34, // 30: parley.client.v1.FromClient.push:type_name -> parley.client.v1.Push
-	37, // 31: parley.client.v1.FromClient.unpush:type_name -> parley.client.v1.Unpush
-	38, // 32: parley.client.v1.FromClient.notify:type_name -> parley.client.v1.Notify
-	15, // 33: parley.client.v1.FromClient.topic:type_name -> parley.client.v1.Topic
-	16, // 34: parley.client.v1.FromClient.pin:type_name -> parley.client.v1.Pin
-	16, // 35: parley.client.v1.FromClient.unpin:type_name -> parley.client.v1.Pin
-	17, // 36: parley.client.v1.FromClient.pins:type_name -> parley.client.v1.Pins
-	51, // 37: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
-	54, // 38: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
-	55, // 39: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
-	58, // 40: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
-	59, // 41: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
-	61, // 42: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
-	62, // 43: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
-	63, // 44: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
-	64, // 45: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
-	67, // 46: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
-	68, // 47: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
-	69, // 48: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
-	69, // 49: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
-	70, // 50: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
-	71, // 51: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
-	72, // 52: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
-	49, // 53: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
-	50, // 54: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
-	45, // 55: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
-	46, // 56: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
-	47, // 57: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
-	48, // 58: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
-	40, // 59: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
-	43, // 60: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
+	32, // 27: parley.client.v1.FromClient.uninvite:type_name -> parley.client.v1.Uninvite
+	33, // 28: parley.client.v1.FromClient.join:type_name -> parley.client.v1.Join
+	34, // 29: parley.client.v1.FromClient.search:type_name -> parley.client.v1.Search
+	35, // 30: parley.client.v1.FromClient.push:type_name -> parley.client.v1.Push
+	38, // 31: parley.client.v1.FromClient.unpush:type_name -> parley.client.v1.Unpush
+	39, // 32: parley.client.v1.FromClient.notify:type_name -> parley.client.v1.Notify
+	16, // 33: parley.client.v1.FromClient.topic:type_name -> parley.client.v1.Topic
+	17, // 34: parley.client.v1.FromClient.pin:type_name -> parley.client.v1.Pin
+	17, // 35: parley.client.v1.FromClient.unpin:type_name -> parley.client.v1.Pin
+	18, // 36: parley.client.v1.FromClient.pins:type_name -> parley.client.v1.Pins
+	52, // 37: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
+	55, // 38: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
+	56, // 39: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
+	59, // 40: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
+	60, // 41: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
+	62, // 42: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
+	63, // 43: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
+	64, // 44: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
+	65, // 45: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
+	68, // 46: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
+	69, // 47: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
+	70, // 48: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
+	70, // 49: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
+	71, // 50: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
+	72, // 51: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
+	73, // 52: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
+	50, // 53: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
+	51, // 54: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
+	46, // 55: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
+	47, // 56: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
+	48, // 57: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
+	49, // 58: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
+	41, // 59: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
+	44, // 60: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
 	3,  // 61: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
 	6,  // 62: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
 	5,  // 63: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
-	24, // 64: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
-	23, // 65: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
-	35, // 66: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
-	36, // 67: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
-	39, // 68: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
-	41, // 69: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
-	59, // 70: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
-	42, // 71: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
-	44, // 72: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
-	39, // 73: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
-	45, // 74: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
-	47, // 75: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
-	49, // 76: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
-	55, // 77: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
-	52, // 78: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
-	53, // 79: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
-	55, // 80: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
-	57, // 81: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
-	59, // 82: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
-	56, // 83: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
-	57, // 84: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
-	60, // 85: parley.client.v1.Event.files:type_name -> parley.client.v1.File
-	59, // 86: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
-	66, // 87: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
-	65, // 88: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
-	53, // 89: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
+	25, // 64: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
+	24, // 65: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
+	36, // 66: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
+	37, // 67: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
+	40, // 68: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
+	42, // 69: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
+	60, // 70: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
+	43, // 71: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
+	45, // 72: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
+	40, // 73: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
+	46, // 74: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
+	48, // 75: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
+	50, // 76: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
+	56, // 77: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
+	53, // 78: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
+	54, // 79: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
+	56, // 80: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
+	58, // 81: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
+	60, // 82: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
+	57, // 83: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
+	58, // 84: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
+	61, // 85: parley.client.v1.Event.files:type_name -> parley.client.v1.File
+	60, // 86: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
+	67, // 87: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
+	66, // 88: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
+	54, // 89: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
 	90, // [90:90] is the sub-list for method output_type
 	90, // [90:90] is the sub-list for method input_type
 	90, // [90:90] is the sub-list for extension type_name
@@ -6839,41 +6935,42 @@ func file_edge_wire_wirepb_wire_proto_init() {
 	file_edge_wire_wirepb_wire_proto_msgTypes[9].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[11].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[12].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[17].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[22].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[13].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[18].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[23].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[25].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[28].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[24].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[26].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[29].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[30].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[33].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[38].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[31].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[34].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[39].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[40].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[43].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[45].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[47].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[49].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[51].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[41].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[44].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[46].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[48].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[50].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[52].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[54].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[53].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[55].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[56].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[57].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[59].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[58].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[60].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[61].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[64].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[68].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[62].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[65].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[69].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[70].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[71].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_edge_wire_wirepb_wire_proto_rawDesc), len(file_edge_wire_wirepb_wire_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   73,
+			NumMessages:   74,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

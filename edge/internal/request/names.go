@@ -1,0 +1,156 @@
+package request
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/cases"
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/parley-chat/parley/edge/internal/policy"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// maxDirectoryLookups is how many names of one request are looked up in the directory, which asks every shard.
+const maxDirectoryLookups = 20
+
+// nameResolver finds the users whom the names in one request mean. The first of these that exists decides:
+//
+//  1. the user with exactly that username;
+//  2. the users with that username in another case;
+//  3. the users with exactly that display name;
+//  4. the users with that display name in another case.
+//
+// It reveals nobody whom the directory hides. The only hidden users that it considers have the name as typed or in
+// lowercase, and anybody can try both.
+type nameResolver struct {
+	*Session
+
+	directory string // whom the user may find
+	// hasDisplayNames is opt-in. Anybody can choose any display name, so a program that passes the username of someone
+	// who is not registered yet must not reach an impostor.
+	hasDisplayNames bool
+	// exists reports whether there is a user with a valid username.
+	exists  func(ctx context.Context, user string) (bool, error)
+	lookups int
+}
+
+// resolve returns the user whom a name means, or "". If the name is ambiguous, the error is a Refusal.
+func (r *nameResolver) resolve(ctx context.Context, name string) (string, error) {
+	users, err := r.matches(ctx, name)
+	switch {
+	case err != nil || len(users) == 0:
+		return "", err
+	case len(users) > 1:
+		slices.Sort(users)
+		return "", refusal(state.BadRequest, "More than one person is named %q. Enter a username, such as %s or %s.",
+			name, users[0], users[1])
+	}
+	return users[0], nil
+}
+
+// matches returns the users who match a name best.
+func (r *nameResolver) matches(ctx context.Context, name string) (users []string, err error) {
+	if event.CheckUser(name) == nil {
+		if isExact, err := r.exists(ctx, name); err != nil || isExact {
+			return []string{name}, err
+		}
+		if lower := strings.ToLower(name); lower != name {
+			if isUser, err := r.exists(ctx, lower); err != nil {
+				return nil, err
+			} else if isUser {
+				users = []string{lower}
+			}
+		}
+	}
+	profiles, err := r.lookUp(ctx, name)
+	var exact, folded []string // by display name
+	for _, x := range profiles {
+		switch user := x.GetUser(); {
+		case slices.Contains(users, user):
+		case strings.EqualFold(user, name):
+			users = append(users, user)
+		case x.GetName() == name:
+			exact = append(exact, user)
+		default:
+			folded = append(folded, user)
+		}
+	}
+	switch {
+	case len(users) > 0:
+		return users, err
+	case len(exact) > 0:
+		return exact, err
+	}
+	return folded, err
+}
+
+// lookUp returns the profiles in the directory that have a name, in any case.
+func (r *nameResolver) lookUp(ctx context.Context, name string) ([]*logpb.Profile, error) {
+	if r.directory == DirectoryNone || !r.Scope.Permits(policy.UnlimitedBots) {
+		return nil, nil
+	}
+	if r.lookups++; r.lookups > maxDirectoryLookups {
+		return nil, refusal(state.BadRequest,
+			"More than %d of these names aren't exact usernames. Enter fewer at a time.", maxDirectoryLookups)
+	}
+	found, err := r.Region.Directory.FindProfiles(ctx, wordsOf(name), maxCandidates)
+	folded := foldName(name)
+	found = slices.DeleteFunc(found, func(x *logpb.Profile) bool {
+		return !strings.EqualFold(x.GetUser(), name) && (!r.hasDisplayNames || foldName(x.GetName()) != folded)
+	})
+	if err != nil || r.directory == DirectoryAll {
+		return found, err
+	}
+	return r.onlyContacts(found)
+}
+
+// foldName returns a display name in the form in which it is compared.
+func foldName(name string) string {
+	return strings.Join(strings.Fields(cases.Fold().String(norm.NFKC.String(name))), " ")
+}
+
+// membersNamed returns the users whom names mean as members, each once and in their order.
+func (s *Session) membersNamed(ctx context.Context, names []string, hasDisplayNames bool) ([]event.Member, error) {
+	if !slices.ContainsFunc(names, func(name string) bool { return event.CheckUser(name) != nil }) {
+		members, err := s.Region.Homes.ResolveMembers(ctx, names, event.RoleMember)
+		if unknown := (*state.Refusal)(nil); !errors.As(err, &unknown) {
+			return members, err
+		}
+	}
+	r := &nameResolver{Session: s, directory: s.Directory(), hasDisplayNames: hasDisplayNames, exists: s.isRegistered}
+	var users []string
+	for _, name := range names {
+		switch user, err := r.resolve(ctx, name); {
+		case err != nil:
+			return nil, err
+		case user == "" && event.CheckUser(name) == nil:
+			return nil, refusal(state.NotFound, "user %s is not registered", name)
+		case user == "":
+			return nil, refusal(state.NotFound, "Couldn't find %q. Check the spelling, or enter a username.", name)
+		case !slices.Contains(users, user):
+			users = append(users, user)
+		}
+	}
+	return s.Region.Homes.ResolveMembers(ctx, users, event.RoleMember)
+}
+
+// isRegistered reports whether any region knows a user.
+func (s *Session) isRegistered(ctx context.Context, user string) (bool, error) {
+	home, err := s.Region.Homes.Home(ctx, user)
+	return home != "", err
+}
+
+// isKnownHere is isRegistered without asking other regions. Every region has the profiles of all users.
+func (s *Session) isKnownHere(ctx context.Context, user string) (bool, error) {
+	profiles, err := s.Region.Directory.Profiles(ctx, []string{user})
+	if err != nil || len(profiles) > 0 {
+		return err == nil, err
+	}
+	home, err := s.Region.Shards()[event.UserShard(user, len(s.Region.Shards()))].Home(ctx, user)
+	return home != "", err
+}
