@@ -22,8 +22,9 @@ type command struct {
 func commands() []command {
 	return []command{
 		{"room", "NAME [USER...]", "Create a room", 1, (*model).makeRoom},
-		{"add", "USER...", "Add people to this room", 1, func(m *model, users []string) (tea.Cmd, error) {
-			return m.change(users, "Added "+strings.Join(users, ", ")+".", m.client.Add)
+		{"add", "USER...", "Add people to this room", 1, func(m *model, words []string) (tea.Cmd, error) {
+			names := namesIn(words)
+			return m.change(names, "Added "+strings.Join(names, ", ")+".", m.client.AddByName)
 		}},
 		{"leave", "", "Leave this conversation", 0, (*model).leave},
 		{"block", "[USER]", "Block a user", 0, func(m *model, users []string) (tea.Cmd, error) {
@@ -33,7 +34,7 @@ func commands() []command {
 			return m.block(users, false)
 		}},
 		{"remove", "USER...", "Remove people from this room", 1, func(m *model, users []string) (tea.Cmd, error) {
-			return m.change(users, "Removed "+strings.Join(users, ", ")+".", m.client.Remove)
+			return m.change(users, "Removed "+strings.Join(users, ", ")+".", m.amongMembers(m.client.Remove))
 		}},
 		{"name", "NAME", "Rename this room", 1, (*model).rename},
 		{"topic", "[TOPIC]", "Set or clear the topic", 0, (*model).setTopic},
@@ -72,7 +73,8 @@ func (m *model) command(text string) (tea.Cmd, error) {
 
 func (m *model) makeRoom(words []string) (tea.Cmd, error) {
 	return m.openFound("#"+words[0], func(ctx context.Context) (*wire.Conversation, error) {
-		return m.client.Create(ctx, wire.Create{Kind: event.ConvRoom, Name: words[0], Members: words[1:]})
+		room := wire.Create{Kind: event.ConvRoom, Name: words[0], Members: namesIn(words[1:]), DisplayNames: true}
+		return m.client.Create(ctx, room)
 	}, func(m *model, err error) tea.Cmd {
 		m.showFailure("create the room", err)
 		return nil
@@ -96,10 +98,11 @@ func (m *model) setTopic(words []string) (tea.Cmd, error) {
 	})
 }
 
+// roomChange is a request that changes a room.
+type roomChange func(ctx context.Context, conv event.Conv, users ...string) error
+
 // change sends a change of the room, such as new members, and shows done or the error.
-func (m *model) change(
-	users []string, done string, f func(context.Context, event.Conv, ...string) error,
-) (tea.Cmd, error) {
+func (m *model) change(users []string, done string, f roomChange) (tea.Cmd, error) {
 	t := m.thread()
 	switch {
 	case t == nil:
@@ -120,10 +123,10 @@ func (m *model) change(
 	}), nil
 }
 
-func (m *model) role(role string) func(context.Context, event.Conv, ...string) error {
-	return func(ctx context.Context, conv event.Conv, users ...string) error {
+func (m *model) role(role string) roomChange {
+	return m.amongMembers(func(ctx context.Context, conv event.Conv, users ...string) error {
 		return m.client.Role(ctx, conv, role, users...)
-	}
+	})
 }
 
 func (m *model) showMembers([]string) (tea.Cmd, error) {

@@ -27,6 +27,7 @@ type fake struct {
 	asked   int // pages
 	retried int // times that the client was to connect at once
 	watched []string
+	named   []string // in the latest request to add or remove members
 	blocked map[event.Conv]bool
 }
 
@@ -104,10 +105,23 @@ func (f *fake) Search(_ context.Context, q wire.Search) (*wire.Found, error) {
 	return answer, nil
 }
 
-func (*fake) Add(context.Context, event.Conv, ...string) error    { return nil }
-func (*fake) Remove(context.Context, event.Conv, ...string) error { return nil }
-func (f *fake) Block(_ context.Context, conv event.Conv) error    { return f.block(conv, true) }
-func (f *fake) Unblock(_ context.Context, conv event.Conv) error  { return f.block(conv, false) }
+func (f *fake) AddByName(_ context.Context, _ event.Conv, names ...string) error {
+	return f.recordNames(names)
+}
+
+func (f *fake) Remove(_ context.Context, _ event.Conv, users ...string) error {
+	return f.recordNames(users)
+}
+
+func (f *fake) recordNames(names []string) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.named = names
+	return nil
+}
+
+func (f *fake) Block(_ context.Context, conv event.Conv) error   { return f.block(conv, true) }
+func (f *fake) Unblock(_ context.Context, conv event.Conv) error { return f.block(conv, false) }
 
 func (f *fake) block(conv event.Conv, blocks bool) error {
 	f.mu.Lock()

@@ -55,7 +55,7 @@ func (m *model) block(users []string, blocks bool) (tea.Cmd, error) {
 		user = m.directPartner(t)
 	}
 	if len(users) > 0 {
-		user = users[0]
+		user = userAmong(m.directPartners(), users[0])
 	}
 	if user == "" || user == m.user || len(users) > 1 {
 		return nil, errNoUserToBlock

@@ -24,7 +24,7 @@ type clientAPI interface {
 	Members(context.Context, wire.Members) (*wire.MembersReply, error)
 	Pins(context.Context, wire.ListPins) (*wire.Page, error)
 	Search(context.Context, wire.Search) (*wire.Found, error)
-	Add(context.Context, event.Conv, ...string) error
+	AddByName(context.Context, event.Conv, ...string) error
 	Remove(context.Context, event.Conv, ...string) error
 	Block(context.Context, event.Conv) error
 	Unblock(context.Context, event.Conv) error

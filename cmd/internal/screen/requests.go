@@ -159,10 +159,7 @@ func (m *model) openNamed(what string, failed func(*model, error) tea.Cmd) tea.C
 		if conv, err := event.ParseConv(what); err == nil {
 			return m.client.Info(ctx, conv)
 		}
-		if err := event.CheckUser(what); err != nil {
-			return nil, err
-		}
-		return m.client.Create(ctx, wire.Create{Kind: event.ConvDM, Members: []string{what}})
+		return m.client.Create(ctx, wire.Create{Kind: event.ConvDM, Members: []string{what}, DisplayNames: true})
 	}, failed)
 }
 

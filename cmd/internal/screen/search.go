@@ -3,7 +3,9 @@ package screen
 import (
 	"context"
 	"fmt"
+	"os"
 	"strings"
+	"time"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -49,7 +51,8 @@ func (m *model) showPins([]string) (tea.Cmd, error) {
 func (m *model) search(words []string) (tea.Cmd, error) {
 	query := strings.Join(words, " ")
 	return m.request(func(ctx context.Context) answerMsg {
-		found, err := m.client.Search(ctx, wire.Search{Query: query, Limit: wire.DefaultPage})
+		zone := timeZoneOf(m.cfg.Location)
+		found, err := m.client.Search(ctx, wire.Search{Query: query, Limit: wire.DefaultPage, TimeZone: zone})
 		return func(m *model) tea.Cmd {
 			if err != nil {
 				m.showError(err)
@@ -72,4 +75,19 @@ func (m *model) search(words []string) (tea.Cmd, error) {
 			return nil
 		}
 	}), nil
+}
+
+// timeZoneOf returns the IANA name of a time zone or, if that is unknown, its present offset.
+func timeZoneOf(location *time.Location) string {
+	name := location.String()
+	if name == "Local" {
+		name, _ = os.Readlink("/etc/localtime") // not all systems have this link
+	}
+	if _, after, isPath := strings.Cut(name, "zoneinfo/"); isPath {
+		name = strings.TrimPrefix(after, "posix/")
+	}
+	if _, err := time.LoadLocation(name); err != nil || name == "" {
+		return time.Now().In(location).Format("-07:00")
+	}
+	return name
 }

@@ -26,7 +26,7 @@ func (m *model) find(p *panel) {
 		}
 		known = known || m.directPartner(m.threads[conv]) == name
 	}
-	if !known && event.CheckUser(name) == nil {
+	if !known && name != "" && name[0] != '#' && len(name) <= event.MaxDisplayName {
 		p.user = name
 	}
 }
