@@ -363,3 +363,13 @@ test('a message that mentions the user is told apart until it is read', async ()
   await t.socket.frame({ t: 'mark', conv: CONV, from: 'alice', upto: `${US}:5` });
   assert.equal(t.conv.isCalled, false);
 });
+
+test('a list of people has display names, and usernames with spaces between them', async () => {
+  const t = await Tab.start();
+  const names = t.client.profiles.namesIn('Bob, dan  lee; ann cem, Émile Weiß, Bob,');
+  await t.socket.answer('find', { t: 'profiles', users: [{ user: 'dan', name: 'Dan Lee' }] });
+  await t.socket.answer('find', { t: 'profiles', users: [] });
+  assert.deepEqual(await names, ['Bob', 'dan lee', 'ann', 'cem', 'Émile Weiß']);
+  t.client.add(CONV, await names);
+  assert.equal((await t.socket.answer('add', { t: 'ok' })).display_names, true);
+});

@@ -77,6 +77,8 @@ test('an unknown user is named, however the server words it', () => {
 test('a rejected search says what to correct', () => {
   for (const [query, want, message] of [
     ['tea from:', /username after “from:”/],
+    ['from:“Bob Lee”', /find “Bob Lee”/, 'query: from:Bob Lee isn’t a valid filter.'],
+    ['from:Twin', /^More than one/, 'More than one person is named "Twin".'],
     ['in:', /room or a username/],
     ['has:cake', /has:file or has:link/],
     ['from:@bob before:monday', /date after “before:”/],

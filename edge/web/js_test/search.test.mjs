@@ -40,3 +40,11 @@ test('a message of long ago is shown with its neighbours, and nothing is missing
   assert.deepEqual(held, all.slice(from, from + held.length).map(idOf));
   assert.deepEqual([t.conv.log.more, t.conv.log.ahead], [true, false]);
 });
+
+test('a search for a date has the time zone of the device', async () => {
+  const t = await Tab.start();
+  t.client.search.query = 'on:2026-12-24';
+  t.client.search.sort('newest');
+  const asked = await t.socket.answer('search', { t: 'found', results: [], more: false });
+  assert.equal(asked.time_zone, new Intl.DateTimeFormat().resolvedOptions().timeZone);
+});

@@ -19,9 +19,9 @@ test('an address leads to a conversation or a message, and to nothing else', () 
 });
 
 test('a mention is the name of a user after an @, without the punctuation that follows', () => {
-  const users = new Set(['bob', 'bob.lee', 'a:b@c']);
+  const users = new Map([['bob', ''], ['bob.lee', ''], ['a:b@c', '']]);
   const found = (text) => {
-    const parts = mentions(text, (user) => users.has(user));
+    const parts = mentions(text, users);
     assert.equal(parts.map((p) => p.text).join(''), text, 'nothing is lost');
     return parts.map((p) => p.user).filter(Boolean);
   };
@@ -40,6 +40,20 @@ test('a message says whom it mentions: members, names that may be of members, an
   for (const [event, want] of [
     [{ mentions: ['@room'], text: '' }, true], [{ mentions: ['bob'], text: '@carol' }, false], [{ text: '@carol' }, true], [{ text: '@room' }, false], [{}, false],
   ]) assert.equal(calls(event, 'carol'), want, JSON.stringify(event));
+});
+
+test('names match in any case, unless that is ambiguous, and an exact username wins', () => {
+  const names = { bob: 'Bob Lee', sam: 'Twin', Sam: 'twin', eve: 'bob', u1: 'Émile', u2: '田中', u3: 'here is' };
+  const members = Object.keys(names).map((user) => ({ user }));
+  for (const [text, want] of [
+    ['@Bob!', ['bob']], ['@bob', ['bob']], ['@Sam', ['Sam']], ['@SAM', undefined], ['@bob lee', ['bob']],
+    ['@Twin', ['sam']], ['@TWIN', undefined], ['@émile.', ['u1']], ['@Émiles', undefined], ['@田中さん', ['u2']],
+    ['@here is news', ['@room']], ['@Channel:', ['@room']], ['@channels', undefined],
+  ]) assert.deepEqual(addressed(text, members, true, (user) => names[user]), want, text);
+  assert.deepEqual(addressed('@here', [{ user: 'here' }], true), ['here']);
+  assert.deepEqual(addressed('@Bob, @Here.', members, false), ['Bob', '@room'], 'the server knows the others');
+  const shown = withNames('@BOB, @bob lee, @émile, @here', ['bob', 'u1', '@room'], (user) => names[user]);
+  assert.equal(shown, '@Bob Lee, @Bob Lee, @Émile, @here');
 });
 
 test('in one line, mentions show names, and other text stays', () => {

@@ -28,6 +28,7 @@
 
 const UNEXPECTED = 'Something went wrong. Please try again.';
 const TOO_MANY_PEOPLE = 'You can add up to 200 people at a time. Remove some names and try again.';
+const CHECK_NAMES = 'Check the names, or pick people from the suggestions.';
 const NOT_A_MEMBER = 'You’re no longer a member of this conversation. Ask a member to add you back.';
 const MESSAGE_GONE = 'The message was deleted, or you no longer have access to it.';
 const RECOVERING = 'This room is being restored. Try again in a few minutes.';
@@ -37,7 +38,7 @@ const ZONED_ACTIONS = ['create', 'add', 'join', 'attach', 'forward'];
 
 const USER = /^@?[A-Za-z0-9._:@-]{1,64}$/;
 const DATE = /^\d{4}-\d\d-\d\d(T.+)?$/;
-const FILTER = /(?:^|\s)(from|in|before|after|on|has):(?:"([^"]*)"?|([^\s"]*))/gi;
+const FILTER = /(?:^|\s)(from|in|before|after|on|has):(?:["“”„«»]([^"“”„«»]*)["“”„«»]?|([^\s"]*))/gi;
 const MAX_SEARCH_WORDS = 50;
 
 /** @type {Sentences} */
@@ -63,11 +64,13 @@ const BY_ACTION = {
   history: { not_found: 'The messages are no longer available.' },
   create: {
     not_found: ({ members = [] }, message) => unknownUser(members, message),
+    bad_request: serverSentenceOr(CHECK_NAMES),
     too_large: TOO_MANY_PEOPLE,
   },
   add: {
     not_found: ({ conv, users = [] }, message) =>
       conv && message.includes(conv) ? NOT_A_MEMBER : unknownUser(users, message),
+    bad_request: serverSentenceOr(CHECK_NAMES),
     too_large: TOO_MANY_PEOPLE,
   },
   remove: { forbidden: 'Only room owners can remove people. Ask an owner for help.' },
@@ -211,7 +214,8 @@ function actionOf(request) {
  */
 function unknownUser(users, message) {
   const words = (message.match(/[\w.:@-]+/g) ?? []).flatMap((word) => [word, word.replace(/[.:]$/, '')]);
-  const named = users.length === 1 ? users : users.filter((user) => words.includes(user));
+  const isNamed = (/** @type {string} */ user) => words.includes(user) || message.includes(`"${user}"`);
+  const named = users.length === 1 ? users : users.filter(isNamed);
   const who = named.length === 1 ? `“${named[0]}”` : 'one of these people';
   return `Couldn’t find ${who}. Check the spelling, or ask them to sign in to Parley first.`;
 }
@@ -222,10 +226,13 @@ function unknownUser(users, message) {
  * @param {string} message
  */
 function invalidSearch(query, message) {
+  if (isForUsers(message)) return message;
+  if (message.startsWith('time_zone: ')) return 'Couldn’t search by date. Check your device’s time zone.';
   const filters = [...query.matchAll(FILTER)].map(([, name, quoted, bare]) => [name.toLowerCase(), quoted ?? bare]);
   for (const [name, value] of filters) {
     if (name === 'from') {
-      if (!USER.test(value)) return 'Enter a username after “from:”, such as from:bob.';
+      if (!value) return 'Enter a username after “from:”, such as from:bob.';
+      if (!USER.test(value) && message.includes(`from:${value}`)) return `Couldn’t find “${value}”. Try a username.`;
     } else if (name === 'in') {
       if (!value) return 'Enter a room or a username after “in:”, such as in:launch.';
     } else if (name === 'has') {

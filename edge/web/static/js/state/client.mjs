@@ -214,7 +214,8 @@ export class Client {
   // send sends an event: a message, or a change of one. It throws if too many are waiting to be sent.
   send(conv, { text, kind = 'message', ref, thread, files }) {
     const { people, count } = this.get(conv);
-    const mentions = WORDED.has(kind) ? addressed(text, people, people.length >= count) : undefined;
+    const nameOf = (user) => this.profiles.known.get(user)?.name ?? '';
+    const mentions = WORDED.has(kind) ? addressed(text, people, people.length >= count, nameOf) : undefined;
     this.outbox.add({ conv, text, kind, ref, thread, mentions, files });
     this.signals.onSent(conv);
     this.sender.flush();
@@ -270,12 +271,12 @@ export class Client {
 
   // create makes a conversation, or finds the one that there is. The same key is the same room. zone pins a room.
   async create({ kind, name, members, key, zone }) {
-    const frame = await this.request({ t: 'create', kind, name, members, key, zone });
+    const frame = await this.request({ t: 'create', kind, name, members, key, zone, display_names: true });
     return this.directory.take(frame).id;
   }
 
   async add(conv, users) {
-    await this.request({ t: 'add', conv, users });
+    await this.request({ t: 'add', conv, users, display_names: true });
   }
 
   async remove(conv, users) {
@@ -313,9 +314,13 @@ export class Client {
   // membersLike returns members of c among whom those are whose name begins with a word.
   async membersLike(c, word) {
     if (c.people.length >= c.count || !word) return c.people;
-    const known = c.people.filter(({ user }) => user.startsWith(word));
-    const { members } = await this.membersOf(c, word).catch(() => ({ members: [] }));
-    return [...known, ...members.filter(({ user }) => !known.some((k) => k.user === user))];
+    const lower = word.toLowerCase();
+    const spellings = new Set([word, lower, word[0].toUpperCase() + lower.slice(1)]); // the server sorts by case
+    const pageAfter = (user) => this.membersOf(c, user).catch(() => ({ members: [] }));
+    const pages = await Promise.all([...spellings].map(pageAfter));
+    const known = c.people.filter(({ user }) => user.toLowerCase().startsWith(lower));
+    const all = [...known, ...pages.flatMap(({ members }) => members)];
+    return [...new Map(all.map((member) => [member.user, member])).values()];
   }
 
   // latest begins c anew at its end.

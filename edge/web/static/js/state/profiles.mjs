@@ -1,5 +1,8 @@
 // Profiles: the names and pictures of users. They are requested when a view needs them, many at once.
 
+import { foldName } from '../shared/mentions.mjs';
+
+const USERNAMES = /^[\w.:@-]+( [\w.:@-]+)+$/;
 const ASKED = 200; // users in one request
 const TOGETHER = 30; // ms in which requests are collected
 const FRESH = 300_000; // ms after which the profile of a user who writes is requested again: changes can be lost
@@ -48,6 +51,22 @@ export class Profiles {
     const { users } = await this.client.request({ t: 'find', text, limit: 8 });
     for (const profile of users) this.#take(profile);
     return users;
+  }
+
+  /**
+   * Returns the usernames and display names in a list that the user has typed. Commas separate them. So do spaces
+   * between usernames, unless they spell someone's display name.
+   * @param {string} text
+   * @returns {Promise<string[]>}
+   */
+  async namesIn(text) {
+    const names = [];
+    for (const entry of text.split(/[,;，、]/).map((part) => part.trim().replace(/\s+/g, ' ')).filter(Boolean)) {
+      const isNamed = ({ name = '' }) => foldName(name) === foldName(entry);
+      const isList = USERNAMES.test(entry) && !(await this.find(entry).catch(() => [])).some(isNamed);
+      names.push(...(isList ? entry.split(' ') : [entry]));
+    }
+    return [...new Set(names)];
   }
 
   // set changes the profile of this user. Fields that are undefined stay as they are.

@@ -9,6 +9,7 @@ const AFTER = 250; // ms without a change of the query
 const PAGE = 20; // messages
 const BEFORE = 40; // characters of an excerpt before the first match
 const LONGEST = 300; // characters of an excerpt
+const HAS_DATE = /(before|after|on):/i;
 
 export class Search {
   constructor(client) {
@@ -64,7 +65,9 @@ export class Search {
     this.state = 'waiting';
     client.on.changed();
     try {
-      const found = await client.request({ t: 'search', query, conv: conv ?? undefined, order, after, limit: PAGE });
+      const zone = HAS_DATE.test(query) ? new Intl.DateTimeFormat().resolvedOptions().timeZone : undefined;
+      const frame = { t: 'search', query, conv: conv ?? undefined, order, after, limit: PAGE, time_zone: zone };
+      const found = await client.request(frame);
       if (turn !== this.turn) return;
       Object.assign(this, { state: '', error: '', results: after ? [...this.results, ...found.results] : found.results, more: found.more, after: found.after, isIncomplete: found.incomplete ?? false });
     } catch (error) {

@@ -5,7 +5,7 @@ import { h, iconButton, setText } from '../shared/dom.mjs';
 import { load, search } from '../shared/emoji.mjs';
 import { clip, count } from '../shared/format.mjs';
 import { plain } from '../shared/markdown.mjs';
-import { ROOM } from '../shared/mentions.mjs';
+import { EVERYONE } from '../shared/mentions.mjs';
 import { Completion } from './view_complete.mjs';
 import { chooseEmoji } from './view_emoji.mjs';
 import { isControl } from './view_keys.mjs';
@@ -81,7 +81,8 @@ export class ComposerView {
     const names = ({ user }) => [user.toLowerCase(), ...profiles.of(user).name.toLowerCase().split(/\s+/)];
     const begins = (person) => names(person).some((name) => name.startsWith(begun));
     const all = (await this.client.membersLike(c, word)).filter(({ user }) => user !== me);
-    const room = !c.direct && 'room'.startsWith(word.toLowerCase()) ? [{ text: `${ROOM} `, label: 'room', detail: 'Notify everyone in this room' }] : [];
+    const everyone = !c.direct && EVERYONE.find((name) => name.startsWith(begun));
+    const room = everyone ? [{ text: `@${everyone} `, label: everyone, detail: 'Notify everyone in this room' }] : [];
     return [...[...all.filter(begins), ...all.filter((person) => !begins(person) && person.user.toLowerCase().includes(begun))].map(({ user }) => ({
       text: `@${user} `, label: profiles.name(user), detail: profiles.of(user).name && user,
     })), ...room];

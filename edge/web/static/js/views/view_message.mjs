@@ -4,7 +4,7 @@ import { avatar, h, iconButton } from '../shared/dom.mjs';
 import { clip, count, day, duration, exactTime, hue, regionOf, time } from '../shared/format.mjs';
 import { contentOf } from '../state/items.mjs';
 import { plain } from '../shared/markdown.mjs';
-import { calls, mentioned, withNames, mentionName } from '../shared/mentions.mjs';
+import { calls, mentioned, withNames } from '../shared/mentions.mjs';
 import { files } from './view_files.mjs';
 import { laidOut } from './view_layout.mjs';
 import { written } from './view_text.mjs';
@@ -23,7 +23,7 @@ export function face(item, { me, room, users, seenId, online, thread, profiles }
   const mine = event.from === me;
   return {
     type, key, id: item.id, mine, from: event.from, ...profiles.of(event.from), room, group: item.group, followed: item.followed,
-    text: words(item), users: mentioned(item.text, (user) => users.has(user) || item.mentions?.includes(user)).map((user) => [user, mentionName(user, nameOf)]), calls: !mine && !item.deleted && calls(item, me), plain: item.deleted || !item.text, conv: event.conv ?? event.unsent?.conv, files: item.deleted ? null : item.files, deleted: item.deleted, forwarded: !item.deleted && item.forwarded ? profiles.name(item.forwarded) : '',
+    text: words(item), users: mentioned(item, users, nameOf), calls: !mine && !item.deleted && calls(item, me), plain: item.deleted || !item.text, conv: event.conv ?? event.unsent?.conv, files: item.deleted ? null : item.files, deleted: item.deleted, forwarded: !item.deleted && item.forwarded ? profiles.name(item.forwarded) : '',
     quoted: item.replyTo && !item.group && !item.deleted ? { id: item.replyTo, from: item.quoted && profiles.name(item.quoted.event.from), text: item.quoted ? clip(brief(item.quoted, nameOf), 240) : 'View original message' } : null,
     data: item.edited ? undefined : event.data,
     replies: item.id === thread ? 0 : item.replies,

@@ -10,15 +10,6 @@ import { people } from './view_profile.mjs';
 
 const ROOM_NAME = 256; // bytes at most
 const TOPIC = 1024; // likewise
-const USER = /^[A-Za-z0-9._:@-]{1,64}$/;
-
-// usersOf reads names separated by commas or spaces.
-export function usersOf(text) {
-  const names = [...new Set(text.split(/[\s,;]+/).filter(Boolean))];
-  const wrong = names.find((name) => !USER.test(name));
-  if (wrong) throw new Error(`“${wrong}” isn’t a valid username. Check the spelling, or pick someone from the suggestions.`);
-  return names;
-}
 
 // entered is the name or topic that a user has entered. It throws if that is too long.
 function entered({ input }, most, what) {
@@ -39,7 +30,7 @@ export function newConversation(client, onOpen) {
   const changed = () => { key = uuid(); };
   changed();
   const box = dialog('New conversation', form('Create', async () => {
-    const members = usersOf(whom.input.value);
+    const members = await client.profiles.namesIn(whom.input.value);
     const room = entered(name, ROOM_NAME, 'name');
     const zone = residency.input.value || undefined;
     if (!room && zone) throw new Error('Enter a room name. Direct messages can’t be restricted to a zone.');
@@ -138,7 +129,7 @@ export function members(client, c, { onLeft, onWrite }) {
       'Only people whose home region is there can join, and push and email notifications don’t show previews.'),
     list, more, problem,
     !c.direct && c.member && form('Add', async () => {
-      await client.add(c.id, usersOf(names.input.value));
+      await client.add(c.id, await client.profiles.namesIn(names.input.value));
       names.input.value = '';
       await load();
     }, names.el),

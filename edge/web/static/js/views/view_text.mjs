@@ -15,7 +15,7 @@ export function written(text, users, on) {
 
 function drawn(node, names, on) {
   const { tag, nodes, text, href, start } = node;
-  if (text !== undefined) return names.size === 0 ? text : mentions(text, (user) => names.has(user)).map((part) => (part.user ? mention(part.user, names.get(part.user), on) : part.text));
+  if (text !== undefined) return names.size === 0 ? text : mentions(text, names).map((part) => (part.user ? mention(part.user, part.name, on) : part.text));
   const marked = tag === 'code' || tag === 'pre' || tag === 'a' ? new Map() : names;
   const inside = nodes.flatMap((child) => drawn(child, marked, on));
   if (tag === 'a') return link(href, inside, on);
