@@ -234,7 +234,7 @@ async function removed() {
   await remove.click();
   await remove.waitFor({ state: 'detached' });
   await eventually(async () => assert.equal(await bob.field.isDisabled(), true));
-  await alice.page.getByRole('textbox', { name: 'Add people' }).fill('bob');
+  await alice.page.getByRole('textbox', { name: 'Add people' }).fill('Bob');
   await alice.page.getByRole('button', { name: 'Add', exact: true }).click();
   await alice.page.getByRole('button', { name: 'Remove bob' }).waitFor();
   await alice.page.keyboard.press('Escape');
@@ -252,7 +252,7 @@ async function profile() {
   await bob.page.locator('.profile').getByRole('button', { name: 'Save' }).click();
   await bob.page.getByText('Saved').waitFor();
   await bob.page.keyboard.press('Escape');
-  await alice.send('thank you, @bob');
+  await alice.send('thank you, @BOB');
   await all((p) => p.receives('thank you, @Robert Brown'));
   await carol.page.locator('.sender', { hasText: 'Robert Brown' }).first().waitFor();
   await carol.page.getByRole('button', { name: 'New conversation' }).click();
