@@ -1,8 +1,10 @@
 package config
 
 import (
+	"errors"
 	"fmt"
 	"maps"
+	"os"
 	"reflect"
 	"slices"
 	"strings"
@@ -44,6 +46,13 @@ func (r *reader) overrideFrom(c *Config, environ []string) {
 			continue
 		}
 		r.override(all[i], text)
+		isPath := slices.ContainsFunc(append(c.files(), c.directories()...), func(path *string) bool {
+			return all[i].value.Addr().Interface() == path
+		})
+		if isPath && !isQuoted(text) && needsShell(text) {
+			r.fail(all[i].key, "%q: want a path such as /var/lib/parley, "+
+				"without quotes or spaces around it and without ~ or $ at its start", text)
+		}
 	}
 	r.variable = ""
 }
@@ -53,6 +62,10 @@ func (r *reader) override(s setting, text string) {
 	r.variable = s.variable
 	maps.DeleteFunc(r.keyPositions, func(key, _ string) bool { return strings.HasPrefix(key, s.key) }) // the values of the file no longer apply
 	r.keyPositions[s.key] = r.position(0)
+	if isQuoted(text) {
+		r.fail(s.key, "%v", errQuoted)
+		return
+	}
 	switch s.value.Interface().(type) {
 	case []string:
 		list := strings.Split(text, ",")
@@ -67,6 +80,29 @@ func (r *reader) override(s setting, text string) {
 			r.fail(s.key, "%q: want %s", text, formatOf(s.value.Type()))
 		}
 	}
+}
+
+// errQuoted refuses the quotes that "docker run --env-file" and Windows' "set" leave in a value. Removing them instead
+// could start a node on an empty directory. The error leaves out the value, which may be a secret.
+var errQuoted = errors.New("the value is in quotes: want it without them")
+
+func isQuoted(text string) bool {
+	text = strings.TrimSpace(text)
+	return len(text) >= 2 && (text[0] == '"' || text[0] == '\'') && text[len(text)-1] == text[0]
+}
+
+// needsShell reports whether a path has what a shell would have removed or expanded.
+func needsShell(path string) bool {
+	return path != strings.Trim(path, "\"' \t\r\n") || strings.IndexAny(path, "~$") == 0
+}
+
+// Variable returns an environment variable that is no setting. It refuses a value that still has its quotes.
+func Variable(name string) (string, error) {
+	text := os.Getenv(name)
+	if isQuoted(text) {
+		return "", fmt.Errorf("%s: %w", name, errQuoted)
+	}
+	return text, nil
 }
 
 // reportUnknown reports a variable that is probably a misspelt setting. Other variables can have the same prefix: some images set

@@ -13,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/cmd/internal/escape"
 	"github.com/parley-chat/parley/cmd/internal/linechat"
 	"github.com/parley-chat/parley/cmd/internal/screen"
+	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/config/textfile"
 	"github.com/parley-chat/parley/edge/client"
 )
@@ -94,7 +95,10 @@ list processes on the machine.`,
 // tokenFrom returns the source of the client's token: the flag, a file, or the environment.
 func tokenFrom(token, file string) (func(context.Context) (string, error), error) {
 	if token == "" && file == "" {
-		token = os.Getenv("PARLEY_TOKEN")
+		var err error
+		if token, err = config.Variable("PARLEY_TOKEN"); err != nil {
+			return nil, err
+		}
 	}
 	switch {
 	case file == "-":
