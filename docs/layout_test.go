@@ -93,7 +93,7 @@ func TestImportsPointDownward(t *testing.T) {
 
 // A client that uses the public API links neither Raft nor Pebble.
 func TestPublicPackagesImportNothingOfTheServer(t *testing.T) {
-	allowed := append([]string{"edge/wire/wirepb", "config/textfile"}, publicPackages...)
+	allowed := append([]string{"edge/wire/wirepb", "config/textfile", "region/markdown"}, publicPackages...)
 	for _, p := range packages(t) {
 		if slices.Contains(publicPackages, p.ImportPath) {
 			assert.Subset(t, allowed, p.Deps, p.ImportPath)

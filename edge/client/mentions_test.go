@@ -28,6 +28,7 @@ func TestMentionsMatchTheWebClient(t *testing.T) {
 		{"```go\n@ann\n\n@bob\n```\n@cem\n~~~\n@dan", []string{"cem"}},
 		{"> ```\n> @ann\n> ```\n> @bob", []string{"bob"}},
 		{"``a ` @ann`` ```@bob``` ` @cem\n\n`", []string{"cem"}},
+		{"don`t ask @ann, it`s on www.example.net/@bob", []string{"ann"}},
 		{"你好@bob", []string{"bob"}},
 	} {
 		require.Equal(t, c.want, Mentions(c.text), c.text)
