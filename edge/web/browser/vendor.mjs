@@ -5,13 +5,14 @@ import { reactionOf } from '../static/js/state/items.mjs';
 
 const read = (path) => readFileSync(new URL(`node_modules/${path}`, import.meta.url), 'utf8');
 
-// The parts of the bundle of markdown-it, by package, with their licences.
-const BUNDLED = { 'markdown-it': 'LICENSE', 'linkify-it': 'LICENSE', mdurl: 'LICENSE', entities: 'LICENSE', 'uc.micro': 'LICENSE.txt', 'punycode.js': 'LICENSE-MIT.txt' };
+// The packages in linkify-it.mjs, with their licences. The second imports the first.
+const BUNDLED = { 'uc.micro': 'LICENSE.txt', 'linkify-it': 'LICENSE' };
 
-function markdownIt() {
+function linkifyIt() {
   const licences = Object.entries(BUNDLED).map(([name, file]) => `${name}\n\n${read(`${name}/${file}`).trim()}\n`);
-  const [code] = read('markdown-it/dist/browser/markdown-it.esm.min.mjs').split('//# sourceMappingURL');
-  return `/*!\nThis file contains these packages:\n\n${licences.join('\n')}*/\n${code}`;
+  const classes = read('uc.micro/build/index.mjs').replace(/^export .*\n/m, '');
+  const [code] = read('linkify-it/build/index.mjs').replace(/^import .*\n/, '').split('\n//# sourceMappingURL');
+  return `/*!\nThis file contains these packages:\n\n${licences.join('\n')}*/\n${classes}${code}`;
 }
 
 // emoji lists each emoji of a keyboard once, without skin tones: the character, its name, and further words to find it by.
@@ -29,7 +30,7 @@ function emoji() {
 }
 
 // vendored are the files of static/lib, by name.
-export const vendored = () => ({ 'markdown-it.mjs': markdownIt(), 'emoji.txt': emoji() });
+export const vendored = () => ({ 'linkify-it.mjs': linkifyIt(), 'emoji.txt': emoji() });
 
 if (process.argv[1] === new URL(import.meta.url).pathname) {
   for (const [name, content] of Object.entries(vendored())) writeFileSync(new URL(`../static/lib/${name}`, import.meta.url), content);

@@ -37,6 +37,24 @@ test('addresses are found, without what belongs to the sentence', () => {
   ]) assert.deepEqual(found(text), want, text);
 });
 
+test('addresses are found next to Chinese, Japanese and Korean, and without a scheme', () => {
+  const a = 'https://example.org/a';
+  for (const [text, want] of [
+    [`詳細は${a}を見てください`, [a]],
+    [`请看${a}，然后看${a}。谢谢`, [a, a]],
+    [`（${a}）と「${a}」、【${a}】！`, [a, a, a]],
+    [`链接：${a}？`, [a]],
+    ['https://example.org에서', ['https://example.org']],
+    ['https://ja.example.org/wiki/東京タワー です', ['https://ja.example.org/wiki/東京タワー']],
+    ['see www.example.org, (WWW.example.dev/a?b=1).', ['www.example.org', 'WWW.example.dev/a?b=1']],
+    ['これはwww.example.orgです', ['www.example.org']],
+    [`url=${a}`, [a]],
+    ['http://build_agent:8080/a', ['http://build_agent:8080/a']],
+    ['www. www.example awww.example.org a@www.example.org /var/www.old.d main.go README.md', []],
+  ]) assert.deepEqual(found(text), want, text);
+  assert.equal(links('www.example.org')[0].href, 'https://www.example.org/');
+});
+
 test('what is no address of the web is text', () => {
   for (const text of [
     'javascript:alert(1)', 'JaVaScRiPt:alert(1)', 'java\nscript:alert(1)', 'data:text/html,<script>alert(1)</script>', 'vbscript:x', 'file:///etc/passwd', 'ftp://a.test',

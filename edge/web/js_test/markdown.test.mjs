@@ -1,30 +1,70 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parse, plain } from '../static/js/shared/markdown.mjs';
 
+// The parser in Go is tested with the same cases.
+const DIALECT = JSON.parse(readFileSync(new URL('../../../region/markdown/testdata/dialect.json', import.meta.url)));
+
 // shown writes a tree in short: p(a strong(b)).
-const shown = (nodes) => nodes.map((n) => n.text ?? `${n.tag}${n.href ? `<${n.href}>` : ''}${n.start > 1 ? `#${n.start}` : ''}(${shown(n.nodes)})`).join('');
+const shown = (nodes) => nodes.map((n) => {
+  const attribute = n.href || n.marker || n.language;
+  return n.text ?? `${n.tag}${attribute ? `<${attribute}>` : ''}(${shown(n.nodes)})`;
+}).join('');
 
 test('texts are formatted as people type them', () => {
-  for (const [text, want] of [
-    ['plain', 'p(plain)'],
-    ['**bold** and *italics* or _so_, ~~gone~~', 'p(strong(bold) and em(italics) or em(so), s(gone))'],
-    ['run `a * b * c` now', 'p(run code(a * b * c) now)'],
-    ['```js\nlet *a* = 1;\n\n  b\n```', 'pre(let *a* = 1;\n\n  b)'],
-    ['> quoted\nmy answer', 'blockquote(p(quoted))p(my answer)'],
-    ['Numbers:\n- one\n- two\nthat is all', 'p(Numbers:)ul(li(p(one))li(p(two)))p(that is all)'],
-    ['3. third\n4. fourth', 'ol#3(li(p(third))li(p(fourth)))'],
-    ['- a\n  - b', 'ul(li(p(a)ul(li(p(b)))))'],
-    ['[the plan](https://example.org/a_b_c)', 'p(a<https://example.org/a_b_c>(the plan))'],
-    ['see https://example.org/_a_/*b*/c, please', 'p(see a<https://example.org/_a_/*b*/c>(https://example.org/_a_/*b*/c), please)'],
-    ['**https://example.org**', 'p(strong(a<https://example.org/>(https://example.org)))'],
-  ]) assert.equal(shown(parse(text)), want, text);
+  for (const [text, want] of DIALECT.formatted) assert.equal(shown(parse(text, 'alice')), want, text);
+  assert.equal(shown(parse('**https://example.org**')), 'p(strong(a<https://example.org/>(https://example.org)))');
 });
 
 test('what is no formatting stays as it was written', () => {
-  for (const text of ['snake_case_name', '2 * 3 * 4', '# no heading', 'a\n---\nb', 'one\n  two\n    three', '>:(', '-', '>', '* ', '¯\\_(ツ)_/¯', '<b>no</b> &amp;', '1', '+1', 'a | b\n--|--\n1 | 2', '![x](y)']) {
-    assert.equal(shown(parse(text)), `p(${text})`, text);
+  for (const text of DIALECT.literal) assert.equal(shown(parse(text, 'alice')), `p(${text})`, text);
+});
+
+test('a backslash is an escape only for bots', () => {
+  for (const [text, want] of DIALECT.bot) {
+    assert.equal(shown(parse(text, 'alice:ci')), want, text);
+    assert.equal(shown(parse(text, 'alice')).split('\\').length, text.split('\\').length, text);
   }
+});
+
+// pattern matches the texts that a tree may come from: all that it shows, with its delimiters in their places.
+function pattern(nodes) {
+  const quoted = (text) => text.replace(/[^\w\s]/g, (c) => (c < '\x80' ? `\\x${c.charCodeAt(0).toString(16)}` : c));
+  const word = '[a-z0-9]';
+  return nodes.map(({ tag, text, nodes: inner, marker, language }) => {
+    if (!tag) return quoted(text).replace(/\n/g, ' *\\n[ >]*'); // a line may be in a quote or an item
+    const inside = pattern(inner);
+    const between = (mark) => `(?<!${word})${mark}${inside}${mark}(?!${word})`;
+    switch (tag) {
+      case 'em': return between('[*_]');
+      case 'strong': return between('[*_]{2}');
+      case 's': return between('~~');
+      case 'code': return `(?<!${word})\`+${inside}\`+`;
+      case 'a': return inside;
+      case 'pre': return `\\s*(\`{3,}|~~~) *${language}[\\s>]*${inside}[\\s>]*(\`{3,}|~~~)?[\\s>]*`;
+      case 'blockquote': return `\\s*> ${inside}`;
+      case 'li': return `\\s*${quoted(marker)} ${inside}`;
+      default: return `[\\s>]*${inside}[\\s>]*`;
+    }
+  }).join('');
+}
+
+test('nothing that was typed disappears, except delimiters at word boundaries', () => {
+  const pieces = [
+    'a', 'js', '7', '24. ', '31. ', '語', '🔥', ' ', ' ', ' ', '\n', '\n', '*', '*', '**', '_', '__', '~~', '`', '```',
+    '~~~', '> ', '- ', '+ ', '\\', '.', '/', '[', ']', '(', ')', '#', '<', '&amp;', 'www.', ' https://a.test/',
+  ];
+  let seed = 1;
+  const random = (n) => (seed = (seed * 48_271) % 2_147_483_647) % n;
+  const tags = new Set();
+  for (let i = 0; i < 4000; i++) {
+    const text = Array.from({ length: 1 + random(14) }, () => pieces[random(pieces.length)]).join('');
+    const nodes = parse(text, 'alice');
+    assert.match(text, new RegExp(`^${pattern(nodes)}\\s*$`), `${JSON.stringify(text)} is shown as ${shown(nodes)}`);
+    for (const [, tag] of JSON.stringify(nodes).matchAll(/"tag":"(\w+)"/g)) tags.add(tag);
+  }
+  assert.equal([...tags].sort().join(' '), 'a blockquote code em li ol p pre s strong ul');
 });
 
 test('a link never leads elsewhere than its words say, and only to the web', () => {
@@ -34,6 +74,7 @@ test('a link never leads elsewhere than its words say, and only to the web', () 
     ['[https://bank.example](https://evil.test)', 'p(https://bank.example (a<https://evil.test/>(https://evil.test/)))'],
     ['[bank.example/login](https://evil.test)', 'p(bank.example/login (a<https://evil.test/>(https://evil.test/)))'],
     ['[](https://evil.test)', 'p( (a<https://evil.test/>(https://evil.test/)))'],
+    ['[a](https://a.test/ "b")', 'p([a](a<https://a.test/>(https://a.test/) "b"))'],
     ['[bank.example](https://bank.example/a)', 'p(a<https://bank.example/a>(bank.example))'],
   ]) {
     if (want.includes('(no)')) assert.doesNotMatch(shown(parse(text)), /a</);
@@ -44,6 +85,8 @@ test('a link never leads elsewhere than its words say, and only to the web', () 
 test('one line has the words without their marks', () => {
   assert.equal(plain('**Numbers**:\n- `one`\n- two\n> and [more](https://example.org)'), 'Numbers: one two and more');
   assert.equal(plain('~~gone~~'), 'gone');
+  assert.equal(plain('24. a\n31. b\n```ls\n-l\n```'), '24. a 31. b ls -l');
+  assert.equal(plain('\\*Disk\\*', 'alice:ci'), '*Disk*');
 });
 
 // Text of any user is drawn in the browsers of all others: none may stop them.

@@ -60,7 +60,7 @@ async function show({ conv, read, title, from, text, event, count }) {
     return;
   }
   const more = count > 1 ? ` (${count} new messages)` : '';
-  const body = text ? `${from === title ? '' : `${from}: `}${text.replace(/\*\*|~~|`+/g, '')}${more}` : count > 1 ? `${count} new messages` : 'New message';
+  const body = text ? `${from === title ? '' : `${from}: `}${text}${more}` : count > 1 ? `${count} new messages` : 'New message';
   const icon = (await caches.open(CACHE).then((cache) => cache.keys())).find(({ url }) => url.endsWith('/icon-192.png'))?.url;
   const isRepeat = event !== undefined && shown.some(({ data }) => data.event === event); // a page has shown it, or the server repeats it
   await registration.showNotification(title || 'Parley', { body, icon, tag: conv, renotify: !isRepeat, data: { conv, event } });

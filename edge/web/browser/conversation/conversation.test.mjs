@@ -239,6 +239,12 @@ test('texts are formatted, and mentions show names', async () => {
   await alice.send('and @c');
   await alice.receives('and @c');
   assert.equal(await page.getByRole('listbox').isVisible(), false);
+
+  send('bob', '24. C:\\Users\\dana\\.ssh\n31. 詳細はwww.example.org/aを参照\n```sh\nls\n```');
+  await bubble.locator('pre .language', { hasText: 'sh' }).waitFor();
+  assert.deepEqual(await bubble.locator('li').evaluateAll((all) => all.map((li) => `${li.value} ${li.innerText}`)),
+    ['24 C:\\Users\\dana\\.ssh', '31 詳細はwww.example.org/aを参照']);
+  assert.equal(await bubble.getByRole('link').getAttribute('href'), 'https://www.example.org/a');
 });
 
 test('any emoji can be a reaction', async () => {

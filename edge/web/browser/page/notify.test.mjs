@@ -100,8 +100,8 @@ test('a pushed notification replaces the former one of its conversation, and clo
   const conv = rooms[1];
   await push({ conv, title: 'Loud', from: 'Bob', text: 'are you there?', event: 'eu-west.k3f9ab/1', count: 1 });
   await eventually(async () => assert.deepEqual(await shown(), ['Loud: Bob: are you there?']));
-  await push({ conv, title: 'Loud', from: 'Bob', text: '**hello**?', event: 'eu-west.k3f9ab/2', count: 2 });
-  await eventually(async () => assert.deepEqual(await shown(), ['Loud: Bob: hello? (2 new messages)']));
+  await push({ conv, title: 'Loud', from: 'Bob', text: 'is 2**3 in ~~a?', event: 'eu-west.k3f9ab/2', count: 2 });
+  await eventually(async () => assert.deepEqual(await shown(), ['Loud: Bob: is 2**3 in ~~a? (2 new messages)']));
   await push({ conv, count: 3 });
   await eventually(async () => assert.deepEqual(await shown(), ['Parley: 3 new messages']));
   await push({ conv, read: true });

@@ -1,48 +1,58 @@
 // Links: the addresses of the web in what people write.
 
-// Not within a word; up to what no address has: space, quotes, angle brackets, and characters
-// that are not seen or turn the direction of writing, which would hide where it leads.
-const ADDRESS = /(?<![\p{L}\p{N}_:])https?:\/\/[^\s<>"“”„«»`\p{C}]+/giu;
-const AFTER = new Set('.,;:!?\'’…*_~。，、！？');
-const PAIRS = new Map([[')', '('], [']', '['], ['}', '{'], ['）', '（']]);
+import { LinkifyIt } from '../../lib/linkify-it.mjs';
 
-// links splits a text into parts: {text} and, of those that lead somewhere, {text, href}.
+// UNSPACED matches the scripts in which a word can end without a space.
+export const UNSPACED = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}ー]/u;
+
+// A candidate starts outside a word, a host name and an email address.
+const START = String.raw`(?<!(?!${UNSPACED.source})[\p{L}\p{N}]|[a-z\d]_|blob:)(?:https?://|(?<![.@/-])www\.)`;
+// It ends at what no address has: space, quotes, full-width punctuation, and characters that are not seen or turn the
+// direction of writing, which would hide where it leads. Japanese after a slash is a path, but after a Latin letter or
+// a digit it is the rest of the sentence.
+const END = String.raw`[\s<>"“”„«»\x60\\\p{C}…、。〈-】〔-〟！-／：-＠［-｀｛-･]|(?<=[a-z\d])${UNSPACED.source}`;
+const CANDIDATE = new RegExp(`${START}(?:(?!${END}).)+`, 'giu');
+const AFTER = new Set('.,;:!?\'’*_~');
+
+const linkifier = new LinkifyIt({ maxLength: 16_384 });
+
+/**
+ * Splits a text into parts. Those that lead somewhere have an href.
+ * @param {string} text
+ * @returns {{text: string, href?: string}[]}
+ */
 export function links(text) {
   const parts = [];
   let at = 0;
-  for (const { 0: found, index } of text.matchAll(ADDRESS)) {
-    const address = trimmed(found);
-    const href = hrefOf(address);
-    if (!href) continue;
-    if (index > at) parts.push({ text: text.slice(at, index) });
-    parts.push({ text: address, href });
-    at = index + address.length;
+  CANDIDATE.lastIndex = 0;
+  for (let found; (found = CANDIDATE.exec(text));) {
+    const link = leadingLink(found[0]);
+    if (!link.href) continue;
+    if (found.index > at) parts.push({ text: text.slice(at, found.index) });
+    parts.push(link);
+    at = CANDIDATE.lastIndex = found.index + link.text.length;
   }
   if (at < text.length) parts.push({ text: text.slice(at) });
   return parts;
 }
 
-const FIRST_ADDRESS = new RegExp(ADDRESS, 'iuy');
-
-// leadingLink returns the address with which a text begins: {text, href}, where href is '' if it leads nowhere.
-export function leadingLink(text) {
-  FIRST_ADDRESS.lastIndex = 0;
-  const address = trimmed(FIRST_ADDRESS.exec(text)?.[0] ?? '');
-  return { text: address, href: hrefOf(address) };
+// leadingLink returns the address that a candidate starts with: {text, href}, where href is '' if there is none.
+function leadingLink(candidate) {
+  const scheme = /^www/i.test(candidate) ? 'https://' : '';
+  const url = scheme + trimmed(candidate);
+  // The linkifier refuses a host with an underscore, which browsers accept, and links the user name before an @.
+  const [origin] = /^\w+:\/\/[\w.:%-]*|/.exec(url);
+  const probe = origin.replaceAll('_', 'x') + url.slice(origin.length);
+  const match = url[origin.length] !== '@' && linkifier.matchAtStart(probe);
+  const text = match ? trimmed(url.slice(scheme.length, match.lastIndex)) : '';
+  return { text, href: text && (!scheme || /^www\..+\../i.test(text)) ? hrefOf(scheme + text) : '' };
 }
 
-// trimmed leaves out the punctuation after an address, and brackets that it does not open.
-function trimmed(found) {
-  const open = new Map();
-  for (const c of found) open.set(c, (open.get(c) ?? 0) + 1);
-  let end = found.length;
-  for (; end > 0; end--) {
-    const last = found[end - 1];
-    const excess = PAIRS.has(last) && open.get(last) > (open.get(PAIRS.get(last)) ?? 0);
-    if (!excess && !AFTER.has(last)) break;
-    open.set(last, open.get(last) - 1);
-  }
-  return found.slice(0, end);
+// trimmed leaves out the punctuation and the delimiters of Markdown after an address.
+function trimmed(address) {
+  let end = address.length;
+  while (AFTER.has(address[end - 1])) end--;
+  return address.slice(0, end);
 }
 
 // hrefOf is where an address leads, '' where it is none: a name before the host only makes

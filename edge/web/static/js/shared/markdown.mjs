@@ -1,136 +1,150 @@
-// Markdown as people type it in a chat: emphasis, strikethrough, code, quotes, lists and links. Everything else is text, with its
-// spaces and lines as written. The result is a tree of plain values, so no text of a user can become markup.
+// Markdown as people type it in a chat: nothing that was typed disappears, except delimiters at word boundaries. The
+// result is a tree of plain values, so no text of a user can become markup.
+//
+// docs/reference/formatting.md has the rules. region/markdown is the same parser in Go, and its testdata tests both.
 
-import MarkdownIt from '../../lib/markdown-it.mjs';
-import { hrefOf, leadingLink, links } from './links.mjs';
+import { inline } from './markdown_inline.mjs';
+
+/** @import { Node } from './markdown_inline.mjs' */
+
+/**
+ * What applies to a whole message. In a diff, which has a line that starts with "+ ", "- " is no bullet.
+ * @typedef {{hasEscapes: boolean, isDiff: boolean}} Dialect
+ */
+
+/**
+ * A block, and how many lines it has.
+ * @typedef {{node: Node, used: number}} Block
+ */
 
 const CACHED = 500; // texts
+const MAX_DEPTH = 8; // of quotes and lists; deeper markers are text
 
-const parser = new MarkdownIt('zero', { maxNesting: 12 })
-  .enable(['blockquote', 'fence', 'list', 'backticks', 'emphasis', 'strikethrough', 'link', 'escape']);
-parser.validateLink = (url) => hrefOf(url) !== '';
-parser.normalizeLink = (url) => hrefOf(url) || url;
-parser.inline.ruler.before('escape', 'address', address);
-parser.inline.ruler.before('escape', 'shrug', shrug);
+const FENCE = /^ {0,3}(?:(`{3,})(.*)|(~~~)([a-z]*))$/s;
+const LANGUAGE = /^[a-z][a-z0-9+#-]{0,15}$/;
+const QUOTE = /^ {0,3}>(?: |$)/;
+const ITEM = /^( {0,3})([-*]|[1-9]?\d\.) +/;
+const NO_ITEM = /^(?:[-*](?: |$)|\s*$)/; // after the marker, as in a cron schedule
+const BLOCKS = new Set(['p', 'li', 'pre', 'blockquote', 'ul', 'ol']);
 
-// address takes an address as it is written, with characters that would otherwise begin emphasis.
-function address(state, silent) {
-  const { src, pos, pending } = state;
-  if (src[pos] !== ':' || !src.startsWith('://', pos) || state.linkLevel > 0) return false;
-  const scheme = /https?$/i.exec(pending.slice(-5))?.[0];
-  if (!scheme) return false;
-  const from = pos - scheme.length;
-  if (/[\p{L}\p{N}_:]$/u.test(pending.slice(-scheme.length - 2, -scheme.length))) return false;
-  if (from > state.invalid?.from && from < state.invalid.to) return false; // or each "http://" in it would read the rest again
-  const first = leadingLink(src.slice(from));
-  if (!first.href) {
-    state.invalid = { from, to: from + first.text.length };
-    return false;
-  }
-  if (!silent) {
-    state.pending = pending.slice(0, -scheme.length);
-    Object.assign(state.push('link_open', 'a', 1), { attrs: [['href', first.href]] });
-    state.push('text', '', 0).content = first.text;
-    state.push('link_close', 'a', -1);
-  }
-  state.pos = from + first.text.length;
-  return true;
-}
-
-// shrug keeps the arm of ¯\_(ツ)_/¯, which an escape would take.
-function shrug(state, silent) {
-  if (!state.src.startsWith('\\_(ツ)_', state.pos)) return false;
-  if (!silent) state.pending += '\\_(ツ)_';
-  state.pos += 6;
-  return true;
-}
-
-const QUOTE = /^ {0,3}>( |$)/;
-const ITEM = /^ *([-*+]|\d{1,9}[.)]) +\S/;
-const FENCE = /^ {0,3}(```|~~~)/;
-
-// prepared ends quotes and lists with their last line. In Markdown they would include the line after it. A > without a space
-// begins no quote, but a face such as >:(
-function prepared(text) {
-  const out = [];
-  let fence = '';
-  let above = '';
-  for (const line of text.split('\n')) {
-    const mark = FENCE.exec(line)?.[1];
-    if (fence) {
-      if (mark === fence) fence = '';
-    } else {
-      const ends = (QUOTE.test(above) && !QUOTE.test(line)) || (ITEM.test(above) && !ITEM.test(line) && !/^ {2}/.test(line));
-      if (ends && line.trim()) out.push('');
-      if (mark) fence = mark;
+/**
+ * Parses lines, which it may change.
+ * @param {string[]} lines
+ * @param {Dialect} dialect
+ * @returns {Node[]}
+ */
+function blocks(lines, dialect, depth = 0) {
+  const nodes = [];
+  let paragraph = [];
+  let isInCode = false; // the paragraph has an open ```, which a later line may close
+  const endParagraph = () => {
+    if (paragraph.length > 0) nodes.push({ tag: 'p', nodes: inline(paragraph.join('\n'), dialect.hasEscapes) });
+    paragraph = [];
+    isInCode = false;
+  };
+  for (let at = 0; at < lines.length;) {
+    const line = lines[at];
+    const nested = () => depth < MAX_DEPTH && (quote(lines, at, dialect, depth) ?? item(lines, at, dialect, depth));
+    const { node, used = 1 } = (!isInCode && (codeBlock(lines, at) ?? nested())) || {};
+    if (node || !line.trim()) endParagraph();
+    else {
+      paragraph.push(line);
+      if (line.split('```').length % 2 === 0) isInCode = !isInCode;
     }
-    out.push(!fence && /^ {0,3}>(?![ >]|$)/.test(line) ? line.replace('>', '\\>') : line);
-    above = fence ? '' : line;
+    if (node?.nodes[0].tag === 'li' && nodes.at(-1)?.tag === node.tag) nodes.at(-1).nodes.push(...node.nodes);
+    else if (node) nodes.push(node);
+    at += used;
   }
-  return out.join('\n');
+  endParagraph();
+  return nodes;
 }
 
-// The element of each token that has children.
-const TAGS = {
-  paragraph_open: 'p', blockquote_open: 'blockquote', bullet_list_open: 'ul', ordered_list_open: 'ol', list_item_open: 'li', strong_open: 'strong', em_open: 'em', s_open: 's',
-  link_open: 'a',
-};
+/** @returns {Block | null} the quote that starts at a line */
+function quote(lines, at, dialect, depth) {
+  if (!QUOTE.test(lines[at]) || !lines[at].replace(QUOTE, '').trim()) return null;
+  const inner = [];
+  for (let i = at; i < lines.length && QUOTE.test(lines[i]); i++) inner.push(lines[i].replace(QUOTE, ''));
+  return { node: { tag: 'blockquote', nodes: blocks(inner, dialect, depth + 1) }, used: inner.length };
+}
 
-// tree returns nodes: {text}, or {tag, nodes, href?, start?}.
-function tree(tokens) {
-  const root = { nodes: [] };
-  const open = [root];
-  for (const token of tokens) {
-    const { nodes } = open.at(-1);
-    const { type, content } = token;
-    if (type === 'inline') nodes.push(...tree(token.children));
-    else if (type === 'text') nodes.push({ text: content });
-    else if (type === 'code_inline') nodes.push({ tag: 'code', nodes: [{ text: content }] });
-    else if (type === 'fence') nodes.push({ tag: 'pre', nodes: [{ text: content.replace(/\n$/, '') }] });
-    else if (token.nesting < 0) open.pop();
-    else if (TAGS[type]) {
-      const node = { tag: TAGS[type], nodes: [] };
-      if (type === 'link_open') node.href = token.attrGet('href');
-      if (type === 'ordered_list_open') node.start = Number(token.attrGet('start') ?? 1);
-      nodes.push(node);
-      open.push(node);
+/** @returns {Block | null} a list of the item that starts at a line, which includes the indented lines below it */
+function item(lines, at, dialect, depth) {
+  const [start, outer, marker] = ITEM.exec(lines[at]) ?? [];
+  if (!start || NO_ITEM.test(lines[at].slice(start.length)) || (dialect.isDiff && marker === '-')) return null;
+  const inner = [lines[at].slice(start.length)];
+  for (let i = at + 1; i < lines.length; i++) {
+    const indent = lines[i].search(/[^ ]|$/);
+    if (indent < outer.length + 2) break;
+    inner.push(lines[i].slice(Math.min(indent, start.length)));
+  }
+  const li = { tag: 'li', marker, nodes: blocks(inner, dialect, depth + 1) };
+  return { node: { tag: marker.length > 1 ? 'ol' : 'ul', nodes: [li] }, used: inner.length };
+}
+
+/** @returns {Block | null} the code that starts at a line. Text after the closing fence stays in `lines`. */
+function codeBlock(lines, at) {
+  const [, ticks, afterTicks, tildes, afterTildes] = FENCE.exec(lines[at]) ?? [];
+  const fence = ticks ?? tildes;
+  const first = (afterTicks ?? afterTildes)?.trim();
+  if (!fence || first.includes(fence)) return null;
+  const code = [];
+  let after = '';
+  let end = at + 1;
+  for (; end < lines.length; end++) {
+    const line = lines[end].trimEnd();
+    if (line.trimStart().startsWith(`${fence} `)) {
+      after = line.trimStart().slice(fence.length + 1);
+      break;
     }
+    if (line.endsWith(fence)) {
+      if (line.trim() !== fence) code.push(line.slice(0, -fence.length));
+      end++;
+      break;
+    }
+    code.push(lines[end]);
   }
-  return root.nodes;
+  const hasCode = code.some((line) => line.trim());
+  if (!hasCode && !first) return null;
+  const language = hasCode && LANGUAGE.test(first) ? first : '';
+  if (first && !language) code.unshift(first);
+  if (after) lines[end] = after;
+  return { node: { tag: 'pre', language, nodes: [{ text: code.join('\n') }] }, used: end - at };
 }
 
-const textOf = (nodes) => nodes.map((node) => node.text ?? textOf(node.nodes)).join('');
+const known = new Map(); // dialect and text -> its tree
 
-// honest shows where a link leads whose words are another address.
-function honest(nodes) {
-  return nodes.flatMap((node) => {
-    if (node.text !== undefined) return [node];
-    node.nodes = honest(node.nodes);
-    if (node.tag !== 'a') return [node];
-    const words = textOf(node.nodes);
-    const other = links(words).find(({ href }) => href)?.href;
-    const claims = other ?? (/^[\p{L}\p{N}-]+(\.[\p{L}\p{N}-]+)+(\/\S*)?$/u.test(words.trim()) ? hrefOf(`https://${words.trim()}`) : '');
-    if (!words.trim() || (claims && new URL(claims).host !== new URL(node.href).host)) return [...node.nodes, { text: ' (' }, { ...node, nodes: [{ text: node.href }] }, { text: ')' }];
-    return [node];
-  });
-}
-
-const known = new Map(); // text -> its tree
-
-// parse returns the blocks of a text. Callers do not change them.
-export function parse(text) {
-  let blocks = known.get(text);
-  if (blocks) return blocks;
-  blocks = honest(tree(parser.parse(prepared(text), {})));
-  // A lone "-" or ">" is what it is.
-  if (!textOf(blocks).trim()) blocks = [{ tag: 'p', nodes: [{ text }] }];
+/**
+ * Returns the blocks of a text. Callers do not change them.
+ * @param {string} text
+ * @param {string} [author] who wrote it: for a forwarded message, the original author. Only bots have escapes.
+ * @returns {Node[]}
+ */
+export function parse(text, author = '') {
+  const hasEscapes = author.lastIndexOf(':') > 0;
+  const key = `${hasEscapes} ${text}`;
+  let nodes = known.get(key);
+  if (nodes) return nodes;
+  nodes = blocks(text.split(/\r?\n/), { hasEscapes, isDiff: `\n${text}`.includes('\n+ ') });
   if (known.size >= CACHED) known.delete(known.keys().next().value);
-  known.set(text, blocks);
-  return blocks;
+  known.set(key, nodes);
+  return nodes;
 }
 
-// plain returns a text without its marks, in one line.
-export function plain(text) {
-  const line = (nodes) => nodes.map((node) => node.text ?? (/^(p|li|pre|blockquote|ul|ol)$/.test(node.tag) ? `${line(node.nodes)} ` : line(node.nodes))).join('');
-  return line(parse(text)).replace(/\s+/g, ' ').trim();
+/**
+ * Returns a text without its marks, in one line. The numbers of a list are kept.
+ * @param {string} text
+ * @param {string} [author] as for `parse`
+ */
+export function plain(text, author) {
+  const line = ({ tag, text: words, nodes, marker = '', language = '' }) => {
+    const inside = words ?? nodes.map(line).join('');
+    return BLOCKS.has(tag) ? `${marker.length > 1 ? marker : language} ${inside} ` : inside;
+  };
+  return parse(text, author).map(line).join('').replace(/\s+/g, ' ').trim();
 }
+
+/**
+ * Returns who wrote the text of a message in the timeline.
+ * @param {{forwarded?: string, event: {from: string}}} message
+ */
+export const authorOf = ({ forwarded, event }) => forwarded || event.from;

@@ -159,7 +159,7 @@ export function contentOf({ files, data }) {
 // lastWords is the one line that the list shows of an event.
 export function lastWords(event, me, direct, nameOf = (user) => user) {
   if (event.kind !== 'message') return notice(event, nameOf, direct);
-  const text = event.text ? withNames(plain(event.text), event.mentions, nameOf) : contentOf(event) || 'Message deleted';
+  const text = event.text ? withNames(plain(event.text, event.forwarded || event.from), event.mentions, nameOf) : contentOf(event) || 'Message deleted';
   const isolated = `\u2068${text}\u2069`; // its direction is its own, whatever that of the name is
   if (event.from === me) return `You: ${isolated}`;
   return direct ? text : `${nameOf(event.from)}: ${isolated}`;

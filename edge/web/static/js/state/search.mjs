@@ -88,7 +88,7 @@ const isOneWord = (text, at) => inWord.test(text[at - 1] ?? '') && inWord.test(t
 // text as it was written, with marks that the line does not have.
 export function excerpt({ event, spans = [] }) {
   const raw = event.text ?? '';
-  const line = raw ? plain(raw) : contentOf(event);
+  const line = raw ? plain(raw, event.forwarded || event.from) : contentOf(event);
   const places = [];
   let from = 0;
   for (const [start, end] of spans) {

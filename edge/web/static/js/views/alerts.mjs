@@ -52,7 +52,7 @@ export class Alerts {
     const nameOf = (user) => this.client.profiles.name(user);
     if (settings.get('sound') === 'on') chime();
     if (settings.get('notify') !== 'on' || !allowed()) return;
-    const words = clip(text ? withNames(plain(text), mentions, nameOf) : contentOf(event), 200);
+    const words = clip(text ? withNames(plain(text, event.forwarded || from), mentions, nameOf) : contentOf(event), 200);
     const title = this.client.title(c);
     this.notified.add(c.id);
     notify(title, { body: c.direct ? words : `${nameOf(from)}: ${words}`, tag: c.id, renotify: true, silent: true, icon: icon(), data: { conv: c.id, event: idOf(event) } }, () => this.open(c.id));

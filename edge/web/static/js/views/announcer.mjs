@@ -4,7 +4,7 @@
 import { h } from '../shared/dom.mjs';
 import { count } from '../shared/format.mjs';
 import { contentOf } from '../state/items.mjs';
-import { plain } from '../shared/markdown.mjs';
+import { authorOf, plain } from '../shared/markdown.mjs';
 import { withNames } from '../shared/mentions.mjs';
 
 const COLLECT_FOR = 500; // ms for which new messages are collected before they are read out
@@ -29,7 +29,7 @@ export class Announcer {
     if (news.length === 0) return;
     for (const { event } of news) event.fresh = false;
     if (this.waiting.length === 0) setTimeout(() => this.#addLines(), COLLECT_FOR);
-    this.waiting.push(...news.map((item) => ({ ...item, by: nameOf(item.event.from), words: item.text && withNames(plain(item.text), item.mentions, nameOf) })));
+    this.waiting.push(...news.map((item) => ({ ...item, by: nameOf(item.event.from), words: item.text && withNames(plain(item.text, authorOf(item)), item.mentions, nameOf) })));
   }
 
   #addLines() {

@@ -30,7 +30,7 @@ export class ComposerView {
     Object.assign(this, { client, store, on });
     this.conv = null;
     this.thread = null; // the first message of the thread to which this writes
-    this.about = null; // {kind: "reply" or "edit", ref, root, from, text}
+    this.about = null; // {kind: "reply" or "edit", ref, root, from, text, author?}
     this.field = h('textarea', {
       id, rows: 1, 'aria-label': label, dir: 'auto',
       oninput: () => this.#typed(), onkeydown: (event) => this.#key(event), onpaste: (event) => this.#pasted(event),
@@ -185,7 +185,7 @@ export class ComposerView {
     this.field.value = text;
     this.about = about;
     this.aboutLine.hidden = about === null;
-    if (about) this.aboutText.replaceChildren(about.kind === 'edit' ? 'Editing: ' : `Replying to ${this.client.profiles.name(about.from)}: `, h('bdi', {}, clip(plain(about.text), 120)));
+    if (about) this.aboutText.replaceChildren(about.kind === 'edit' ? 'Editing: ' : `Replying to ${this.client.profiles.name(about.from)}: `, h('bdi', {}, clip(plain(about.text, about.author), 120)));
     this.#size();
   }
 
@@ -193,9 +193,10 @@ export class ComposerView {
     this.field.focus({ preventScroll: true });
   }
 
-  reply({ id, root, event, text }) {
+  reply({ id, root, event, text, forwarded }) {
     if (this.about?.kind === 'edit') this.#restore();
-    this.#set({ text: this.field.value, about: { kind: 'reply', ref: id, root, from: event.from, text } });
+    const about = { kind: 'reply', ref: id, root, from: event.from, text, author: forwarded || event.from };
+    this.#set({ text: this.field.value, about });
     this.#keep();
     this.focus();
   }

@@ -1,6 +1,7 @@
 // The dialog that forwards a message to other conversations.
 
 import { avatar, h, Rows, setText } from '../shared/dom.mjs';
+import { authorOf, plain } from '../shared/markdown.mjs';
 import { contentOf } from '../state/items.mjs';
 import { dialog, field } from './view_dialog.mjs';
 
@@ -44,7 +45,8 @@ export function forward(client, c, item) {
     rows.update(found.slice(0, MOST));
     setText(none, found.length === 0 ? 'No conversations found' : found.length > MOST ? 'Search to see more conversations.' : '');
   };
-  const box = dialog('Forward message', h('p', { class: 'quoted', dir: 'auto' }, item.text || contentOf(item.event)),
+  const preview = item.text ? plain(item.text, authorOf(item)) : contentOf(item.event);
+  const box = dialog('Forward message', h('p', { class: 'quoted', dir: 'auto' }, preview),
     c.zone && h('p', { class: 'hint' }, `This message can only be forwarded to rooms stored in ${c.zone}.`),
     item.files && h('p', { class: 'hint' }, 'Attachments may become unavailable if the original message is deleted.'), search.el, list, none, problem);
   update();

@@ -3,7 +3,7 @@
 import { avatar, h, iconButton } from '../shared/dom.mjs';
 import { clip, count, day, duration, exactTime, hue, regionOf, time } from '../shared/format.mjs';
 import { contentOf } from '../state/items.mjs';
-import { plain } from '../shared/markdown.mjs';
+import { authorOf, plain } from '../shared/markdown.mjs';
 import { calls, mentioned, withNames } from '../shared/mentions.mjs';
 import { files } from './view_files.mjs';
 import { laidOut } from './view_layout.mjs';
@@ -26,6 +26,7 @@ export function face(item, { me, room, users, seenId, online, thread, profiles }
     text: words(item), users: mentioned(item, users, nameOf), calls: !mine && !item.deleted && calls(item, me), plain: item.deleted || !item.text, conv: event.conv ?? event.unsent?.conv, files: item.deleted ? null : item.files, deleted: item.deleted, forwarded: !item.deleted && item.forwarded ? profiles.name(item.forwarded) : '',
     quoted: item.replyTo && !item.group && !item.deleted ? { id: item.replyTo, from: item.quoted && profiles.name(item.quoted.event.from), text: item.quoted ? clip(brief(item.quoted, nameOf), 240) : 'View original message' } : null,
     data: item.edited ? undefined : event.data,
+    author: authorOf(item),
     replies: item.id === thread ? 0 : item.replies,
     reactions: item.deleted ? [] : [...item.reactions].map(([text, users]) => [text, clip(text, REACTION), [...users.keys()].map(nameOf), users.has(me)]),
     at: time(item.ts), edited: item.edited && !item.deleted, changing: item.changing, seen: item.id === seenId,
@@ -41,7 +42,7 @@ function failed({ unsent: { key: id, kind, text, error } }) {
 
 // brief is a message in one line.
 function brief(item, nameOf) {
-  return item.text && !item.deleted ? withNames(plain(item.text), item.mentions, nameOf) : words(item);
+  return item.text && !item.deleted ? withNames(plain(item.text, authorOf(item)), item.mentions, nameOf) : words(item);
 }
 
 function words(item) {
@@ -70,7 +71,7 @@ export function draw(f, on) {
           f.forwarded && h('div', { class: 'forwarded' }, 'Forwarded from ', h('bdi', {}, f.forwarded)),
           f.files && files(f.conv, f.files, on.url),
           f.plain ? !f.files && h('p', { dir: 'auto' }, f.text)
-            : laidOut(f.text, f.data, (text) => written(text, f.users, on))),
+            : laidOut(f.text, f.data, (text) => written(text, f.users, on, f.author))),
         !unsent && iconButton('more', `More actions for message from ${f.name || f.from}`, (event) => on.menu(f.id, event.currentTarget), { tabindex: -1, class: 'more-button', 'aria-haspopup': 'menu' })),
       f.reactions.length > 0 && h('div', { class: 'reactions' }, f.reactions.map(([text, shown, users, own]) => h('button', {
         type: 'button', class: 'chip', tabindex: -1, title: users.join(', '), 'aria-pressed': String(own),

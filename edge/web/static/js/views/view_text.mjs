@@ -8,19 +8,20 @@ import { mentions, ROOM } from '../shared/mentions.mjs';
 const BLOCKS = new Set(['p', 'li', 'blockquote']);
 
 // written returns the elements of a text. users are [user, name] of those whose mentions are marked. on: { me, go(conv, message), isOwn(origin) }
-export function written(text, users, on) {
+// author is who wrote the text.
+export function written(text, users, on, author) {
   const names = new Map(users);
-  return parse(text).map((node) => drawn(node, names, on));
+  return parse(text, author).map((node) => drawn(node, names, on));
 }
 
 function drawn(node, names, on) {
-  const { tag, nodes, text, href, start } = node;
+  const { tag, nodes, text, href, marker, language } = node;
   if (text !== undefined) return names.size === 0 ? text : mentions(text, names).map((part) => (part.user ? mention(part.user, part.name, on) : part.text));
   const marked = tag === 'code' || tag === 'pre' || tag === 'a' ? new Map() : names;
   const inside = nodes.flatMap((child) => drawn(child, marked, on));
   if (tag === 'a') return link(href, inside, on);
-  if (tag === 'pre') return h('pre', { tabindex: -1 }, h('code', {}, ...inside));
-  return h(tag, { dir: BLOCKS.has(tag) ? 'auto' : null, start: start > 1 ? start : null }, ...inside);
+  if (tag === 'pre') return h('pre', { tabindex: -1 }, language && h('span', { class: 'language' }, language), h('code', {}, ...inside));
+  return h(tag, { dir: BLOCKS.has(tag) ? 'auto' : null, value: marker?.length > 1 ? parseInt(marker, 10) : null }, ...inside);
 }
 
 function mention(user, name, on) {
