@@ -247,6 +247,21 @@ test('texts are formatted, and mentions show names', async () => {
   assert.equal(await bubble.getByRole('link').getAttribute('href'), 'https://www.example.org/a');
 });
 
+test('Enter and Escape do nothing while an input method is composing', async () => {
+  room('Input');
+  const { page, field } = alice;
+  await alice.choose('Input');
+  for (const input of [field, page.getByRole('searchbox').first()]) {
+    await input.fill('にほん');
+    for (const key of ['Enter', 'Escape']) {
+      await input.dispatchEvent('keydown', { key, isComposing: true });
+      await input.dispatchEvent('keydown', { key, keyCode: 229 }); // Safari, after compositionend
+    }
+    assert.equal(await input.inputValue(), 'にほん');
+    await input.fill('');
+  }
+});
+
 test('any emoji can be a reaction', async () => {
   const { send } = room('Emoji');
   const { page } = alice;

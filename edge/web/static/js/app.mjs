@@ -8,6 +8,7 @@ import { Client } from './state/client.mjs';
 import { h, iconButton, setText } from './shared/dom.mjs';
 import { explainDisconnect } from './shared/errors.mjs';
 import { unsubscribe } from './state/push.mjs';
+import { shieldComposition } from './shared/composition.mjs';
 import { put } from './shared/put.mjs';
 import { uuid } from './shared/random.mjs';
 import { endSession, isCookie, session } from './state/session.mjs';
@@ -359,6 +360,7 @@ function start(token) {
 }
 
 window.addEventListener('hashchange', () => { if (/^#(token|join)=/.test(location.hash)) arrive(); });
+shieldComposition(window);
 settings.apply();
 arrive();
 

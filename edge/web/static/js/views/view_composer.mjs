@@ -252,7 +252,6 @@ export class ComposerView {
   }
 
   #key(event) {
-    if (event.isComposing) return; // the Enter that ends a composition sends nothing
     if (this.completion.key(event)) {
       event.preventDefault();
       return;
