@@ -45,27 +45,16 @@ func (r *reader) overrideFrom(c *Config, environ []string) {
 			r.reportUnknown(name, all)
 			continue
 		}
-		r.override(all[i], text)
-		isPath := slices.ContainsFunc(append(c.files(), c.directories()...), func(path *string) bool {
-			return all[i].value.Addr().Interface() == path
-		})
-		if isPath && !isQuoted(text) && needsShell(text) {
-			r.fail(all[i].key, "%q: want a path such as /var/lib/parley, "+
-				"without quotes or spaces around it and without ~ or $ at its start", text)
-		}
+		r.override(c, all[i], text)
 	}
 	r.variable = ""
 }
 
 // override sets one setting. A list of names is separated by commas; settings with keys of their own are in YAML.
-func (r *reader) override(s setting, text string) {
+func (r *reader) override(c *Config, s setting, text string) {
 	r.variable = s.variable
 	maps.DeleteFunc(r.keyPositions, func(key, _ string) bool { return strings.HasPrefix(key, s.key) }) // the values of the file no longer apply
 	r.keyPositions[s.key] = r.position(0)
-	if isQuoted(text) {
-		r.fail(s.key, "%v", errQuoted)
-		return
-	}
 	switch s.value.Interface().(type) {
 	case []string:
 		list := strings.Split(text, ",")
@@ -75,11 +64,38 @@ func (r *reader) override(s setting, text string) {
 		s.value.Set(reflect.ValueOf(list))
 	case map[string][]string, []Key, []ExportTarget:
 		r.decodeDocument([]byte(text), s.value, s.key)
+		return // YAML has quotes of its own
 	default:
 		if !setText(s.value, text) {
 			r.fail(s.key, "%q: want %s", text, formatOf(s.value.Type()))
+			return
 		}
 	}
+	if err := checkUnquoted(c, s, text); err != nil {
+		r.fail(s.key, "%v", err)
+	}
+}
+
+// checkUnquoted returns an error if the text of a setting was meant for a shell. A path that exists is valid whatever
+// its name, because a node may have its data there.
+func checkUnquoted(c *Config, s setting, text string) error {
+	isPath := slices.ContainsFunc(append(c.files(), c.directories()...), func(path *string) bool {
+		return s.value.Addr().Interface() == path
+	})
+	switch {
+	case isPath && exists(text):
+	case isQuoted(text):
+		return errQuoted
+	case isPath && needsShell(text):
+		return fmt.Errorf("%q: want a path such as /var/lib/parley, "+
+			"without quotes or spaces around it and without ~ or $ at its start", text)
+	}
+	return nil
+}
+
+func exists(path string) bool {
+	_, err := os.Lstat(path)
+	return err == nil
 }
 
 // errQuoted refuses the quotes that "docker run --env-file" and Windows' "set" leave in a value. Removing them instead

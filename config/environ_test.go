@@ -1,6 +1,9 @@
 package config
 
 import (
+	"fmt"
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -27,6 +30,17 @@ func TestVariablesThatNoShellHasReadAreRefused(t *testing.T) {
 	c, _, err := load(t, minimal, "PARLEY_DATA_DIR=/srv/dana's ~data")
 	require.NoError(t, err)
 	require.Contains(t, c.DataDir, "dana's ~data")
+}
+
+func TestVariablesThatNeedTheirQuotesAreAccepted(t *testing.T) {
+	_, _, err := load(t, minimal, `PARLEY_LINKS="eu-west": "a:1"`)
+	require.NotContains(t, fmt.Sprint(err), errQuoted.Error())
+
+	dir := filepath.Join(t.TempDir(), `data'`)
+	require.NoError(t, os.Mkdir(dir, 0o700))
+	c, _, err := load(t, minimal, "PARLEY_DATA_DIR="+dir)
+	require.NoError(t, err)
+	require.Equal(t, dir, c.DataDir)
 }
 
 func TestVariableRefusesQuotes(t *testing.T) {

@@ -94,12 +94,9 @@ func findCredential(all []credential, secret []byte) *credential {
 // credentialFromEnvironment returns the credential that commands send to admin listeners, or "". It is not a flag,
 // because all users of a machine can see the arguments of processes.
 func credentialFromEnvironment() (string, error) {
-	value, err := config.Variable("PARLEY_CREDENTIAL")
-	if err != nil {
-		return "", err
-	}
-	text, file := []byte(value), os.Getenv("PARLEY_CREDENTIAL_FILE") // an error about the file shows its quotes
+	text, file := []byte(os.Getenv("PARLEY_CREDENTIAL")), os.Getenv("PARLEY_CREDENTIAL_FILE")
 	if len(text) == 0 && file != "" {
+		var err error
 		if text, err = textfile.Read(file); err != nil {
 			return "", fmt.Errorf("PARLEY_CREDENTIAL_FILE: %w", err)
 		}
