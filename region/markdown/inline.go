@@ -12,7 +12,8 @@ var (
 	// special matches where something other than text may start.
 	special = regexp.MustCompile("(?i)[\\\\`*_~\\[]|https?://|www\\.")
 	escaped = regexp.MustCompile("^\\\\(?:[\\\\`*_~\\[\\]]|[>+.)-](?:[ \t\n]|$))")
-	link    = regexp.MustCompile(`^\[((?:\\.|[^\[\]\n\\]|\[[^\[\]\n]*\])*)\]` +
+	// link reads backslashes alike at both levels of brackets. Otherwise, each [ could be scanned to the line's end.
+	link = regexp.MustCompile(`^\[((?:\\.|[^\[\]\n\\]|\[(?:\\.|[^\[\]\n\\])*\])*)\]` +
 		`\(((?i:https?)://(?:[^\s()]|\([^\s()]*\))+)\)`)
 	// withUser matches a URL with a user name, which only makes it look like another.
 	withUser = regexp.MustCompile(`^(?:\w+://)?[\w.:%-]*@`)

@@ -74,7 +74,9 @@ func TestOnlyDelimitersDisappear(t *testing.T) {
 
 // BenchmarkPlain reads messages of the greatest length that repeat one piece.
 func BenchmarkPlain(b *testing.B) {
-	for _, piece := range []string{"Some **bold** words. ", "*a_", "[", "[a](", "`a ", "> ", "- a\n  ", "www.", `\`} {
+	for _, piece := range []string{
+		"Some **bold** words. ", "*a_", "[", "[a](", `[\]`, "`a ", "> ", "- a\n  ", "www.", `\`,
+	} {
 		text := strings.Repeat(piece, 16<<10/len(piece))
 		b.Run(piece, func(b *testing.B) {
 			b.ReportAllocs()

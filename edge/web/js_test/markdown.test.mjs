@@ -73,6 +73,7 @@ test('a link never leads elsewhere than its words say, and only to the web', () 
     ['[x](https://bank.example@evil.test)', 'p([x](a<https://bank.example@evil.test>(no)))'],
     ['[https://bank.example](https://evil.test)', 'p(https://bank.example (a<https://evil.test/>(https://evil.test/)))'],
     ['[bank.example/login](https://evil.test)', 'p(bank.example/login (a<https://evil.test/>(https://evil.test/)))'],
+    ['[a\u200b.test](https://evil.test)', 'p(a\u200b.test (a<https://evil.test/>(https://evil.test/)))'],
     ['[](https://evil.test)', 'p( (a<https://evil.test/>(https://evil.test/)))'],
     ['[a](https://a.test/ "b")', 'p([a](a<https://a.test/>(https://a.test/) "b"))'],
     ['[bank.example](https://bank.example/a)', 'p(a<https://bank.example/a>(bank.example))'],

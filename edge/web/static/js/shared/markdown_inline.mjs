@@ -16,7 +16,7 @@ import { hrefOf, links, UNSPACED } from './links.mjs';
 /** Where something other than text may start. */
 const SPECIAL = /[\\`*_~[]|https?:\/\/|www\./gi;
 const ESCAPE = /\\(?:(?!_\(ツ\)_)[\\`*_~[\]]|[>+.)-](?=[ \t\n]|$)|(?<=\]\\)\()/y;
-const LINK = /\[((?:\\.|[^[\]\n\\]|\[[^[\]\n]*\])*)\]\((https?:\/\/(?:[^\s()]|\([^\s()]*\))+)\)/iy;
+const LINK = /\[((?:\\.|[^[\]\n\\]|\[(?:\\.|[^[\]\n\\])*\])*)\]\((https?:\/\/(?:[^\s()]|\([^\s()]*\))+)\)/iy;
 const RUN = /(.)\1*/y;
 
 /** The elements of each delimiter, from the inside out. */
@@ -86,7 +86,7 @@ const textOf = (nodes) => nodes.map((node) => node.text ?? textOf(node.nodes ?? 
  * @returns {Node[]}
  */
 function honest(nodes, href) {
-  const words = textOf(nodes).trim();
+  const words = textOf(nodes).replace(/\p{Default_Ignorable_Code_Point}/gu, '').trim();
   const isHost = /^[\p{L}\p{N}-]+(\.[\p{L}\p{N}-]+)+(\/\S*)?$/u.test(words);
   const claims = links(words).find((part) => part.href)?.href ?? (isHost ? hrefOf(`https://${words}`) : '');
   if (words && (!claims || new URL(claims).host === new URL(href).host)) return [{ tag: 'a', href, nodes }];
