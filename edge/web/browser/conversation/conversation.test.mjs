@@ -26,10 +26,10 @@ test('an alert has a colored bar, buttons and a bot badge, and an edit removes i
   const layout = [{ color: '#ff0000', parts: [{ role: 'title', lines: 1 }, { role: 'button', lines: 1 }] }];
   const data = btoa(JSON.stringify({ layout }));
   const alert = send('bob:alerts', '**DiskFull**\n[Silence](https://example.org/s)', { data });
+  await alice.page.locator('.sender .bot-badge').waitFor(); // the message is drawn again when the profile arrives
   const bar = alice.page.locator('.attachment');
   assert.equal(await bar.evaluate((el) => getComputedStyle(el).borderLeftColor), 'rgb(255, 0, 0)');
   assert.equal(await bar.locator('.part-button a').getAttribute('href'), 'https://example.org/s');
-  await alice.page.locator('.sender .bot-badge').waitFor();
   send('bob:alerts', 'two\nlines', { kind: 'edit', ref: idOf(alert) });
   await bar.waitFor({ state: 'detached' });
 });
