@@ -47,5 +47,5 @@ const (
 	usageDir    = "usage/"   // a folder for each user, with an empty object for each upload or file: see quota.go
 	infoSuffix  = ".json"
 	uploadInfo  = "/info.json" // within the folder of an upload
-	pieceFormat = "%015d"      // the offset
+	pieceFormat = "%015d"      // the offset: see pieceName
 )

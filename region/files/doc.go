@@ -9,6 +9,7 @@
 // # Guarantees
 //
 //   - A file never changes. Its ID names the region to which it was uploaded, which need not have it any more.
+//   - What has arrived of an upload never shrinks, in whatever order the requests of several nodes write.
 //   - The type of a file fits its content, if files of that type have a known signature.
 //   - A region gives up a kept file only after all keepers have confirmed that they keep it. It evicts a cached copy
 //     only if another region keeps the file, or no region has a message with it.

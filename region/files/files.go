@@ -68,6 +68,9 @@ type Files struct {
 	prefetchQueue, prefetching *share.Pool // by sender
 	detachedFetches            *semaphore.Weighted
 
+	assemblies singleflight.Group // by upload and user
+	assembling *share.Pool        // the same, which may outlive their requests
+
 	fetches  singleflight.Group
 	uploads  *share.Pool  // requests that write content
 	charging *share.Pool  // checks of the quota
@@ -93,6 +96,7 @@ func New(server grpc.ServiceRegistrar, cfg Config) *Files {
 		cfg: cfg, metrics: newMetrics(), logger: cfg.Logger, recent: make(map[string]description), pastUsages: make(map[string]pastUsage),
 		isInFolder:      isInFolder,
 		uploads:         share.NewPool(maxUploads, maxUserUploads),
+		assembling:      share.NewPool(maxUploads, maxUserUploads),
 		charging:        share.NewPool(maxCharging, 1),
 		decodes:         share.NewPool(1, 1),
 		prefetchQueue:   share.NewPool(maxPrefetches, maxUserPrefetches),

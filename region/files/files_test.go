@@ -137,7 +137,7 @@ func TestUploadContinuesOnAnotherNode(t *testing.T) {
 		}
 		u, err = home.Find(t.Context(), "ann", u.File.ID)
 		require.NoError(t, err)
-		require.Less(t, u.Offset, u.File.Size, "the last piece is sent again, and then the upload is finished")
+		require.Less(t, u.Offset, u.File.Size, "the last byte is sent again, and then the upload is finished")
 		for range 2 { // the answer to the first attempt may be lost
 			u, err = home.Finish(t.Context(), "ann", u.File.ID)
 			require.NoError(t, err)

@@ -7,15 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"path"
-	"strconv"
 	"strings"
 	"unicode"
 
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/shard"
 )
 
 const (
@@ -43,7 +40,7 @@ type Uploads interface {
 	Find(ctx context.Context, user, id string) (Upload, error)
 	// Append writes at most PieceBytes at the offset of an upload.
 	Append(ctx context.Context, user, id string, offset int64, data []byte) error
-	// Finish checks a complete upload, and makes it a file. It may be repeated.
+	// Finish checks a complete upload, and makes it a file. It may be repeated, and continues after ctx has ended.
 	Finish(ctx context.Context, user, id string) (Upload, error)
 	// Remove removes an upload that is not finished.
 	Remove(ctx context.Context, user, id string) error
@@ -147,28 +144,18 @@ func cleanName(name string) string {
 	return name
 }
 
-// find returns the description of an upload that is not finished, and where its pieces begin.
-func (l localUploads) find(ctx context.Context, user, id string) (d description, pieces []int64, offset int64, err error) {
+// find returns the description of an upload that is not finished, and what has arrived of it.
+func (l localUploads) find(ctx context.Context, user, id string) (d description, r received, err error) {
 	if HomeOf(id) != l.cfg.Region {
-		return d, nil, 0, ErrNotFound
+		return d, r, ErrNotFound
 	}
 	if err = l.read(ctx, uploadDir+id+uploadInfo, &d); err == nil && d.User != user {
 		err = ErrNotFound
 	}
-	if err != nil {
-		return d, nil, 0, err
+	if err == nil {
+		r, err = l.listPieces(ctx, id)
 	}
-	for o, err := range l.cfg.Bucket.List(ctx, uploadDir+id+"/") {
-		if err != nil {
-			return d, nil, 0, l.bucketError(err)
-		}
-		at, err := strconv.ParseInt(path.Base(o.Name), 10, 64)
-		if err == nil && at == offset { // others were written by an interrupted request, and will be again
-			pieces = append(pieces, at)
-			offset += o.Bytes
-		}
-	}
-	return d, pieces, offset, nil
+	return d, r, err
 }
 
 // findFinished returns a file as the upload that it was, or ErrNotFound.
@@ -177,24 +164,24 @@ func (l localUploads) findFinished(ctx context.Context, user, id string) (Upload
 	return Upload{File: file, Offset: file.Size, Finished: true}, err
 }
 
-// Find implements Uploads. If all pieces of an unfinished upload have arrived, it returns the offset of the last piece. The client
-// sends that piece again, and finishes the upload.
+// Find implements Uploads. If all of an unfinished upload has arrived, it reports the last byte as missing. The client
+// sends that again, and finishes the upload.
 func (l localUploads) Find(ctx context.Context, user, id string) (Upload, error) {
-	d, pieces, offset, err := l.find(ctx, user, id)
+	d, r, err := l.find(ctx, user, id)
 	if errors.Is(err, ErrNotFound) {
 		return l.findFinished(ctx, user, id)
 	}
-	if int64(len(pieces)) > freePieces+offset/minPieceBytes {
+	if err != nil {
+		return Upload{}, err
+	}
+	if r.objects > freePieces+r.bytes/minPieceBytes {
 		if err := l.abandon(ctx, d); err != nil {
 			return Upload{}, err
 		}
 		return Upload{}, refusalf("content: sent in %d small requests: want at least %d bytes per request",
-			len(pieces), minPieceBytes)
+			r.objects, minPieceBytes)
 	}
-	if err == nil && offset >= d.Size {
-		offset = pieces[len(pieces)-1]
-	}
-	return Upload{File: d.File, Offset: offset}, err
+	return Upload{File: d.File, Offset: min(r.bytes, d.Size-1)}, nil
 }
 
 // Append implements Uploads.
@@ -222,22 +209,20 @@ func (l localUploads) Append(ctx context.Context, user, id string, offset int64,
 	}
 	ctx, cancel := context.WithTimeout(ctx, pieceTimeout)
 	defer cancel()
-	return l.bucketError(l.cfg.Bucket.Put(ctx, fmt.Sprintf("%s%s/"+pieceFormat, uploadDir, id, offset), newBytes(data), int64(len(data))))
+	size := int64(len(data))
+	return l.bucketError(l.cfg.Bucket.Put(ctx, pieceName(d, offset, size), newBytes(data), size))
 }
 
-// Finish implements Uploads.
-func (l localUploads) Finish(ctx context.Context, user, id string) (Upload, error) {
-	d, pieces, offset, err := l.find(ctx, user, id)
-	if errors.Is(err, ErrNotFound) {
-		return l.findFinished(ctx, user, id)
-	}
+// assemble checks a complete upload, and makes it a file. It calls onPiece for each piece that it begins to copy.
+func (l localUploads) assemble(ctx context.Context, user, id string, onPiece func()) (Upload, error) {
+	d, r, err := l.find(ctx, user, id)
 	if err != nil {
 		return Upload{}, err
 	}
-	if offset != d.Size {
-		return Upload{}, refusalf("content: received %d bytes: want %d", offset, d.Size)
+	if r.bytes != d.Size {
+		return Upload{}, refusalf("content: received %d bytes: want %d", r.bytes, d.Size)
 	}
-	content := &pieceReader{ctx: ctx, bucket: l.cfg.Bucket, prefix: uploadDir + id + "/", pieces: pieces}
+	content := &pieceReader{ctx: ctx, bucket: l.cfg.Bucket, pieces: r.pieces, onPiece: onPiece}
 	defer content.Close()
 	head := make([]byte, min(d.Size, sniffBytes))
 	if _, err := io.ReadFull(content, head); err != nil {
@@ -253,6 +238,9 @@ func (l localUploads) Finish(ctx context.Context, user, id string) (Upload, erro
 		if err := l.addPicture(ctx, user, &d.File); err != nil {
 			return Upload{}, err
 		}
+	}
+	if err := l.checkStillWanted(ctx, d); err != nil {
+		return Upload{}, err
 	}
 	// A file without its description does not exist, and one that is listed as unsent can be removed.
 	if err := l.bucketError(l.cfg.Bucket.Put(ctx, unsentDir+id, newBytes(nil), 0)); err != nil {
@@ -288,7 +276,7 @@ func (f *Files) forget(id string) {
 
 // Remove implements Uploads.
 func (l localUploads) Remove(ctx context.Context, user, id string) error {
-	d, _, _, err := l.find(ctx, user, id)
+	d, _, err := l.find(ctx, user, id)
 	if err != nil {
 		return err
 	}
@@ -310,55 +298,4 @@ func (f *Files) removeUpload(ctx context.Context, id string) error {
 		}
 	}
 	return nil
-}
-
-// pieceReader reads the pieces of an upload one after the other.
-type pieceReader struct {
-	ctx    context.Context //nolint:containedctx // of the request that reads it
-	bucket Bucket
-	prefix string
-	pieces []int64
-	open   Object // or nil
-}
-
-// Read implements io.Reader.
-func (r *pieceReader) Read(p []byte) (int, error) {
-	for {
-		if r.open == nil {
-			if len(r.pieces) == 0 {
-				return 0, io.EOF
-			}
-			var err error
-			if r.open, err = r.bucket.Open(r.ctx, fmt.Sprintf("%s"+pieceFormat, r.prefix, r.pieces[0])); err != nil {
-				r.open = nil
-				if errors.Is(err, fs.ErrNotExist) { // the upload was finished or removed meanwhile
-					err = fmt.Errorf("%w: another request is modifying the upload", shard.ErrUnavailable)
-				}
-				return 0, err
-			}
-			r.pieces = r.pieces[1:]
-		}
-		n, err := r.open.Read(p)
-		if n > 0 || err != nil && !errors.Is(err, io.EOF) {
-			return n, ignoreEOF(err)
-		}
-		if err != nil {
-			r.Close()
-		}
-	}
-}
-
-func ignoreEOF(err error) error {
-	if errors.Is(err, io.EOF) {
-		return nil
-	}
-	return err
-}
-
-// Close closes the open piece.
-func (r *pieceReader) Close() {
-	if r.open != nil {
-		_ = r.open.Close() // it was only read
-		r.open = nil
-	}
 }
