@@ -610,7 +610,7 @@ paths:
     post:
       operationId: createUpload
       summary: Start a file upload
-      description: 'Uploads use version 1.0 of the [tus protocol](https://tus.io/protocols/resumable-upload), which has clients in many languages. Every request must include `Tus-Resumable: 1.0.0`.'
+      description: 'Uploads use version 1.0 of the [tus protocol](https://tus.io/protocols/resumable-upload), which has clients in many languages. Every request must include `Tus-Resumable: 1.0.0`. `X-HTTP-Method-Override` replaces the method of any of them.'
       tags: [files]
       parameters:
         - { name: Upload-Length, in: header, required: true, description: The size of the file in bytes, schema: { type: integer, minimum: 1 } }

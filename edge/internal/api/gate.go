@@ -212,7 +212,7 @@ func (h *handler) checkOrigin(w http.ResponseWriter, r *http.Request) bool {
 	}
 	header.Set("Access-Control-Allow-Methods", strings.Join(methods, ", ")+", HEAD")
 	header.Set("Access-Control-Allow-Headers", "Authorization, Content-Type, Idempotency-Key, Last-Event-ID, "+
-		"Tus-Resumable, Upload-Offset, Upload-Length, Upload-Metadata")
+		"Tus-Resumable, Upload-Offset, Upload-Length, Upload-Metadata, "+methodOverride)
 	// The request itself may use a session cookie only from the cookie's own page.
 	header.Set("Access-Control-Allow-Credentials", "true")
 	header.Set("Access-Control-Max-Age", "3600")

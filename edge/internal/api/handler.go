@@ -32,7 +32,9 @@ func New(server Server, streams *Streams, files Files, frames []FrameRoute, more
 		route.checksOrigin = i < len(own)
 		h.mux.HandleFunc(route.Pattern, func(w http.ResponseWriter, r *http.Request) { h.enforce(&route, w, r) })
 	}
-	return h.mux
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		h.mux.ServeHTTP(w, withOverriddenMethod(r))
+	})
 }
 
 type handler struct {

@@ -52,8 +52,27 @@ func newUploads(f Files) *tus.UnroutedHandler {
 	return h
 }
 
+// methodOverride is the header that replaces the method of a tus request, for clients that cannot send PATCH or DELETE.
+const methodOverride = "X-HTTP-Method-Override"
+
+// withOverriddenMethod returns a request with the method that tus gives it. That method selects the route and its
+// policy.
+func withOverriddenMethod(r *http.Request) *http.Request {
+	if r.URL.Path != "/v1/files" && path.Dir(r.URL.Path) != "/v1/files" || r.Header.Get(methodOverride) == "" {
+		return r
+	}
+	r = r.WithContext(r.Context()) // a copy, because the HTTP server frames its response by the actual method
+	r.Method = r.Header.Get(methodOverride)
+	return r
+}
+
 // uploader is the user who sends a request. The context of the request has it.
-type uploader struct{ user, home string }
+type uploader struct {
+	user, home string
+
+	connection *http.ResponseController
+	request    context.Context //nolint:containedctx // ends with the connection, which that of package tusd outlives
+}
 
 type uploaderKey struct{}
 
@@ -75,7 +94,8 @@ func (h *handler) serveUpload(w http.ResponseWriter, r *http.Request) {
 			refuseUnread(w, r, failure)
 			return
 		}
-		r = r.WithContext(context.WithValue(r.Context(), uploaderKey{}, uploader{s.user, s.home}))
+		by := uploader{user: s.user, home: s.home, connection: http.NewResponseController(w), request: r.Context()}
+		r = r.WithContext(context.WithValue(r.Context(), uploaderKey{}, by))
 	}
 	if r.Method == http.MethodPatch || r.Method == http.MethodPost {
 		by, _ := r.Context().Value(uploaderKey{}).(uploader)
@@ -92,10 +112,10 @@ func (h *handler) serveUpload(w http.ResponseWriter, r *http.Request) {
 		http.MethodPatch:  h.uploads.PatchFile,
 		http.MethodDelete: h.uploads.DelFile,
 	}[r.Method]
-	answer := &tusWriter{ResponseWriter: w}
+	answer := &tusWriter{ResponseWriter: w, isOverridden: r.Header.Get(methodOverride) != ""}
 	http.StripPrefix("/v1/files", h.uploads.Middleware(serve)).ServeHTTP(answer, r) // the rest of the path is the ID
 	answer.finish()
-	// The deadline that package tusd has set may have passed.
+	// The deadline that package tusd has set may have passed, or FinishUpload has removed it.
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(answerTimeout))
 }
 
@@ -124,8 +144,9 @@ func (s *tokenSession) checkUploadRoom(r *http.Request) *wire.Error {
 type tusWriter struct {
 	http.ResponseWriter
 
-	status int // of an error
-	detail []byte
+	isOverridden bool // see methodOverride
+	status       int  // of an error
+	detail       []byte
 }
 
 // Unwrap is for http.ResponseController.
@@ -136,6 +157,9 @@ func (w *tusWriter) WriteHeader(status int) {
 	if status >= http.StatusBadRequest {
 		w.status = status
 		return
+	}
+	if w.isOverridden { // for HEAD it is the size of the file, which a client that sent POST would wait for
+		w.Header().Del("Content-Length")
 	}
 	if at := w.Header().Get("Location"); at != "" {
 		w.Header().Set("Location", "/v1/files/"+path.Base(at))
@@ -166,6 +190,9 @@ func (w *tusWriter) finish() {
 	_, detail, found := strings.Cut(strings.TrimSpace(string(w.detail)), ": ")
 	if !found {
 		detail = http.StatusText(w.status)
+	}
+	if w.status == http.StatusPreconditionFailed { // tus requires it, and package tusd omits it
+		w.Header().Set("Tus-Version", "1.0.0")
 	}
 	seconds, _ := strconv.ParseInt(w.Header().Get("Retry-After"), 10, 64) // 0 for most errors
 	w.Header().Del("Content-Length")
@@ -258,8 +285,14 @@ func (u *upload) WriteChunk(ctx context.Context, offset int64, from io.Reader) (
 	}
 }
 
-// FinishUpload implements tus.Upload.
+// FinishUpload implements tus.Upload. It waits as long as the client does. The assembly has its own limit, and
+// continues without the client, whose next request needs the lock that this one holds.
 func (u *upload) FinishUpload(ctx context.Context) error {
+	// The client has nothing more to send, so it isn't stalled. These fail only with the connection.
+	_, _ = u.connection.SetReadDeadline(time.Time{}), u.connection.SetWriteDeadline(time.Time{})
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(u.request, cancel)()
 	_, err := u.store.Finish(ctx, u.user, u.id)
 	return u.tusError(err)
 }
