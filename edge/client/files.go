@@ -26,8 +26,9 @@ type FileError struct {
 // Error returns the code and the server's explanation.
 func (e *FileError) Error() string { return e.Code + ": " + e.Detail }
 
-// Upload uploads a file and returns its ID for Send.Files. It needs file.Name and file.Size; file.Type may be empty. After
-// an interruption it continues where the server has stopped, until ctx ends.
+// Upload uploads a file and returns its ID for Send.Files. It needs file.Name and file.Size; file.Type may be empty.
+// After an interruption it continues where the server has stopped, until ctx ends. If a proxy limits the size of
+// requests, it sends smaller parts.
 func (c *Client) Upload(ctx context.Context, file event.File, content io.ReaderAt) (id string, err error) {
 	return c.UploadFor(ctx, event.Conv{}, file, content)
 }
@@ -57,23 +58,9 @@ func (c *Client) UploadFor(ctx context.Context, conv event.Conv, file event.File
 	if err != nil {
 		return "", fmt.Errorf("upload %s: %w", file.Name, err)
 	}
-	offset, isOffsetKnown := int64(0), true
-	for offset < file.Size {
-		err = c.repeat(ctx, func() error {
-			method, body := http.MethodPatch, io.Reader(io.NewSectionReader(content, offset, file.Size-offset))
-			if !isOffsetKnown { // asks how much of an interrupted request has arrived
-				method, body = http.MethodHead, nil
-			}
-			isOffsetKnown = false
-			answer, err := c.askForFile(ctx, web, method, at, body, "Upload-Offset", strconv.FormatInt(offset, 10), "Content-Type", "application/offset+octet-stream")
-			if err != nil {
-				return err
-			}
-			offset, err = strconv.ParseInt(answer.Header.Get("Upload-Offset"), 10, 64)
-			isOffsetKnown = err == nil
-			return errors.Join(err, answer.Body.Close())
-		})
-		if err != nil {
+	t := &transfer{client: c, web: web, path: at, content: content, size: file.Size, partBytes: file.Size}
+	for t.offset < t.size {
+		if err := c.repeat(ctx, func() error { return t.step(ctx) }); err != nil {
 			return "", fmt.Errorf("upload %s: %w", file.Name, err)
 		}
 	}
@@ -142,6 +129,9 @@ func (c *Client) askForFile(ctx context.Context, web *http.Client, method, path 
 	q, err := http.NewRequestWithContext(ctx, method, "http"+strings.TrimSuffix(strings.TrimPrefix(url, "ws"), "/v1/ws")+path, body)
 	if err != nil {
 		return nil, err
+	}
+	if part, ok := body.(*io.SectionReader); ok { // so that a proxy can refuse it before it is sent
+		q.ContentLength = part.Size()
 	}
 	q.Header.Set("Authorization", "Bearer "+token)
 	q.Header.Set("Tus-Resumable", "1.0.0")

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"sync"
@@ -26,6 +27,7 @@ import (
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/transport/rpc"
 )
@@ -64,6 +66,17 @@ func StartNode(dir string) (url string, stop func(), err error) {
 	cfg.Presence = presence.New(rpc.NewServer(), presence.Config{
 		Region: "us-east", Node: cfg.Node, Members: gossip.NewSolo(gossip.Node{Name: cfg.Node}), Logger: discard,
 	})
+	cfg.Files = files.New(rpc.NewServer(), files.Config{
+		Region: "us-east", Bucket: files.NewOwnFolder(filepath.Join(dir, "files"), 0), MaxBytes: 5 << 20, Logger: discard,
+	})
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	running.Go(func() {
+		cfg.Files.Run(ctx, cfg.Region, func(ctx context.Context, _ int) (<-chan struct{}, error) {
+			<-ctx.Done() // it never leads, so nothing is cleaned up
+			return nil, ctx.Err()
+		})
+	})
 	server := edge.New(cfg)
 	cfg.Presence.Start(nil, nil, server)
 	h := httptest.NewServer(server.Handler(http.NotFoundHandler()))
@@ -71,6 +84,8 @@ func StartNode(dir string) (url string, stop func(), err error) {
 		server.Close()
 		h.Close()
 		cfg.Presence.Close()
+		cancel()
+		running.Wait()
 		_ = log.Close() // its directory is removed
 	}, nil
 }

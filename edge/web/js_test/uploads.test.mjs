@@ -86,3 +86,35 @@ test('an upload that begins anew, as at a standby, names its conversation again'
   await one.ended;
   assert.deepEqual([one.state, at.made, at.metadata.split(',').at(-1)], ['done', 2, `conv ${btoa('room')}`]);
 });
+
+// Uploads 1,280 KiB through a proxy that refuses larger bodies than limit, and returns the size of each part in KiB.
+async function throughProxy(base, limit, refuse = () => ({ status: 413, header: () => null, text: '<html>' })) {
+  const parts = [];
+  let offset = 0;
+  const put = async ({ headers, body, progress }) => {
+    if (body) {
+      assert.equal(headers['Upload-Offset'], String(offset));
+      parts.push(body.size / 1024);
+      progress(body.size);
+      if (body.size > limit) return refuse();
+      offset += body.size;
+    }
+    return { status: 200, header: (name) => (name === 'Location' ? '/v1/files/us.1' : String(offset)) };
+  };
+  const file = new File([new Uint8Array(1280 * 1024)], 'a');
+  const one = new Upload(file, { base: () => base, token: 't', put, after: (then) => then(), changed: () => {} });
+  await one.ended;
+  return [one.state, ...parts];
+}
+
+test('falls back to parts that a proxy accepts, and remembers their size', async () => {
+  assert.deepEqual(await throughProxy('https://a.test', 2 ** 20), ['done', 1280, 1024, 256]);
+  assert.deepEqual(await throughProxy('https://a.test', 2 ** 20), ['done', 1024, 256]);
+  assert.deepEqual(await throughProxy('https://b.test', 600_000), ['done', 1280, 1024, 512, 512, 256]);
+  assert.deepEqual(await throughProxy('https://c.test', 1), ['failed', 1280, 1024, 512, 256, 128, 64, 32, 16]);
+});
+
+test('falls back to smaller parts when the browser hides the refusal', async () => {
+  const hidden = () => Promise.reject(new Error('no answer'));
+  assert.deepEqual(await throughProxy('https://d.test', 2 ** 20, hidden), ['done', 1280, 1024, 256]);
+});

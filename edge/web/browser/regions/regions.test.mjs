@@ -221,6 +221,11 @@ async function blocked() {
   await office.receives('are WebSockets blocked there?');
   const opened = await office.page.evaluate(() => performance.getEntriesByType('resource').filter(({ name }) => name.includes('/v1/stream/')).length);
   assert.ok(opened > 0, 'messages went out in requests');
+  const large = { name: 'large.bin', mimeType: 'application/octet-stream', buffer: Buffer.alloc(1.25 * 2 ** 20) };
+  await office.page.locator('.composer input[type=file]').first().setInputFiles(large); // over nginx's body limit
+  await office.page.getByRole('list', { name: 'Attachments' }).getByText(large.name).waitFor();
+  await office.send('a large file');
+  await alice.message('a large file').getByRole('button', { name: large.name }).waitFor();
   await office.leave();
 }
 

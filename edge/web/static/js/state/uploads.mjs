@@ -5,11 +5,19 @@ import { credentialsFor } from '../../../../client/js/cookie.mjs';
 import { explainUpload, isFinalStatus } from '../shared/errors.mjs';
 
 const CHUNK = 32 * 1024 * 1024; // bytes in one request
+const PROXY_CHUNK = 1024 * 1024; // what nginx accepts by default
+const MIN_CHUNK = 16 * 1024; // what the server demands
 const RETRY_FIRST = 1000; // ms
 const RETRY_LONGEST = 30_000;
 const TUS = { 'Tus-Resumable': '1.0.0' };
 
+/** @type {Map<string, number>} The smaller size of requests, for each server whose proxy has refused one. */
+const chunkLimits = new Map();
+
 export class Upload {
+  #chunk = CHUNK;
+  #unconfirmedFrom = -1; // the offset of the last part, until the server confirms it
+
   // file is a File. put({method, url, headers, body, signal, progress, credentials}) sends a request, and resolves with {status, header(name), text}.
   // It rejects without an answer. conv is the conversation that will get the file: that of a pinned room must not leave its zone.
   constructor(file, { conv, base, token, put, after, changed }) {
@@ -74,19 +82,36 @@ export class Upload {
     } else if (!this.known) {
       const answer = await this.#request('HEAD', {});
       this.sent = Number(answer.header('Upload-Offset'));
+      // Nothing arrived. Browsers hide a proxy's refusal if it resets the connection or comes from another origin.
+      if (this.sent === this.#unconfirmedFrom) this.#chunk = PROXY_CHUNK;
     } else {
-      const from = this.sent;
-      const answer = await this.#request('PATCH', { 'Upload-Offset': String(from), 'Content-Type': 'application/offset+octet-stream' }, {
-        body: this.file.slice(from, from + CHUNK),
-        progress: (bytes) => {
-          this.sent = Math.min(from + bytes, this.size);
-          this.changed();
-        },
-      });
-      this.sent = Number(answer.header('Upload-Offset'));
+      await this.#sendPart();
     }
     this.known = true;
     this.problem = '';
+  }
+
+  /** Sends the next part. If a proxy refuses its size, the next step sends a smaller one. */
+  async #sendPart() {
+    const from = this.sent;
+    const base = this.base();
+    const body = this.file.slice(from, from + Math.min(this.#chunk, chunkLimits.get(base) ?? CHUNK));
+    const headers = { 'Upload-Offset': String(from), 'Content-Type': 'application/offset+octet-stream' };
+    /** @param {number} bytes */
+    const progress = (bytes) => {
+      this.sent = Math.min(from + bytes, this.size);
+      this.changed();
+    };
+    this.#unconfirmedFrom = from;
+    try {
+      const answer = await this.#request('PATCH', headers, { body, progress });
+      this.sent = Number(answer.header('Upload-Offset'));
+    } catch (error) {
+      if (error.status !== 413 || body.size <= MIN_CHUNK) throw error;
+      chunkLimits.set(base, body.size > PROXY_CHUNK ? PROXY_CHUNK : Math.max(MIN_CHUNK, Math.floor(body.size / 2)));
+      this.sent = from;
+    }
+    this.#unconfirmedFrom = -1;
   }
 
   async #request(method, headers, more) {
@@ -100,6 +125,7 @@ export class Upload {
     if (status >= 200 && status < 300) return answer;
     if (method !== 'POST' && (status === 404 || status === 410)) this.id = null; // the server has it no more: begin anew
     const error = new Error(explainUpload(method, status, told(text)));
+    error.status = status;
     error.isFinal = isFinalStatus(status);
     error.wait = Number(answer.header('Retry-After')) * 1000 || undefined;
     throw error;
