@@ -176,21 +176,17 @@ func TestErasureRemovesFiles(t *testing.T) {
 	require.Equal(t, http.StatusFound, resp.StatusCode)
 }
 
-// A file is what its type says, and no file runs as a page. Text is sent while the store is away.
+// A file has the type of its content, and no file runs as a page. Text is sent while the store is away.
 func TestBadFilesAreRefused(t *testing.T) {
 	n, dir := startWithFiles(t)
 	ann, _ := n.connect("ann")
 	conv := ann.room()
 	by := n.apiUser("ann")
 	const page = "<!DOCTYPE html><script>alert(1)</script>"
-	for stated, path := range map[string]string{"image/png": "", "application/pdf": "", "text/plain": by.upload("a.txt", "text/plain", page)} {
-		if path != "" {
-			continue
-		}
-		at := by.create("a", stated, len(page))
-		resp, text := by.tus("PATCH", at, page, "Upload-Offset", "0")
-		require.Equal(t, http.StatusBadRequest, resp.StatusCode)
-		require.Contains(t, text, "content (text/html) doesn't match its type")
+	for _, stated := range []string{"image/png", "video/mp4", "application/pdf", "text/plain"} {
+		file, err := n.server.cfg.Files.Uploaded(t.Context(), by.upload("a", stated, page), "ann")
+		require.NoError(t, err)
+		require.Equal(t, "text/html", file.Type, stated)
 	}
 	resp, text := by.tus("POST", "/v1/files", "", "Upload-Length", strconv.Itoa(5<<20+1))
 	require.Equal(t, http.StatusRequestEntityTooLarge, resp.StatusCode, text)

@@ -218,7 +218,7 @@ func TestTypeFitsTheContent(t *testing.T) {
 		{unknownType, png, "image/png"},
 		{"image/jpeg", png, "image/png"},
 		{"image/png", "<svg xmlns='http://www.w3.org/2000/svg'></svg>", "image/svg+xml"}, // which no browser shows
-		{"image/png", "<html>", ""},
+		{"image/png", "<html>", "text/html"},
 		{"application/pdf", "hello", ""},
 		{"application/pdf", "%PDF-1.7\n", "application/pdf"},
 		{"audio/mp4", mp4, "audio/mp4"},
@@ -241,6 +241,29 @@ func TestTypeFitsTheContent(t *testing.T) {
 	got, err := (&Files{}).typeOf("application/x-zip-compressed", []byte(noise))
 	require.NoError(t, err)
 	require.Equal(t, unknownType, got, "where all types are permitted")
+}
+
+func TestNoFileIsRefusedForItsGuessedType(t *testing.T) {
+	const mp4 = "\x00\x00\x00\x18ftypmp42\x00\x00\x00\x00mp42isom"
+	for _, c := range []struct{ name, guess, content, allowed, want string }{
+		{"go.mod", "audio/x-mod", "module example.com/a\n", "", "text/plain"},
+		{"answer.ts", "video/mp2t", "export const answer = 42;\n", "", "text/plain"},
+		{"stream.ts", "video/mp2t", "G@\x00\x10\x00\x00\xb0\r", "", unknownType},
+		{"list.m3u", "audio/x-mpegurl", "#EXTM3U\na.mp3\n", "", "application/vnd.apple.mpegurl"},
+		{"photo.cr2", "image/x-canon-cr2", "\x07\x00\x9c\x01", "", unknownType},
+		{"error.pdf", "application/pdf", "Not found", "", "text/plain"},
+		{"song.mp4", "video/mp4", "fLaC\x00\x00\x00\x22", "", "audio/flac"},
+		{"clip.avi", "video/x-msvideo", mp4, "", "video/mp4"},
+		{"memo.m4a", "audio/x-m4a", mp4, "", "audio/mp4"},
+		{"notes.txt", "Text Document", "hello", "", "text/plain"},
+		{"main.go", "text/x-go", "package main\n", "text/plain", "text/plain"},
+		{"memo.m4a", "audio/x-m4a", mp4, "video/*", "video/mp4"},
+	} {
+		f := &Files{cfg: Config{Types: strings.Fields(c.allowed)}}
+		got, err := f.typeOf(parseType(c.guess), []byte(c.content))
+		require.NoError(t, err, c.name)
+		require.Equal(t, c.want, got, c.name)
+	}
 }
 
 func TestNameIsTextAndNoPath(t *testing.T) {

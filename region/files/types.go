@@ -14,44 +14,45 @@ const sniffBytes = 3072
 
 const unknownType = "application/octet-stream"
 
-// parseType returns the media type that a client states, without parameters.
-func parseType(stated string) (string, error) {
-	if stated == "" {
-		return unknownType, nil
-	}
+// parseType returns the media type that a client states, without parameters. An invalid one counts as unknown.
+func parseType(stated string) string {
 	t, _, err := mime.ParseMediaType(stated)
 	if err != nil || !strings.Contains(t, "/") || len(t) > event.MaxFileType {
-		return "", refusalf("filetype: %.80q: want a media type, such as image/jpeg", stated)
+		return unknownType
 	}
-	return t, nil
+	return t
 }
 
-// typeOf returns the type of a file. stated is the type that the client has sent, and head the beginning of the content. For types
-// that clients show, it refuses content of another type. Other files get the type of their content, if that shows one.
+// typeOf returns the type of a file that begins with head, or an error if files of that type aren't allowed.
+//
+// Clients guess the stated type from the suffix, so that go.mod is audio and answer.ts is video. It therefore only
+// refines what the content shows, and never causes a refusal.
 func (f *Files) typeOf(stated string, head []byte) (string, error) {
-	found := mimetype.Detect(head)
-	detected, _, _ := strings.Cut(found.String(), ";")
-	family, _, _ := strings.Cut(stated, "/")
-	switch {
-	case family == "image":
-		if !strings.HasPrefix(detected, "image/") {
-			return "", refusalf("This file's content (%s) doesn't match its type (%s).", detected, stated)
-		}
-	case family == "audio", family == "video": // the same containers have both
-		if !strings.HasPrefix(detected, "audio/") && !strings.HasPrefix(detected, "video/") && detected != "application/ogg" {
-			return "", refusalf("This file's content (%s) doesn't match its type (%s).", detected, stated)
-		}
-		detected = stated
-	case stated == "application/pdf" && !found.Is(stated):
-		return "", refusalf("This file's content (%s) doesn't match its type (PDF).", detected)
-	case mayBe(stated, detected):
-		detected = stated
+	detected, _, _ := strings.Cut(mimetype.Detect(head).String(), ";")
+	if refined := refine(detected, stated); f.permits(refined) {
+		return refined, nil
 	}
 	if !f.permits(detected) {
 		return "", refusalf("Files of type %s aren't allowed. Allowed types: %s.",
 			detected, strings.Join(f.cfg.Types, ", "))
 	}
 	return detected, nil
+}
+
+// refine returns a more exact type than the detected one, if the stated type has one that fits the content.
+func refine(detected, stated string) string {
+	family, _, _ := strings.Cut(stated, "/")
+	_, container, _ := strings.Cut(detected, "/")
+	switch {
+	case family == "audio" && (detected == "video/mp4" || detected == "video/webm"), // they may have no video track
+		(family == "audio" || family == "video") && detected == "application/ogg":
+		return family + "/" + container
+	case family == "audio", family == "video", family == "image": // clients show these, so the content must prove them
+		return detected
+	case mayBe(stated, detected):
+		return stated
+	}
+	return detected
 }
 
 // mayBe reports whether content may have the stated type, although it was detected as another one. That needs content without a
@@ -88,11 +89,15 @@ func (f *Files) permits(t string) bool {
 	return len(f.cfg.Types) == 0
 }
 
-// inlineTypes are the types that browsers show safely. All other files are only saved.
+// inlineTypes are the types that browsers show safely. All other files are only saved. The web client has the same
+// list, in shared/media.mjs.
 var inlineTypes = map[string]bool{
-	"image/jpeg": true, "image/png": true, "image/apng": true, "image/vnd.mozilla.apng": true, "image/gif": true, "image/webp": true, "image/avif": true, "image/bmp": true,
-	"audio/mpeg": true, "audio/mp4": true, "audio/x-m4a": true, "audio/aac": true, "audio/ogg": true, "audio/webm": true, "audio/wav": true, "audio/x-wav": true, "audio/flac": true,
-	"video/mp4": true, "video/webm": true, "video/ogg": true, "video/quicktime": true,
+	"image/jpeg": true, "image/png": true, "image/apng": true, "image/vnd.mozilla.apng": true, "image/gif": true,
+	"image/webp": true, "image/avif": true, "image/bmp": true,
+	"audio/mpeg": true, "audio/mp4": true, "audio/x-m4a": true, "audio/aac": true, "audio/ogg": true,
+	"audio/webm": true, "audio/wav": true, "audio/x-wav": true, "audio/flac": true,
+	"video/mp4": true, "video/x-m4v": true, "video/webm": true, "video/matroska": true, "video/ogg": true,
+	"video/quicktime": true,
 }
 
 // Headers returns the Content-Type and the Content-Disposition of a file.

@@ -89,13 +89,10 @@ func (l localUploads) Create(ctx context.Context, user string, file event.File) 
 	if file.Size > l.cfg.MaxBytes {
 		return Upload{}, refusalf("This file is too large. The limit is %s.", formatSize(l.cfg.MaxBytes))
 	}
-	stated, err := parseType(file.Type)
-	if err == nil {
-		err = l.checkVersions(ctx, user)
-	}
-	if err != nil {
+	if err := l.checkVersions(ctx, user); err != nil {
 		return Upload{}, err
 	}
+	stated := parseType(file.Type)
 	file = event.File{ID: l.cfg.Region + "." + newSuffix(), Name: cleanName(file.Name), Type: stated, Size: file.Size}
 	d := description{File: file, User: user, Uploaded: l.cfg.Now().UnixMilli()}
 	if err := l.charge(ctx, d); err != nil {
