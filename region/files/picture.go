@@ -3,7 +3,6 @@ package files
 import (
 	"bytes"
 	"context"
-	"encoding/binary"
 	"errors"
 	"image"
 	_ "image/gif" // the formats of pictures with a preview
@@ -11,6 +10,7 @@ import (
 	_ "image/png"
 	"io"
 
+	_ "golang.org/x/image/bmp"
 	"golang.org/x/image/draw"
 	_ "golang.org/x/image/webp"
 
@@ -26,37 +26,59 @@ const (
 	maxPictureSide = 1 << 16
 )
 
-// addPicture adds the size and the preview of a user's picture. One that cannot be decoded has none.
+// addPicture adds the size and the preview of a user's picture. One that cannot be decoded has no preview.
 func (f *Files) addPicture(ctx context.Context, user string, file *event.File) error {
-	head := make([]byte, min(file.Size, 256<<10)) // the size of a photo may follow its metadata
-	if err := f.readStart(ctx, fileDir+file.ID, head); err != nil {
+	if !inlineTypes[file.Type] {
+		return nil
+	}
+	size, err := f.measure(ctx, *file)
+	if err != nil || size.X == 0 {
 		return f.bucketError(err)
 	}
-	about, _, err := image.DecodeConfig(bytes.NewReader(head))
-	if err != nil || about.Width < 1 || about.Height < 1 || about.Width > maxPictureSide || about.Height > maxPictureSide {
-		return nil //nolint:nilerr // a format without a decoder
+	file.Width, file.Height = size.X, size.Y
+	if file.Type == "image/avif" { // there is no decoder
+		return nil
 	}
-	turn := orientation(head)
-	file.Width, file.Height = about.Width, about.Height
-	if turn >= 5 {
-		file.Width, file.Height = about.Height, about.Width
-	}
-	if about.Width*about.Height > maxPixels || file.Size > maxPictureBytes {
+	if !isDecodable(*file) {
 		f.metrics.noPreview.WithLabelValues("size").Inc()
 		return nil
 	}
-	waitCtx, cancel := context.WithTimeout(ctx, decodeWait)
-	defer cancel()
-	if f.decodes.Acquire(waitCtx, user) != nil {
+	if !f.acquireDecoder(ctx, user) {
 		f.metrics.noPreview.WithLabelValues("busy").Inc()
-		return nil //nolint:nilerr // the file needs no preview
+		return nil
 	}
 	defer f.decodes.Release(user)
-	return f.addPreview(ctx, file, turn)
+	return f.addPreview(ctx, file)
+}
+
+// measure returns the display size of a picture that this region keeps, or zeros.
+func (f *Files) measure(ctx context.Context, file event.File) (image.Point, error) {
+	content, err := f.cfg.Bucket.Open(ctx, fileDir+file.ID)
+	if err != nil {
+		return image.Point{}, err
+	}
+	defer content.Close() //nolint:errcheck // it was only read
+	head := make([]byte, min(file.Size, headBytes))
+	if _, err := io.ReadFull(content, head); err != nil {
+		return image.Point{}, err
+	}
+	return displaySize(head, io.LimitReader(content, maxPictureBytes)), nil
+}
+
+// isDecodable reports whether a picture is small enough to read it and compute the cost of decoding it.
+func isDecodable(file event.File) bool {
+	return file.Width*file.Height <= maxPixels && file.Size <= maxPictureBytes
+}
+
+// acquireDecoder waits up to decodeWait for a slot of decodes, and reports whether it got one.
+func (f *Files) acquireDecoder(ctx context.Context, user string) bool {
+	ctx, cancel := context.WithTimeout(ctx, decodeWait)
+	defer cancel()
+	return f.decodes.Acquire(ctx, user) == nil
 }
 
 // addPreview adds the preview of a picture, unless decoding it is over the budget. The caller holds a slot of decodes.
-func (f *Files) addPreview(ctx context.Context, file *event.File, turn int) error {
+func (f *Files) addPreview(ctx context.Context, file *event.File) error {
 	ctx, cancel := context.WithTimeout(ctx, decodeTimeout)
 	defer cancel()
 	data := make([]byte, file.Size)
@@ -68,7 +90,7 @@ func (f *Files) addPreview(ctx context.Context, file *event.File, turn int) erro
 	}
 	switch {
 	case err == nil:
-		file.Preview = preview(picture, turn)
+		file.Preview = preview(picture, orientation(data))
 	case errors.Is(err, errOverBudget):
 		f.metrics.noPreview.WithLabelValues("size").Inc()
 	case ctx.Err() != nil:
@@ -140,58 +162,4 @@ func orient(from *image.RGBA, turn int) *image.RGBA {
 		}
 	}
 	return to
-}
-
-// orientation returns the Exif orientation in the beginning of a JPEG, 1 to 8.
-func orientation(head []byte) int {
-	turn, err := exifOrientation(head)
-	if err != nil || turn < 1 || turn > 8 {
-		return 1
-	}
-	return turn
-}
-
-var errNoExif = errors.New("no Exif orientation")
-
-func exifOrientation(jpeg []byte) (int, error) {
-	if !bytes.HasPrefix(jpeg, []byte{0xff, 0xd8}) {
-		return 0, errNoExif
-	}
-	for rest := jpeg[2:]; len(rest) > 4 && rest[0] == 0xff && rest[1] != 0xda; {
-		size := int(binary.BigEndian.Uint16(rest[2:]))
-		if size < 2 || len(rest) < 2+size {
-			return 0, errNoExif
-		}
-		if exif, ok := bytes.CutPrefix(rest[4:2+size], []byte("Exif\x00\x00")); ok && rest[1] == 0xe1 {
-			return tiffOrientation(exif)
-		}
-		rest = rest[2+size:]
-	}
-	return 0, errNoExif
-}
-
-// tiffOrientation reads the tag 0x112 of the first directory.
-func tiffOrientation(tiff []byte) (int, error) {
-	var order binary.ByteOrder = binary.BigEndian
-	if bytes.HasPrefix(tiff, []byte("II")) {
-		order = binary.LittleEndian
-	}
-	if len(tiff) < 8 {
-		return 0, errNoExif
-	}
-	at := int64(order.Uint32(tiff[4:]))
-	if at+2 > int64(len(tiff)) {
-		return 0, errNoExif
-	}
-	entries := tiff[at+2:]
-	for range order.Uint16(tiff[at:]) {
-		if len(entries) < 12 {
-			break
-		}
-		if order.Uint16(entries) == 0x112 {
-			return int(order.Uint16(entries[8:])), nil
-		}
-		entries = entries[12:]
-	}
-	return 0, errNoExif
 }

@@ -69,6 +69,8 @@ func decodeCost(data []byte, format string, about image.Config) (memory int64, s
 			perPixel *= 2
 		}
 		return memory + pixels*perPixel, 0
+	case "bmp":
+		return memory + 4*pixels, 0
 	case "gif": // only the first frame, which is copied if it is interlaced
 		return memory + 2*pixels, 0
 	}

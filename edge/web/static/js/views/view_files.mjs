@@ -2,16 +2,16 @@
 
 import { h, icon, iconButton, Rows, setText } from '../shared/dom.mjs';
 import { bytes } from '../shared/format.mjs';
+import { mediaKind } from '../shared/media.mjs';
 import { modal } from './view_dialog.mjs';
 
 const WIDE = 360; // px of a picture at most
 const HIGH = 300;
 const EMPTY = 'data:image/gif;base64,R0lGODlhAQABAIAAAAAAAP///yH5BAEAAAAALAAAAAABAAEAAAIBRAA7';
-const SHOWN = /^image\/(png|jpeg|gif|webp|avif)$/;
 
 // files returns the files of a message. url(conv, id) resolves with the URL of one.
 export function files(conv, all, url) {
-  return h('ul', { class: 'files' }, all.map((file) => h('li', {}, SHOWN.test(file.type) && file.width && file.height ? picture(conv, file, url) : row(conv, file, url))));
+  return h('ul', { class: 'files' }, all.map((file) => h('li', {}, mediaKind(file.type) === 'image' && file.width && file.height ? picture(conv, file, url) : row(conv, file, url))));
 }
 
 // shownName leaves out characters that turn the direction of a text: they would make program.exe look like a document.
@@ -88,9 +88,14 @@ export class AddedFiles {
   // picture shows which picture it is that will be sent.
   #picture(key) {
     const { file, type } = this.uploads.get(key);
-    if (!SHOWN.test(type)) return icon('file');
+    if (mediaKind(type) !== 'image') return icon('file');
     const src = URL.createObjectURL(file);
-    return h('img', { src, alt: '', onload: () => URL.revokeObjectURL(src) });
+    const release = () => URL.revokeObjectURL(src);
+    const onerror = ({ target }) => { // its suffix was misleading
+      release();
+      target.replaceWith(icon('file'));
+    };
+    return h('img', { src, alt: '', onload: release, onerror });
   }
 
   update(uploads) {
@@ -106,7 +111,7 @@ export class AddedFiles {
 
 // measure notes the size of pictures, so that they take their room at once where they are sent.
 export async function measure(upload) {
-  if (!SHOWN.test(upload.type)) return;
+  if (mediaKind(upload.type) !== 'image') return;
   const image = await createImageBitmap(upload.file).catch(() => null);
   if (image) Object.assign(upload, { width: image.width, height: image.height });
   image?.close();

@@ -1,0 +1,83 @@
+package files
+
+import (
+	"bytes"
+	"image"
+	"image/jpeg"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func sample(t testing.TB, name string) []byte {
+	t.Helper()
+	content, err := os.ReadFile("testdata/" + name) //nolint:gosec // a name in a test
+	require.NoError(t, err)
+	return content
+}
+
+// The sizes are those at which Chromium shows these files.
+func TestPictureHasTheSizeThatBrowsersShow(t *testing.T) {
+	f := newFiles(t, NewFolder(t.TempDir(), 0), nil)
+	upright, turned := image.Pt(96, 64), image.Pt(64, 96)
+	for name, want := range map[string]struct {
+		kind       string
+		size       image.Point
+		hasPreview bool
+	}{
+		"located.jpg":   {"image/jpeg", turned, true},
+		"located.png":   {"image/png", turned, true},
+		"located.avif":  {"image/avif", turned, false},
+		"located.webp":  {"image/webp", upright, true},
+		"located.gif":   {"image/gif", upright, true},
+		"animated.apng": {"image/apng", upright, true},
+		"plain.bmp":     {"image/bmp", upright, true},
+		"located.heic":  {kind: "image/heic"},
+	} {
+		u, err := upload(t, f, name, "", sample(t, name))
+		require.NoError(t, err, name)
+		require.Equal(t, want.kind, u.File.Type, name)
+		require.Equal(t, want.size, image.Pt(u.File.Width, u.File.Height), name)
+		require.Equal(t, want.hasPreview, len(u.File.Preview) > 0, name)
+		if want.hasPreview {
+			small, err := jpeg.DecodeConfig(bytes.NewReader(u.File.Preview))
+			require.NoError(t, err, name)
+			require.Equal(t, want.size == turned, small.Height > small.Width, name)
+		}
+	}
+}
+
+// Phones store the depth map of a portrait before the size of the photo.
+func TestSizeIsFoundAfterLargeMetadata(t *testing.T) {
+	photo := sample(t, "located.jpg")
+	at := bytes.Index(photo, []byte{0xff, 0xdb}) // the quantization tables
+	segment := append([]byte{0xff, 0xe1, 0xff, 0xff}, make([]byte, 0xffff-2)...)
+	photo = slices.Concat(photo[:at], bytes.Repeat(segment, 5), photo[at:])
+	u, err := upload(t, newFiles(t, NewFolder(t.TempDir(), 0), nil), "a.jpg", "", photo)
+	require.NoError(t, err)
+	require.Equal(t, image.Pt(64, 96), image.Pt(u.File.Width, u.File.Height))
+}
+
+func FuzzDisplaySize(f *testing.F) {
+	for _, name := range []string{"located.jpg", "located.png", "located.avif", "plain.bmp"} {
+		f.Add(sample(f, name))
+	}
+	f.Fuzz(func(t *testing.T, head []byte) {
+		size := displaySize(head, bytes.NewReader(nil))
+		require.True(t, size.In(image.Rect(0, 0, maxPictureSide+1, maxPictureSide+1)), size)
+	})
+}
+
+func TestWebClientShowsTheTypesThatAreServedInline(t *testing.T) {
+	source, err := os.ReadFile("../../edge/web/static/js/shared/media.mjs")
+	require.NoError(t, err)
+	var shown []string
+	for _, match := range regexp.MustCompile(`'(\w+/[\w.-]+)'`).FindAllSubmatch(source, -1) {
+		shown = append(shown, string(match[1]))
+	}
+	require.ElementsMatch(t, slices.Collect(maps.Keys(inlineTypes)), shown)
+}
