@@ -663,6 +663,20 @@ paths:
         '200': { description: The file, content: { '*/*': { schema: { type: string, format: binary } } } }
         '206': { description: The requested range }
         default: { $ref: '#/components/responses/problem' }
+  /v1/files/{id}/{signature}/thumbnail:
+    parameters:
+      - { $ref: '#/components/parameters/file' }
+      - { name: signature, in: path, required: true, schema: { type: string } }
+    get:
+      operationId: downloadThumbnail
+      summary: Download an image's thumbnail
+      description: Returns a JPEG or PNG of up to 720 by 600 pixels, already rotated. If the file has no thumbnail, returns the original.
+      tags: [files]
+      security: []
+      responses:
+        '200': { description: The thumbnail or the original, content: { '*/*': { schema: { type: string, format: binary } } } }
+        '206': { description: The requested range }
+        default: { $ref: '#/components/responses/problem' }
   /v1/stream:
     post:
       operationId: openStream

@@ -151,6 +151,45 @@ func TestFileIsSentOpenedAndDeleted(t *testing.T) {
 	}, time.Minute, 10*time.Millisecond)
 }
 
+// A thumbnail needs the signature of its file, and goes with it although the node has cached it.
+func TestThumbnailIsServedWhileItsFileIs(t *testing.T) {
+	n, _ := startWithFiles(t)
+	ann, _ := n.connect("ann")
+	conv, by := ann.room(), n.apiUser("ann")
+	var wide bytes.Buffer
+	require.NoError(t, jpeg.Encode(&wide, image.NewGray(image.Rect(0, 0, 2880, 64)), nil))
+	large, small := by.upload("a.jpg", "", wide.String()), by.upload("b.jpg", "", photo(t))
+	ann.send(&wire.Send{ID: 90, Conv: conv, Key: "k", Kind: event.KindMessage, Files: []string{large, small}})
+	sent := answer[*wire.Sent](ann, 90)
+	signed := func(id string) string {
+		resp, _ := by.tus("GET", "/v1/conversations/"+conv.String()+"/files/"+id, "")
+		return resp.Header.Get("Location")
+	}
+	path := signed(large) + "/thumbnail"
+	resp, body := by.tus("GET", path, "")
+	about, err := jpeg.DecodeConfig(strings.NewReader(body))
+	require.NoError(t, err)
+	require.Equal(t, []int{720, 16}, []int{about.Width, about.Height})
+	require.Contains(t, resp.Header.Get("Cache-Control"), "immutable")
+	resp, body = by.tus("GET", signed(large), "", "If-None-Match", resp.Header.Get("ETag"))
+	require.Equal(t, wide.String(), body, resp.Status)
+	_, body = by.tus("GET", signed(small)+"/thumbnail", "")
+	require.Equal(t, photo(t), body)
+	resp, _ = by.tus("GET", signed(large)+"0/thumbnail", "")
+	require.Equal(t, http.StatusNotFound, resp.StatusCode)
+	private, _, err := n.server.cfg.Files.PrivatePath(t.Context(), large)
+	require.NoError(t, err)
+	resp, _ = by.tus("GET", private+"/thumbnail", "")
+	require.Equal(t, "private, no-store", resp.Header.Get("Cache-Control"))
+
+	ann.send(&wire.Send{ID: 91, Conv: conv, Key: "d", Kind: event.KindDelete, Ref: sent.ID})
+	answer[*wire.Sent](ann, 91)
+	require.Eventually(t, func() bool {
+		resp, _ := by.tus("GET", path, "")
+		return resp.StatusCode == http.StatusNotFound
+	}, time.Minute, 50*time.Millisecond)
+}
+
 // Erasing a user removes the files that they have sent, and no others.
 func TestErasureRemovesFiles(t *testing.T) {
 	n, dir := startWithFiles(t)

@@ -20,7 +20,8 @@
 //   - A file that was not sent is removed after a day, or when its user is erased.
 //   - An upload begins only if it fits its user's quota, with all uploads and files that the user and their bots have in the bucket.
 //   - The bucket takes no content while the region has pinned rooms that it may not hold.
-//   - Decoding an image takes bounded memory and time. One that needs more gets no preview.
+//   - Decoding an image takes bounded memory and time. One that needs more gets no preview or thumbnail.
+//   - Thumbnails are never stored. A node serves one only while it can open the file.
 //
 // # Left to others
 //

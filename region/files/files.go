@@ -78,6 +78,8 @@ type Files struct {
 	copied   atomic.Int64 // bytes of copies since copies were last removed
 	warned   atomic.Int64 // when a failure of the bucket was logged, in Unix seconds
 
+	thumbnails *thumbnailCache
+
 	isInFolder   bool
 	homesChanged atomic.Bool // a user's regions may have changed since the last sweep began
 
@@ -99,6 +101,7 @@ func New(server grpc.ServiceRegistrar, cfg Config) *Files {
 		assembling:      share.NewPool(maxUploads, maxUserUploads),
 		charging:        share.NewPool(maxCharging, 1),
 		decodes:         share.NewPool(1, 1),
+		thumbnails:      newThumbnailCache(),
 		prefetchQueue:   share.NewPool(maxPrefetches, maxUserPrefetches),
 		prefetching:     share.NewPool(maxPrefetching, 1),
 		detachedFetches: semaphore.NewWeighted(maxDetachedFetches),

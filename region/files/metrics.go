@@ -5,6 +5,7 @@ import "github.com/prometheus/client_golang/prometheus"
 type metrics struct {
 	uploaded, fetched, failures prometheus.Counter
 	noPreview, refused          *prometheus.CounterVec // by reason
+	thumbnails                  *prometheus.CounterVec // by result
 	unsettled                   *prometheus.GaugeVec   // by task of the sweeper
 }
 
@@ -19,8 +20,16 @@ func newMetrics() *metrics {
 		}
 		return c
 	}
+	thumbnails := prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "parley_files_thumbnails_total",
+		Help: "Requests to this node for thumbnails of large images.",
+	}, []string{"result"})
+	for _, result := range []string{"cached", "made", "busy", "failed"} {
+		thumbnails.WithLabelValues(result)
+	}
 	return &metrics{
-		uploaded: counter("parley_files_uploaded_bytes_total", "Bytes of files uploaded to this node by users."),
+		thumbnails: thumbnails,
+		uploaded:   counter("parley_files_uploaded_bytes_total", "Bytes of files uploaded to this node by users."),
 		fetched: counter("parley_files_fetched_bytes_total",
 			"Bytes of files that this node fetched from other regions."),
 		failures: counter("parley_files_store_failures_total", "Failed requests to file storage."),
@@ -37,7 +46,7 @@ func newMetrics() *metrics {
 }
 
 func (m *metrics) all() []prometheus.Collector {
-	return []prometheus.Collector{m.uploaded, m.fetched, m.failures, m.noPreview, m.refused, m.unsettled}
+	return []prometheus.Collector{m.uploaded, m.fetched, m.failures, m.noPreview, m.refused, m.thumbnails, m.unsettled}
 }
 
 // Describe implements prometheus.Collector.

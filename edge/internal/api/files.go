@@ -1,9 +1,11 @@
 package api
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net/http"
 	"strconv"
@@ -101,8 +103,8 @@ func (h *handler) serveFileURL(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusFound)
 }
 
-// serveFile serves a file at its signed URL. Browsers show only pictures, sound and video, and save all other files. So
-// no file runs as a page of this origin.
+// serveFile serves a file at its signed URL, or its thumbnail. Browsers show only pictures, sound and video, and save
+// all other files. So no file runs as a page of this origin.
 func (h *handler) serveFile(w http.ResponseWriter, r *http.Request) {
 	if h.files.Files == nil {
 		writeError(w, noFiles())
@@ -130,6 +132,15 @@ func (h *handler) serveFile(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer content.Close() //nolint:errcheck // it was only read
+	body, etag, isCacheable := io.ReadSeeker(content), id, !files.IsPrivate(r.PathValue("signature"))
+	if strings.HasSuffix(r.Pattern, "/thumbnail") {
+		small, err := h.files.Thumbnail(r.Context(), download.address, file, content)
+		if err != nil { // the original stands in, but only for this request
+			isCacheable = false
+		} else if small != nil {
+			body, etag, file.Type = bytes.NewReader(small), id+"-thumbnail", http.DetectContentType(small)
+		}
+	}
 	contentType, disposition := files.Headers(file)
 	header := w.Header()
 	header.Del("Vary") // the answer is the same for all
@@ -140,12 +151,12 @@ func (h *handler) serveFile(w http.ResponseWriter, r *http.Request) {
 	header.Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; sandbox")
 	header.Set("X-Content-Type-Options", "nosniff")
 	header.Set("Cache-Control", fmt.Sprintf("public, max-age=%d, immutable", int(time.Until(expires).Seconds())))
-	if files.IsPrivate(r.PathValue("signature")) {
+	if !isCacheable {
 		header.Set("Cache-Control", "private, no-store")
 	}
-	header.Set("ETag", strconv.Quote(id))
+	header.Set("ETag", strconv.Quote(etag))
 	if strings.Count(r.Header.Get("Range"), ",") >= maxRanges {
 		r.Header.Del("Range") // the answer is the whole file, as RFC 9110 permits
 	}
-	http.ServeContent(download, r, "", time.Time{}, content)
+	http.ServeContent(download, r, "", time.Time{}, body)
 }

@@ -79,6 +79,7 @@ func (h *handler) routes(frameRoutes []FrameRoute) []Route {
 		{Pattern: "PATCH /v1/files/{id}", Policy: upload, Serve: h.serveUpload, IsLongLived: true},
 		{Pattern: "DELETE /v1/files/{id}", Policy: upload, Serve: h.serveUpload},
 		{Pattern: "GET /v1/files/{id}/{signature}", Policy: download, Serve: h.serveFile, IsLongLived: true},
+		{Pattern: "GET /v1/files/{id}/{signature}/thumbnail", Policy: download, Serve: h.serveFile, IsLongLived: true},
 		{Pattern: "GET /v1/conversations/{conv}/files/{id}", Policy: asFrame, Serve: h.serveFileURL},
 	}
 	for _, t := range frameRoutes {

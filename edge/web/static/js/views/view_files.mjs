@@ -17,32 +17,58 @@ export function files(conv, all, url) {
 // shownName leaves out characters that turn the direction of a text: they would make program.exe look like a document.
 const shownName = (name) => name.replace(/[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g, '');
 
-// picture takes the room that it needs before it is loaded.
-function picture(conv, { id, name, width, height, preview }, url) {
-  const scale = Math.min(1, WIDE / width, HIGH / height);
+// picture shows a thumbnail, and takes the room that it needs before that is loaded.
+function picture(conv, file, url) {
+  const { id, name, width, height, preview } = file;
   const small = /^[A-Za-z0-9+/=]+$/.test(preview ?? '') ? `data:image/jpeg;base64,${preview}` : EMPTY;
-  const image = h('img', { src: small, alt: shownName(name), width: Math.max(1, Math.round(width * scale)), height: Math.max(1, Math.round(height * scale)) });
-  image.style.aspectRatio = `${width} / ${height}`;
+  const image = h('img', { src: small, alt: shownName(name) });
+  fit(image, width, height);
   const problem = h('span', { class: 'problem' });
   const load = async () => {
     setText(problem, '');
     try {
-      const full = new Image();
-      full.src = await url(conv, id);
-      await full.decode().catch(() => { throw new Error('Couldn’t load this image. Click to try again.'); });
-      image.src = full.src;
+      const original = await url(conv, id);
+      const loaded = await decoded(`${original}/thumbnail`).catch(() => decoded(original)); // an older node has none
+      image.src = loaded.src;
+      // Browsers differ in which orientations they apply.
+      if (Math.sign(loaded.width - loaded.height) === -Math.sign(width - height)) fit(image, height, width);
     } catch (error) {
       setText(problem, error.message);
     }
   };
   load();
-  return h('button', { type: 'button', class: 'photo', tabindex: -1, title: shownName(name), onclick: () => (problem.textContent ? load() : enlarge(image, shownName(name))) }, image, problem);
+  const onclick = () => {
+    if (problem.textContent) load();
+    else url(conv, id).then((src) => enlarge(image, src, file), (error) => setText(problem, error.message));
+  };
+  return h('button', { type: 'button', class: 'photo', tabindex: -1, title: shownName(name), onclick }, image, problem);
 }
 
-// enlarge shows a picture as large as the window allows.
-function enlarge({ src }, name) {
-  const el = h('dialog', { class: 'picture-dialog', 'aria-label': name }, h('img', { src, alt: name }), h('div', { class: 'picture-bar' }, h('bdi', {}, name),
-    h('a', { href: src, target: '_blank', rel: 'noopener noreferrer' }, 'Open original'), iconButton('close', 'Close', () => el.close(), { autofocus: true })));
+// fit gives an image the size at which the timeline shows a picture.
+function fit(image, width, height) {
+  const scale = Math.min(1, WIDE / width, HIGH / height);
+  image.width = Math.max(1, Math.round(width * scale));
+  image.height = Math.max(1, Math.round(height * scale));
+  image.style.aspectRatio = `${width} / ${height}`;
+}
+
+// decoded resolves with an image that is ready to be shown.
+async function decoded(src) {
+  const image = Object.assign(new Image(), { src });
+  await image.decode().catch(() => { throw new Error('Couldn’t load this image. Click to try again.'); });
+  return image;
+}
+
+// enlarge shows a picture as large as the window allows. Its thumbnail stands in until the original has loaded.
+function enlarge(thumbnail, src, file) {
+  const name = shownName(file.name);
+  const image = h('img', { src: thumbnail.src, alt: name });
+  image.style.width = `min(${file.width}px, (100dvh - 70px) * ${file.width / file.height})`;
+  decoded(src).then(() => { image.src = src; }, () => {}); // the link shows why
+  const el = h('dialog', { class: 'picture-dialog', 'aria-label': name }, image,
+    h('div', { class: 'picture-bar' }, h('bdi', {}, name),
+      h('a', { href: src, target: '_blank', rel: 'noopener noreferrer' }, 'Open original'),
+      iconButton('close', 'Close', () => el.close(), { autofocus: true })));
   modal(el);
 }
 
