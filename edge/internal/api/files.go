@@ -103,6 +103,10 @@ func (h *handler) serveFileURL(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusFound)
 }
 
+// filePolicy lets a file do nothing but play. A browser opens audio and video in a page of its own, which loads the
+// file again as media.
+const filePolicy = "default-src 'none'; media-src 'self'; style-src 'unsafe-inline'; sandbox"
+
 // serveFile serves a file at its signed URL, or its thumbnail. Browsers show only pictures, sound and video, and save
 // all other files. So no file runs as a page of this origin.
 func (h *handler) serveFile(w http.ResponseWriter, r *http.Request) {
@@ -148,7 +152,7 @@ func (h *handler) serveFile(w http.ResponseWriter, r *http.Request) {
 	header.Set("Cross-Origin-Resource-Policy", "cross-origin")
 	header.Set("Content-Type", contentType)
 	header.Set("Content-Disposition", disposition)
-	header.Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; sandbox")
+	header.Set("Content-Security-Policy", filePolicy)
 	header.Set("X-Content-Type-Options", "nosniff")
 	header.Set("Cache-Control", fmt.Sprintf("public, max-age=%d, immutable", int(time.Until(expires).Seconds())))
 	if !isCacheable {

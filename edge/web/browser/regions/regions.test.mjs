@@ -1,6 +1,7 @@
 // Three users chat at pages of three real regions.
 
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 import { eventually, Person, PHONE } from '../person.mjs';
 import { points } from './points.mjs';
@@ -163,6 +164,33 @@ async function files() {
   await bob.message('a picture').locator('.photo').click();
   await bob.page.getByRole('dialog', { name: 'picture.png' }).getByRole('img').waitFor();
   await bob.page.keyboard.press('Escape');
+}
+
+const sample = (name) => readFileSync(new URL(`../../../../region/files/testdata/${name}`, import.meta.url));
+
+// attach has alice choose sample files. Their types are left to the server.
+function attach(...names) {
+  const chosen = names.map((name) => ({ name, mimeType: 'application/octet-stream', buffer: sample(name) }));
+  return people.alice.page.locator('.composer input[type=file]').first().setInputFiles(chosen);
+}
+
+// players: audio and video play in the timeline, also while their message changes, and in a tab of their own.
+async function players() {
+  const { alice, bob } = people;
+  await attach('located.mp4', 'tone.ogg');
+  await alice.send('a clip');
+  const message = bob.message('a clip');
+  const play = (media) => Object.assign(media, { muted: true, loop: true }).play();
+  await message.locator('audio[src]').evaluate(play);
+  await message.locator('video[src]').evaluate(play);
+  await alice.act('a clip', 'React with 👍');
+  await message.locator('.chip').waitFor();
+  assert.deepEqual(await message.locator('video').evaluate((video) => [video.paused, video.videoWidth]), [false, 96]);
+  await message.locator('video, audio').evaluateAll((all) => all.forEach((media) => media.pause()));
+  const tab = await bob.context.newPage();
+  await tab.goto(await message.locator('video').getAttribute('src'));
+  await eventually(async () => assert.equal(await tab.evaluate(() => document.querySelector('video').videoWidth), 96));
+  await tab.close();
 }
 
 // filesLater: those that are pasted without a network are sent later.
@@ -332,7 +360,7 @@ const more = [changes, thread, detour, offline, filesLater, direct, ...points, r
 test('three users chat in three regions', async () => {
   const come = ([name, url]) => Person.open(browser, name, url, { routes: name === 'alice' ? between : undefined });
   for (const person of await Promise.all(Object.entries(LINKS).map(come))) people[person.name] = person;
-  const steps = [room, talk, changes, thread, detour, cut, offline, files, filesLater, invited, direct, blocked, ...points, removed, profile, levels, elsewhere];
+  const steps = [room, talk, changes, thread, detour, cut, offline, files, players, filesLater, invited, direct, blocked, ...points, removed, profile, levels, elsewhere];
   for (const step of steps) if (PARLEY_ALL || !more.includes(step)) await step();
   await all((p) => p.leave());
 });

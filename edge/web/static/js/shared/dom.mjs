@@ -101,7 +101,7 @@ export class Rows {
     for (const face of faces) {
       const sign = JSON.stringify(face);
       let held = this.nodes.get(face.key);
-      if (held?.sign !== sign) {
+      if (held?.sign !== sign && !held?.node.contains(document.fullscreenElement)) { // a redraw ends full screen
         const node = this.make(face);
         if (held) {
           if (held.node === at) at = node;
@@ -117,11 +117,16 @@ export class Rows {
   }
 }
 
-// replace puts a node in the place of another, with the focus where it lay.
+// replace puts a node in the place of another, with the focus where it lay. Parts with the same data-keep attribute
+// are carried over, so that a video keeps playing when its message changes.
 function replace(old, node) {
   const { activeElement } = document;
   const parts = (el) => [el, ...el.querySelectorAll('a, button:not(.pointer-actions *)')];
   const at = parts(old).indexOf(activeElement);
-  old.replaceWith(node);
+  old.before(node);
+  for (const kept of old.querySelectorAll('[data-keep]')) {
+    node.querySelector(`[data-keep="${CSS.escape(kept.dataset.keep)}"]`)?.replaceWith(kept);
+  }
+  old.remove();
   if (at >= 0) (parts(node)[at] ?? node).focus({ preventScroll: true });
 }

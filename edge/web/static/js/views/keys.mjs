@@ -10,6 +10,7 @@ export class Keys {
 
   #key(event) {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
+    if (event.target instanceof HTMLMediaElement && event.key !== 'Escape') return; // a player has its own keys
     const row = event.target.closest('[data-id]');
     const act = row ? this.#within(event.key, row, event.target) : this.#among(event.key, null);
     if (!act) return;

@@ -9,9 +9,15 @@ const WIDE = 360; // px of a picture at most
 const HIGH = 300;
 const EMPTY = 'data:image/gif;base64,R0lGODlhAQABAIAAAAAAAP///yH5BAEAAAAALAAAAAABAAEAAAIBRAA7';
 
-// files returns the files of a message. url(conv, id) resolves with the URL of one.
-export function files(conv, all, url) {
-  return h('ul', { class: 'files' }, all.map((file) => h('li', {}, mediaKind(file.type) === 'image' && file.width && file.height ? picture(conv, file, url) : row(conv, file, url))));
+// files returns the files of a message. url(conv, id) resolves with the URL of one. Until the message is sent, its
+// types are only the browser's guesses, and nothing can be played.
+export function files(conv, all, url, isSent) {
+  return h('ul', { class: 'files' }, all.map((file) => {
+    const kind = mediaKind(file.type);
+    if (kind === 'image' && file.width && file.height) return h('li', {}, picture(conv, file, url));
+    const isPlayable = isSent && (kind === 'video' || kind === 'audio');
+    return h('li', {}, isPlayable && player(conv, file, url), row(conv, file, url));
+  }));
 }
 
 // shownName leaves out characters that turn the direction of a text: they would make program.exe look like a document.
@@ -70,6 +76,35 @@ function enlarge(thumbnail, src, file) {
       h('a', { href: src, target: '_blank', rel: 'noopener noreferrer' }, 'Open original'),
       iconButton('close', 'Close', () => el.close(), { autofocus: true })));
   modal(el);
+}
+
+// player plays audio or video. Its size is fixed, so that messages don't move when it loads.
+function player(conv, { id, name, type }, url) {
+  const kind = mediaKind(type);
+  const media = h(kind, { controls: true, playsinline: true, preload: 'metadata', 'aria-label': shownName(name) });
+  const problem = h('span', {});
+  const retry = h('button', { type: 'button', class: 'link', tabindex: -1, onclick: () => load() }, 'Retry');
+  const notice = h('p', { class: 'player-problem', hidden: true }, problem, ' ', retry);
+  const show = (text) => {
+    setText(problem, text);
+    notice.hidden = !text;
+    media.inert = Boolean(text);
+  };
+  const load = async () => {
+    show('');
+    try {
+      const src = await url(conv, id);
+      if (!media.isConnected) return; // the message was redrawn, and has kept its player
+      const { currentTime } = media;
+      media.src = src;
+      if (currentTime > 0) media.currentTime = currentTime;
+    } catch (error) {
+      show(error.message);
+    }
+  };
+  media.addEventListener('error', () => show(`Couldn’t play this ${kind}.`));
+  load();
+  return h('div', { class: `player ${kind}`, 'data-keep': id }, media, notice);
 }
 
 function row(conv, { id, name, size }, url) {

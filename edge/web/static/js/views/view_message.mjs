@@ -69,7 +69,7 @@ export function draw(f, on) {
         h('div', { class: `bubble${f.plain ? ' plain' : ''}${JUMBO.test(f.text) ? ' jumbo' : ''}`, onclick: (event) => touched(event, f, on) },
           f.quoted && quote(f.quoted, on),
           f.forwarded && h('div', { class: 'forwarded' }, 'Forwarded from ', h('bdi', {}, f.forwarded)),
-          f.files && files(f.conv, f.files, on.url),
+          f.files && files(f.conv, f.files, on.url, !unsent),
           f.plain ? !f.files && h('p', { dir: 'auto' }, f.text)
             : laidOut(f.text, f.data, (text) => written(text, f.users, on, f.author))),
         !unsent && iconButton('more', `More actions for message from ${f.name || f.from}`, (event) => on.menu(f.id, event.currentTarget), { tabindex: -1, class: 'more-button', 'aria-haspopup': 'menu' })),
@@ -83,7 +83,7 @@ export function draw(f, on) {
 
 // touched: a finger has no pointer that would show the button of a message.
 function touched(event, { id, unsent }, on) {
-  if (unsent || !matchMedia('(hover: none)').matches || event.target.closest('a, button')) return;
+  if (unsent || !matchMedia('(hover: none)').matches || event.target.closest('a, button, .player')) return;
   on.menu(id, event.currentTarget);
 }
 
