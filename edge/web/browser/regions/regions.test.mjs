@@ -161,6 +161,7 @@ async function files() {
   const { bob } = people;
   await give('drop', 'a picture');
   await arrives('a picture');
+  assert.match(await bob.message('a picture').locator('img').getAttribute('src'), /\/thumbnail$/);
   await bob.message('a picture').locator('.photo').click();
   await bob.page.getByRole('dialog', { name: 'picture.png' }).getByRole('img').waitFor();
   await bob.page.keyboard.press('Escape');
@@ -191,6 +192,23 @@ async function players() {
   await tab.goto(await message.locator('video').getAttribute('src'));
   await eventually(async () => assert.equal(await tab.evaluate(() => document.querySelector('video').videoWidth), 96));
   await tab.close();
+}
+
+// photos: they arrive upright and without their location, unless the user sends the original.
+async function photos() {
+  const { alice, bob } = people;
+  await attach('located.jpg', 'located.png', 'located.avif', 'animated.apng');
+  const added = alice.page.getByRole('list', { name: 'Attachments' }).getByRole('listitem');
+  await added.filter({ hasText: 'located.png' }).getByRole('button', { name: 'Send original' }).click();
+  await added.filter({ hasText: 'Includes location' }).waitFor();
+  await alice.send('photos');
+  const shown = () => bob.message('photos').locator('.photo img').evaluateAll((images) => images.map(
+    (image) => [image.src.split('/').at(-1), image.width, image.naturalWidth, image.naturalHeight]));
+  const turned = ['thumbnail', 64, 64, 96];
+  await eventually(async () => assert.deepEqual(await shown(), [turned, turned, turned, ['thumbnail', 96, 96, 64]]));
+  const located = await bob.message('photos').locator('.photo img').evaluateAll((images) => Promise.all(images.map(
+    async ({ src }) => (await (await fetch(src.replace('/thumbnail', ''))).text()).includes('Paris'))));
+  assert.deepEqual(located, [false, true, false, false]);
 }
 
 // filesLater: those that are pasted without a network are sent later.
@@ -354,13 +372,14 @@ async function elsewhere() {
 }
 
 // Other tests check these steps with a scripted server. `make check-web` runs them with real regions.
-const more = [changes, thread, detour, offline, filesLater, direct, ...points, removed, levels];
+const more = [changes, thread, detour, offline, photos, filesLater, direct, ...points, removed, levels];
 
 // Each step continues where the previous one ended.
 test('three users chat in three regions', async () => {
   const come = ([name, url]) => Person.open(browser, name, url, { routes: name === 'alice' ? between : undefined });
   for (const person of await Promise.all(Object.entries(LINKS).map(come))) people[person.name] = person;
-  const steps = [room, talk, changes, thread, detour, cut, offline, files, players, filesLater, invited, direct, blocked, ...points, removed, profile, levels, elsewhere];
+  const steps = [room, talk, changes, thread, detour, cut, offline, files, players, photos, filesLater, invited,
+    direct, blocked, ...points, removed, profile, levels, elsewhere];
   for (const step of steps) if (PARLEY_ALL || !more.includes(step)) await step();
   await all((p) => p.leave());
 });

@@ -2,6 +2,7 @@
 
 import { credentialsFor } from '../../../../client/js/cookie.mjs';
 import { explain } from '../shared/errors.mjs';
+import { withoutLocation } from '../shared/location.mjs';
 import { Upload } from './uploads.mjs';
 
 export const MOST = 10; // files in one message
@@ -39,10 +40,32 @@ export class Files {
     if (empty) throw new Error(`${subject(empty)} is empty. Choose another file.`);
     const large = files.find(({ size }) => size > limit);
     if (large) throw new Error(`${subject(large)} is too large. Choose a file under ${roundedSize(limit)}.`);
-    this.added.set(draft, [...all, ...files.map((file) => new Upload(file, {
-      conv, base: () => client.connection.places.at.url, token: client.connection.token, put: this.put, after: client.after, changed: client.on.changed,
-    }))]);
+    this.added.set(draft, [...all, ...files.map((file) => this.#upload(file, conv, false))]);
     client.on.changed();
+  }
+
+  // upload begins an upload. If the file says where it was made, the upload's location is "removed" or "included".
+  #upload(original, conv, includesLocation) {
+    const { connection, after, on } = this.client;
+    const content = includesLocation ? original : withoutLocation(original).then((stripped) => {
+      if (stripped !== original) upload.location = 'removed';
+      on.changed();
+      return stripped;
+    }, () => { throw Object.assign(new Error('Couldn’t read this file. Attach it again.'), { isFinal: true }); });
+    const base = () => connection.places.at.url;
+    const upload = new Upload(original, {
+      content, conv, base, token: connection.token, put: this.put, after, changed: on.changed,
+    });
+    return Object.assign(upload, { original, location: includesLocation ? 'included' : '' });
+  }
+
+  // toggleLocation replaces an upload whose location was removed with the original, or the other way around.
+  toggleLocation(draft, upload) {
+    upload.cancel();
+    const { original, conv, location, width, height } = upload;
+    const next = Object.assign(this.#upload(original, conv, location === 'removed'), { width, height });
+    this.added.set(draft, this.of(draft).map((other) => (other === upload ? next : other)));
+    this.client.on.changed();
   }
 
   remove(draft, upload) {

@@ -20,8 +20,9 @@ export class Upload {
 
   // file is a File. put({method, url, headers, body, signal, progress, credentials}) sends a request, and resolves with {status, header(name), text}.
   // It rejects without an answer. conv is the conversation that will get the file: that of a pinned room must not leave its zone.
-  constructor(file, { conv, base, token, put, after, changed }) {
-    Object.assign(this, { file, conv, base, token, put, after, changed });
+  // content resolves with a Blob of the same size that is sent in place of the file.
+  constructor(file, { content = file, conv, base, token, put, after, changed }) {
+    Object.assign(this, { file, content, conv, base, token, put, after, changed });
     this.name = file.name || 'file';
     this.type = file.type;
     this.size = file.size;
@@ -73,6 +74,8 @@ export class Upload {
 
   // step creates the upload, asks how far it has come, or sends the next part.
   async #step() {
+    this.file = await this.content;
+    this.aborted.signal.throwIfAborted();
     if (!this.id) {
       const said = { filename: this.name, ...(this.type && { filetype: this.type }), ...(this.conv && { conv: this.conv }) };
       const metadata = Object.entries(said).map(([key, value]) => `${key} ${base64(value)}`).join(',');

@@ -50,6 +50,10 @@ export class ComposerView {
         client.files.remove(this.#draft(), upload);
         this.focus();
       },
+      toggleLocation: (upload) => {
+        client.files.toggleLocation(this.#draft(), upload);
+        this.focus();
+      },
     });
     this.waits = h('p', { class: 'hint', role: 'status' }); // says that the message waits for its files
     this.input = h('input', { type: 'file', multiple: true, hidden: true, onchange: () => this.#add([...this.input.files]) });

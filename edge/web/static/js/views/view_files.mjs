@@ -125,14 +125,18 @@ async function open(url) {
 
 // AddedFiles shows the files that the user adds to a message, with their progress.
 export class AddedFiles {
-  // on: { remove(upload) }
+  // on: { remove(upload), toggleLocation(upload) }
   constructor(on) {
     this.uploads = new Map(); // key -> upload
     this.el = h('ul', { class: 'added', 'aria-label': 'Attachments', hidden: true });
     this.rows = new Rows(this.el, {
-      face: (upload) => ({ key: this.#key(upload), name: upload.name, size: bytes(upload.size), state: upload.state, problem: upload.problem }),
-      make: ({ key, name, size, state, problem }) => h('li', { class: state }, this.#picture(key),
+      face: (upload) => {
+        const { name, size, state, problem, location } = upload;
+        return { key: this.#key(upload), name, size: bytes(size), state, problem, location };
+      },
+      make: ({ key, name, size, state, problem, location }) => h('li', { class: state }, this.#picture(key),
         h('span', { class: 'file-name' }, h('bdi', {}, shownName(name)), ' ', h('span', { class: 'meta' }, size),
+          location && locationChoice(location, () => on.toggleLocation(this.uploads.get(key))),
           problem && h('span', { class: state === 'failed' ? 'problem' : 'meta', role: 'alert' }, state === 'failed' ? `Upload failed. ${problem}` : problem)),
         state !== 'failed' && state !== 'done' && h('progress', { max: 100, value: 0, 'aria-label': `Uploading ${name}` }),
         iconButton('close', `Remove ${name}`, () => on.remove(this.uploads.get(key)))),
@@ -168,6 +172,13 @@ export class AddedFiles {
       if (bar) bar.value = upload.size === 0 ? 100 : Math.floor(100 * upload.sent / upload.size);
     });
   }
+}
+
+// locationChoice says whether a file will show where it was made, and lets the user change that.
+function locationChoice(location, onclick) {
+  const isRemoved = location === 'removed';
+  return h('span', { class: 'meta location' }, isRemoved ? 'Location removed' : 'Includes location', ' · ',
+    h('button', { type: 'button', class: 'link', onclick }, isRemoved ? 'Send original' : 'Remove location'));
 }
 
 // measure notes the size of pictures, so that they take their room at once where they are sent.
