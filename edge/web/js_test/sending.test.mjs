@@ -29,6 +29,22 @@ test('one message of a conversation is under way at a time', async () => {
   assert.deepEqual(unsent(t), []);
 });
 
+test('the sender sees the types that the server detected, whether the event or the response comes first', async () => {
+  const t = await Tab.start();
+  await t.open();
+  const files = [{ id: 'us.1', name: 'clip', type: 'video/mp4' }];
+  for (const [i, order] of [['response', 'event'], ['event', 'response']].entries()) {
+    const seq = 4 + i;
+    t.client.send(CONV, { text: '', files: [{ ...files[0], type: '' }] });
+    const arrive = {
+      response: () => t.socket.answer('send', sent(seq)),
+      event: () => t.socket.frame(event(US, seq, 10 * seq, { from: 'alice', key: `key-${i + 1}`, files })),
+    };
+    for (const frame of order) await arrive[frame]();
+    assert.deepEqual(t.conv.log.events.at(-1).files, files);
+  }
+});
+
 test('what was under way at a loss is sent again, in order, with the same keys', async () => {
   const t = await Tab.start();
   await t.open();

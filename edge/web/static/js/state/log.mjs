@@ -50,6 +50,7 @@ export class Log {
     const known = this.events[at];
     if (known && idOf(known) === idOf(event)) {
       if (known.took === undefined) Object.assign(known, { took: event.took, own: event.own });
+      if (known.hasGuessedFiles) Object.assign(known, { files: event.files, hasGuessedFiles: event.hasGuessedFiles });
     } else this.events.splice(at, 0, event);
   }
 

@@ -20,6 +20,7 @@ export class Sender {
     try {
       const { origin, seq, ts, n } = await client.connection.request({ t, ...said });
       const event = { ...said, files, forwarded, origin, seq, ts, n, from: client.me, own: true, took: client.outbox.acknowledge(said.key) };
+      if (files) event.hasGuessedFiles = true; // until the server's event brings their types and sizes
       const c = client.get(said.conv);
       if (c) {
         c.log.put(event);
