@@ -138,6 +138,9 @@ func decodeWithinBudget(ctx context.Context, data []byte) (picture image.Image, 
 	if err != nil && ctx.Err() != nil {
 		return nil, ctx.Err() // the decoders report it as a damaged image
 	}
+	if err == nil && picture.Bounds().Empty() { // a GIF's first frame can be, whatever size its header states
+		return nil, errors.New("the image has no pixels")
+	}
 	return picture, err
 }
 

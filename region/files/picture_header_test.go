@@ -81,3 +81,12 @@ func TestWebClientShowsTheTypesThatAreServedInline(t *testing.T) {
 	}
 	require.ElementsMatch(t, slices.Collect(maps.Keys(inlineTypes)), shown)
 }
+
+func TestGIFWithAnEmptyFrameGetsNoPreview(t *testing.T) {
+	const screen = "GIF89a\x0a\x00\x0a\x00\x80\x00\x00" + "\x00\x00\x00\xff\xff\xff" // 10 by 10, in two colors
+	const frame = ",\x00\x00\x00\x00\x00\x00\x00\x00\x00" + "\x02\x01\x2c\x00"
+	u, err := upload(t, newFiles(t, NewFolder(t.TempDir(), 0), nil), "a.gif", "", []byte(screen+frame+";"))
+	require.NoError(t, err)
+	require.Equal(t, 10, u.File.Width)
+	require.Empty(t, u.File.Preview)
+}
