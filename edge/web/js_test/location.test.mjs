@@ -97,6 +97,34 @@ test('a truncated file keeps its size', async () => {
   }
 });
 
+test('damaged metadata never costs a photo its pixels', async () => {
+  const pixels = Buffer.alloc(2000, 0x55);
+  // A GPS directory with a latitude, and a second entry with the given count and offset.
+  const exif = (entry) => hex('ffe1004c457869660000' + '4d4d002a00000008' + '0001882500040000000100' + '00001a00000000'
+    + '0002' + '000200050000000100000038' + `00040001${entry}` + '00000000' + '000000300000000100000033');
+  const iptc = hex('ffed0017' + '3842494d0404000000000009' + '1c025a0400' + '526f6d65');
+  for (const segment of [exif('7fffffff00000040'), exif('0000004000000100'), exif('0000000800000000'), iptc]) {
+    const after = await stripped(Buffer.concat([hex('ffd8'), segment, pixels]));
+    assert.deepEqual(after.subarray(-pixels.length), pixels);
+    assert.deepEqual(after.subarray(2, 20), segment.subarray(0, 18));
+    assert.deepEqual(tracesIn(after), []);
+  }
+});
+
+test('a file full of unfinished metadata is sent as it is', async () => {
+  for (const pattern of ['<a:City>', 'MM\0*']) {
+    const file = new Blob([hex('ffd8ffe1'), 'rdf:', pattern.repeat(1e6)]);
+    assert.equal(await withoutLocation(file), file);
+  }
+});
+
+test('a movie with countless boxes isn’t read one box at a time to its end', async () => {
+  const movie = new Blob(['\0\0\0\bwide'.repeat(20_000)]);
+  let reads = 0;
+  await withoutLocation({ size: movie.size, slice: (start, end) => { reads++; return movie.slice(start, end); } });
+  assert.ok(reads < 11_000, `${reads} reads`);
+});
+
 // draft returns the files of a client whose server accepts everything, and the bodies that it gets.
 function draft(file) {
   const bodies = [];

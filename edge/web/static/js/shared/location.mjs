@@ -9,6 +9,14 @@ const HEAD_BYTES = 16;
 /** How much of a WebM or Matroska file is searched for tags. */
 const TAG_BYTES = 64 * 1024;
 
+// These limits are beyond real metadata. They keep a damaged file from freezing the page or losing its pixels.
+const MAX_BOXES = 10_000; // at the top level of a movie
+const MAX_BLOCKS = 64; // of Exif or IPTC data, or boxes with a location
+const MAX_PROPERTIES = 4096;
+const MAX_BLOCK_BYTES = 64 * 1024;
+const MAX_ENTRIES = 512; // in a TIFF directory
+const MAX_GPS_BYTES = 512; // in one value
+
 const PNG = '\x89PNG';
 const MATROSKA = '\x1aE\xdf\xa3';
 /** JPEG, GIF, and TIFF with the raw formats that are based on it. */
@@ -20,9 +28,8 @@ const MOVIE = /^.{4}(ftyp|moov|mdat|wide)/s;
 
 /** The names of XMP properties with coordinates or a place. */
 const XMP_NAME = String.raw`[\w-]+:(?:G[Pp][Ss]\w*|Latitude|Longitude|Longtitude|City|State|Country\w*|Location\w*)`;
-const XMP_ATTRIBUTE = String.raw`\s${XMP_NAME}\s*=\s*(?:"[^"\0]*"|'[^'\0]*')`;
-const XMP_ELEMENT = String.raw`<(${XMP_NAME})(?:\s[^<>\0]*[^/<>\0])?>[^\0]{0,65536}?</\1>`;
-const XMP_PROPERTY = new RegExp(`${XMP_ATTRIBUTE}|${XMP_ELEMENT}`, 'g');
+const XMP_ATTRIBUTE = new RegExp(String.raw`\s${XMP_NAME}\s*=\s*(?:"[^"<\0]*"|'[^'<\0]*')`, 'g');
+const XMP_START_TAG = new RegExp(String.raw`<(${XMP_NAME})(?:\s[^<>\0]*[^/<>\0])?>`, 'g');
 /** Coordinates as videos have them, such as +48.8583+002.2945+035.000/. */
 const ISO_6709 = String.raw`[+-]\d{1,6}\.\d+[+-]\d{1,7}\.\d+(?:[+-]\d+(?:\.\d+)?)?(?:CRS\w+)?/?`;
 /** Those in a tag of QuickTime or Matroska. Uncompressed pixels can look like bare coordinates. */
@@ -33,12 +40,12 @@ const LOCATION_BOX = /\0\0.{2}(?:\xa9xyz|loci)/gs;
 const PNG_KEYWORD = /^(?:Raw profile type (?:exif|xmp|iptc|8bim|app1)|[^\0]*GPS|XML:com\.adobe\.xmp\0(?!\0))/i;
 
 const GPS_TAG = 0x8825;
+const LATITUDE_TAG = 2;
+const LAST_GPS_TAG = 31;
 const IPTC_TAG = 0x83bb;
 /** The bytes in a value of each TIFF type. */
 const TYPE_BYTES = [0, 1, 1, 2, 4, 8, 1, 1, 2, 4, 8, 4, 8, 4];
 const ENTRY_BYTES = 12;
-/** More entries than a real TIFF directory has. */
-const MAX_ENTRIES = 512;
 /** IPTC's location code and name, city, sublocation, state, and country code and name. */
 const IPTC_PLACES = [26, 27, 90, 92, 95, 100, 101];
 const SPACE = 0x20;
@@ -73,7 +80,7 @@ async function* metadataRanges(file, head) {
   } else if (head.startsWith(MATROSKA)) {
     yield [0, TAG_BYTES];
   } else if (MOVIE.test(head)) {
-    for (let at = 0; at + HEAD_BYTES <= file.size;) {
+    for (let at = 0, boxes = 0; at + HEAD_BYTES <= file.size && boxes < MAX_BOXES; boxes++) {
       const header = await read(file, at, at + HEAD_BYTES);
       const stated = viewOf(header).getUint32(0);
       const size = stated === 1 ? Number(viewOf(header).getBigUint64(8)) : stated || file.size - at;
@@ -95,14 +102,16 @@ function scrub(bytes) {
   const zeroed = [];
   /** @type {Uint8Array[]} */
   const blanked = [];
-  const find = (/** @type {RegExp} */ pattern) => Array.from(text.matchAll(pattern), ({ index, 0: all, 1: group }) => ({
-    match: bytes.subarray(index, index + all.length), group, rest: bytes.subarray(index),
-  }));
-  for (const { rest } of find(/II\*\0|MM\0\*/g)) zeroed.push(...tiffLocations(rest));
-  for (const { rest } of find(/8BIM\cD\cD\0\0/g)) zeroed.push(...iptcPlaces(rest.subarray(12)));
-  for (const { match, group } of find(LOCATION_TAG)) blanked.push(match.subarray(-group.length));
-  if (text.includes('rdf:')) for (const { match } of find(XMP_PROPERTY)) blanked.push(match);
-  for (const { rest } of find(LOCATION_BOX)) {
+  for (const { start } of find(text, /II\*\0|MM\0\*/g, MAX_BLOCKS)) zeroed.push(...tiffLocations(tiffAt(bytes, start)));
+  for (const { end } of find(text, /8BIM\cD\cD\0\0.{4}/gs, MAX_BLOCKS)) {
+    zeroed.push(...iptcPlaces(bytes.subarray(end, end + viewOf(bytes).getUint32(end - 4))));
+  }
+  for (const { end, group } of find(text, LOCATION_TAG, MAX_PROPERTIES)) {
+    blanked.push(bytes.subarray(end - group.length, end));
+  }
+  for (const { start, end } of xmpLocations(text)) blanked.push(bytes.subarray(start, end));
+  for (const { start } of find(text, LOCATION_BOX, MAX_BLOCKS)) {
+    const rest = bytes.subarray(start);
     const size = viewOf(rest).getUint32(0);
     if (size < 8 || size > rest.length) continue;
     rest.set(bytesOf('free'), 4);
@@ -112,6 +121,45 @@ function scrub(bytes) {
   for (const part of blanked) part.fill(SPACE);
   for (const part of zeroed) part.fill(0);
   return isFound;
+}
+
+/**
+ * Yields the first matches of a pattern, each with its first group.
+ * @param {string} text
+ * @param {RegExp} pattern
+ * @param {number} limit
+ */
+function* find(text, pattern, limit) {
+  let count = 0;
+  for (const { index, 0: match, 1: group } of text.matchAll(pattern)) {
+    yield { start: index, end: index + match.length, group };
+    if (++count === limit) return;
+  }
+}
+
+/**
+ * Yields the start and end of each XMP attribute and element with a location.
+ * @param {string} text
+ */
+function* xmpLocations(text) {
+  if (!text.includes('rdf:')) return;
+  yield* find(text, XMP_ATTRIBUTE, MAX_PROPERTIES);
+  for (const { start, end, group: name } of find(text, XMP_START_TAG, MAX_PROPERTIES)) {
+    const [rest] = text.slice(end, end + MAX_BLOCK_BYTES).split('\0', 1); // XML has no zeros
+    const length = rest.indexOf(`</${name}>`);
+    if (length >= 0) yield { start, end: end + length + `</${name}>`.length };
+  }
+}
+
+/**
+ * Returns the TIFF data at an offset. In a JPEG it ends with its segment, wherever its entries point.
+ * @param {Uint8Array} bytes
+ * @param {number} start
+ */
+function tiffAt(bytes, start) {
+  const lengthAt = start - 8;
+  const isSegment = /^\xff\xe1.{2}Exif\0\0$/s.test(textOf(bytes.subarray(Math.max(lengthAt - 2, 0), start)));
+  return bytes.subarray(start, isSegment ? lengthAt + viewOf(bytes).getUint16(lengthAt) : bytes.length);
 }
 
 /**
@@ -132,18 +180,21 @@ function tiffLocations(tiff) {
       const at = start + 2 + i * ENTRY_BYTES;
       const size = (TYPE_BYTES[uint16(at + 2)] ?? 0) * uint32(at + 4);
       const from = size > 4 ? uint32(at + 8) : at + 8;
-      return { at, tag: uint16(at), value: tiff.subarray(from, from + size) };
+      const isValid = from >= 8 && from + size <= tiff.length;
+      return { at, tag: uint16(at), value: tiff.subarray(from, isValid ? from + size : from) };
     });
   };
-  return directory(uint32(4)).flatMap(({ at, tag, value }) => {
-    if (tag === IPTC_TAG) return iptcPlaces(value);
-    if (tag !== GPS_TAG || value.length !== 4) return [];
-    const start = uint32(at + 8);
-    const entries = directory(start);
-    const latitudeTag = 2; // phones write a directory even if they may not record the location
-    if (!entries.some((entry) => entry.tag >= latitudeTag && entry.value.some(Boolean))) return [];
-    return [tiff.subarray(start, start + 2 + entries.length * ENTRY_BYTES), ...entries.map((entry) => entry.value)];
-  });
+  const first = directory(uint32(4));
+  const [iptc, gps] = [IPTC_TAG, GPS_TAG].map((wanted) => first.find(({ tag }) => tag === wanted));
+  const places = iptc ? iptcPlaces(iptc.value) : [];
+  if (gps?.value.length !== 4) return places;
+  const start = uint32(gps.at + 8);
+  const entries = directory(start);
+  const valid = entries.filter(({ tag, value }) => tag <= LAST_GPS_TAG && value.length <= MAX_GPS_BYTES);
+  // Phones write a directory even if they may not record the location.
+  if (!valid.some(({ tag, value }) => tag >= LATITUDE_TAG && value.some(Boolean))) return places;
+  const table = tiff.subarray(start, start + 2 + entries.length * ENTRY_BYTES);
+  return [...places, table, ...valid.map(({ value }) => value)];
 }
 
 /**
@@ -153,8 +204,9 @@ function tiffLocations(tiff) {
  */
 function iptcPlaces(iptc) {
   const places = [];
-  for (let at = 0; iptc[at] === 0x1c && at + 5 <= iptc.length;) {
+  for (let at = 0; iptc[at] === 0x1c && at + 5 <= Math.min(iptc.length, MAX_BLOCK_BYTES);) {
     const end = at + 5 + viewOf(iptc).getUint16(at + 3);
+    if (end > iptc.length) break;
     if (iptc[at + 1] === 2 && IPTC_PLACES.includes(iptc[at + 2])) places.push(iptc.subarray(at + 5, end));
     at = end;
   }
