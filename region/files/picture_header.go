@@ -39,7 +39,7 @@ func orientation(data []byte) int {
 			return tiffOrientation(exif)
 		}
 	}
-	return tiffOrientation(pngExif(head))
+	return tiffOrientation(pngChunk(head, "eXIf"))
 }
 
 // jpegSegments yields the segments before the first scan of a JPEG, with their 4 bytes of marker and length.
@@ -56,15 +56,15 @@ func jpegSegments(data []byte) iter.Seq2[byte, []byte] {
 	}
 }
 
-// pngExif returns the Exif data before the pixels of a PNG, or nil.
-func pngExif(data []byte) []byte {
+// pngChunk returns the content of a chunk before the pixels of a PNG, or nil.
+func pngChunk(data []byte, name string) []byte {
 	rest, isPNG := bytes.CutPrefix(data, []byte("\x89PNG\r\n\x1a\n"))
 	for isPNG && len(rest) >= 12 && string(rest[4:8]) != "IDAT" {
 		end := 8 + int64(binary.BigEndian.Uint32(rest))
 		if end+4 > int64(len(rest)) {
 			break
 		}
-		if string(rest[4:8]) == "eXIf" {
+		if string(rest[4:8]) == name {
 			return rest[8:end]
 		}
 		rest = rest[end+4:] // after the checksum

@@ -70,8 +70,8 @@ func (f *Files) cachedOrNewThumbnail(ctx context.Context, client string, file ev
 	return small, "made", nil
 }
 
-// makeThumbnail returns nil for a picture that is damaged, over the budget, or no larger than its thumbnail. The caller
-// holds a slot of decodes.
+// makeThumbnail returns nil for a picture that is animated, damaged, over the budget, or no larger than its thumbnail.
+// The caller holds a slot of decodes.
 func (f *Files) makeThumbnail(ctx context.Context, file event.File) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, decodeTimeout)
 	defer cancel()
@@ -83,6 +83,9 @@ func (f *Files) makeThumbnail(ctx context.Context, file event.File) ([]byte, err
 	data := make([]byte, file.Size)
 	if _, err := io.ReadFull(content, data); err != nil {
 		return nil, f.bucketError(err)
+	}
+	if pngChunk(data, "acTL") != nil { // an APNG is detected as a PNG if much metadata precedes this chunk
+		return nil, nil
 	}
 	picture, err := decodeWithinBudget(ctx, data)
 	if err != nil {

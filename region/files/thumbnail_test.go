@@ -2,6 +2,8 @@ package files
 
 import (
 	"bytes"
+	"encoding/binary"
+	"hash/crc32"
 	"image"
 	"image/color"
 	"image/gif"
@@ -10,6 +12,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -86,6 +89,21 @@ func TestThumbnailKeepsTransparency(t *testing.T) {
 	require.InDelta(t, 128, alpha>>8, 1)
 }
 
+// lateAPNG returns a PNG that declares its animation after the bytes that determine its type.
+func lateAPNG(t *testing.T) []byte {
+	t.Helper()
+	var out bytes.Buffer
+	require.NoError(t, png.Encode(&out, noisy(1440, 20, 255)))
+	const headerBytes = 33
+	data := bytes.Clone(out.Bytes()[:headerBytes])
+	comment := "tEXtComment\x00" + strings.Repeat("a", sniffBytes)
+	for _, chunk := range []string{comment, "acTL\x00\x00\x00\x02\x00\x00\x00\x00"} {
+		data = binary.BigEndian.AppendUint32(data, uint32(len(chunk)-4)) //nolint:gosec // it fits
+		data = binary.BigEndian.AppendUint32(append(data, chunk...), crc32.ChecksumIEEE([]byte(chunk)))
+	}
+	return append(data, out.Bytes()[headerBytes:]...)
+}
+
 func TestOriginalStandsInForAThumbnail(t *testing.T) {
 	var wideGIF bytes.Buffer
 	require.NoError(t, gif.Encode(&wideGIF, noisy(1000, 2, 255), nil))
@@ -93,6 +111,7 @@ func TestOriginalStandsInForAThumbnail(t *testing.T) {
 	for name, content := range map[string][]byte{
 		"small":           sample(t, "located.jpg"),
 		"may be animated": wideGIF.Bytes(),
+		"animated":        lateAPNG(t),
 		"over the budget": losslessWebP(5000),
 		"damaged":         photoWith(t, noisy(1000, 16, 255))[:1000],
 		"text":            []byte("hello"),
