@@ -1,14 +1,12 @@
 package files
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"iter"
-	"net/http"
 	"strings"
 
 	"github.com/minio/minio-go/v7"
@@ -29,8 +27,7 @@ func (s s3Bucket) explain(err error) error {
 	if err == nil {
 		return nil
 	}
-	answer := minio.ToErrorResponse(err)
-	if answer.StatusCode == http.StatusNotFound && answer.Code != minio.NoSuchBucket {
+	if s3.IsMissing(err) {
 		return fs.ErrNotExist
 	}
 	return fmt.Errorf("%s: %w", s, err)
@@ -44,13 +41,7 @@ func (s s3Bucket) Put(ctx context.Context, name string, content io.Reader, size 
 
 // Create implements Bucket.
 func (s s3Bucket) Create(ctx context.Context, name string, content []byte) error {
-	options := minio.PutObjectOptions{ContentType: "application/octet-stream"}
-	options.SetMatchETagExcept("*")
-	_, err := s.PutObject(ctx, s.Name, s.Prefix+name, bytes.NewReader(content), int64(len(content)), options)
-	if answer := minio.ToErrorResponse(err); answer.StatusCode == http.StatusPreconditionFailed || answer.StatusCode == http.StatusConflict {
-		return nil
-	}
-	return s.explain(err)
+	return s.explain(s.Bucket.Create(ctx, s.Prefix+name, content))
 }
 
 // Open implements Bucket.
@@ -76,11 +67,7 @@ func (o remoteObject) Size() int64 { return o.size }
 
 // Remove implements Bucket.
 func (s s3Bucket) Remove(ctx context.Context, name string) error {
-	err := s.explain(s.RemoveObject(ctx, s.Name, s.Prefix+name, minio.RemoveObjectOptions{}))
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	return err
+	return s.explain(s.Bucket.Remove(ctx, s.Prefix+name))
 }
 
 // List implements Bucket.

@@ -1,0 +1,31 @@
+package files
+
+import (
+	"io"
+	"path"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/region/internal/s3test"
+)
+
+func TestFilesInOtherObjectStores(t *testing.T) {
+	s3test.ForEach(t, func(t *testing.T, store *s3test.Store) {
+		first, second := newFiles(t, NewS3(store.Bucket(t)), nil), newFiles(t, NewS3(store.Bucket(t)), nil)
+		u, err := upload(t, first, "a", "", []byte("hello"))
+		require.NoError(t, err)
+		signed, _, err := first.SignedPath(t.Context(), u.File.ID)
+		require.NoError(t, err)
+		_, err = second.CheckSignature(t.Context(), u.File.ID, path.Base(signed))
+		require.NoError(t, err)
+		_, object, err := second.Open(t.Context(), u.File.ID)
+		require.NoError(t, err)
+		content, err := io.ReadAll(object)
+		require.NoError(t, err)
+		require.NoError(t, object.Close())
+		require.Equal(t, "hello", string(content))
+		require.NoError(t, second.remove(t.Context(), u.File.ID), "it has no cached copy to remove")
+		require.Equal(t, []string{"parley/" + markerName, "parley/" + unsentDir + u.File.ID}, store.Keys())
+	})
+}

@@ -1,0 +1,65 @@
+package s3_test
+
+import (
+	"math/rand/v2"
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/minio/minio-go/v7"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/region/clock/clocktest"
+	"github.com/parley-chat/parley/region/internal/s3test"
+	"github.com/parley-chat/parley/region/s3"
+)
+
+func TestOneOfSeveralNodesCreatesAnObject(t *testing.T) {
+	s3test.ForEach(t, func(t *testing.T, store *s3test.Store) {
+		clocktest.Bubble(t, func(t *testing.T) {
+			var mu sync.Mutex
+			var writes atomic.Int32
+			random := rand.New(rand.NewPCG(1, 2)) //nolint:gosec // for latencies
+			store.Before = func(r *http.Request) {
+				if r.Method == http.MethodPut && strings.HasSuffix(r.URL.Path, "/marker") {
+					writes.Add(1)
+				}
+				mu.Lock()
+				latency := time.Duration(random.IntN(50)) * time.Millisecond
+				mu.Unlock()
+				<-time.After(latency)
+			}
+			var nodes sync.WaitGroup
+			for range 5 {
+				b := store.Bucket(t)
+				nodes.Go(func() { assert.NoError(t, b.Create(t.Context(), "marker", []byte("a"))) })
+			}
+			nodes.Wait()
+			require.EqualValues(t, 1, writes.Load())
+			require.Equal(t, []string{"marker"}, store.Keys())
+		})
+	})
+}
+
+func TestClaimOfACrashedNodeExpires(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		store := s3test.New(s3test.Quirks{})
+		b := store.Bucket(t)
+		_, err := b.PutObject(t.Context(), b.Name, "marker.claims/x", http.NoBody, 0, minio.PutObjectOptions{})
+		require.NoError(t, err)
+		require.ErrorContains(t, b.Create(t.Context(), "marker", []byte("a")), "another node is creating marker")
+		<-time.After(time.Minute)
+		require.NoError(t, b.Create(t.Context(), "marker", []byte("a")))
+		require.Contains(t, store.Keys(), "marker")
+	})
+}
+
+func TestMissingBucketIsNotAMissingObject(t *testing.T) {
+	require.False(t, s3.IsMissing(minio.ErrorResponse{StatusCode: http.StatusNotFound, Code: minio.NoSuchBucket}))
+	require.True(t, s3.IsMissing(minio.ErrorResponse{StatusCode: http.StatusNotFound, Code: minio.NoSuchKey}))
+	require.True(t, s3.IsMissing(minio.ErrorResponse{Code: minio.NoSuchUpload}))
+}
