@@ -146,7 +146,7 @@ func TestFilesAreBackedUpOnceAndExpireInAFolder(t *testing.T) {
 func TestFilesAreBackedUpOnceAndExpireInS3(t *testing.T) {
 	s := startS3(t)
 	below := func(name string) Target {
-		return &S3{client: s.client, bucket: s.bucket, prefix: s.prefix + name + "/"}
+		return &S3{s.at(s.bucket.Prefix + name + "/")}
 	}
 	testFiles(t, s, below, strings.Repeat("in several parts ", 1<<20))
 }

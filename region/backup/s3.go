@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"iter"
 	"net/http"
 	"path"
 	"slices"
@@ -23,11 +24,7 @@ import (
 type S3Config = s3.Config
 
 // S3 is a prefix in a bucket of an S3-compatible store.
-type S3 struct {
-	client *minio.Client
-	bucket string
-	prefix string // "" or with a slash at its end
-}
+type S3 struct{ bucket *s3.Bucket }
 
 var _ Target = (*S3)(nil)
 
@@ -37,14 +34,14 @@ func NewS3(cfg S3Config) (*S3, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &S3{client: b.Client, bucket: b.Name, prefix: b.Prefix}, nil
+	return &S3{b}, nil
 }
 
 // List implements Target.
 func (s *S3) List(ctx context.Context, region string) ([]StoredBackup, error) {
 	found := make(map[string]*StoredBackup)
 	backupOf := func(key string) (b *StoredBackup, file string) {
-		name, file, _ := strings.Cut(strings.TrimPrefix(key, s.prefix), "/")
+		name, file, _ := strings.Cut(strings.TrimPrefix(key, s.bucket.Prefix), "/")
 		if found[name] == nil {
 			start, ok := parseName(name, region)
 			if !ok {
@@ -54,7 +51,7 @@ func (s *S3) List(ctx context.Context, region string) ([]StoredBackup, error) {
 		}
 		return found[name], file
 	}
-	for o := range s.client.ListObjectsIter(ctx, s.bucket, minio.ListObjectsOptions{Prefix: s.prefix + region + "-", Recursive: true}) {
+	for o := range s.list(ctx, s.bucket.Prefix+region+"-") {
 		if o.Err != nil {
 			return nil, s.explain(o.Err)
 		}
@@ -63,13 +60,12 @@ func (s *S3) List(ctx context.Context, region string) ([]StoredBackup, error) {
 			b.IsComplete = b.IsComplete || file == commitlog.BackupFile
 		}
 	}
-	listing, cancel := context.WithCancel(ctx)
-	defer cancel()
-	for u := range s.client.ListIncompleteUploads(listing, s.bucket, s.prefix+region+"-", true) {
-		if u.Err != nil {
-			return nil, s.explain(u.Err)
-		}
-		backupOf(u.Key)
+	incomplete, err := s.bucket.IncompleteUploads(ctx, s.bucket.Prefix+region+"-")
+	if err != nil {
+		return nil, s.explain(err)
+	}
+	for _, key := range incomplete {
+		backupOf(key)
 	}
 	all := make([]StoredBackup, 0, len(found))
 	for _, b := range found {
@@ -85,7 +81,8 @@ func (s *S3) Write(ctx context.Context, name, region string, shards int, copyOf 
 		if err := ctx.Err(); err != nil { // another node may make backups now
 			return err
 		}
-		_, err := s.client.PutObject(ctx, s.bucket, s.prefix+name+"/"+file, content, size, minio.PutObjectOptions{ContentType: "application/octet-stream"})
+		_, err := s.bucket.PutObject(ctx, s.bucket.Name, s.bucket.Prefix+name+"/"+file, content, size,
+			minio.PutObjectOptions{ContentType: "application/octet-stream"})
 		return s.explain(err)
 	})
 	if err != nil {
@@ -101,35 +98,44 @@ const removeTimeout = 5 * time.Second
 
 // Remove implements Target. It removes the file that marks a backup as complete first.
 func (s *S3) Remove(ctx context.Context, name string) error {
-	prefix := s.prefix + name + "/"
-	keys := []string{prefix + commitlog.BackupFile}
-	for o := range s.client.ListObjectsIter(ctx, s.bucket, minio.ListObjectsOptions{Prefix: prefix, Recursive: true}) {
-		if o.Err != nil {
-			return s.explain(o.Err)
-		}
-		keys = append(keys, o.Key)
+	prefix := s.bucket.Prefix + name + "/"
+	if err := s.bucket.Remove(ctx, prefix+commitlog.BackupFile); err != nil {
+		return s.explain(err)
 	}
-	for _, key := range keys {
-		if err := s.client.RemoveObject(ctx, s.bucket, key, minio.RemoveObjectOptions{}); err != nil {
+	for o := range s.list(ctx, prefix) {
+		err := o.Err
+		if err == nil {
+			err = s.bucket.Remove(ctx, o.Key)
+		}
+		if err != nil {
 			return s.explain(err)
 		}
 	}
-	listing, cancel := context.WithCancel(ctx)
-	defer cancel()
-	for u := range s.client.ListIncompleteUploads(listing, s.bucket, prefix, true) {
-		if u.Err != nil {
-			return s.explain(u.Err)
-		}
-		if err := s.client.RemoveIncompleteUpload(ctx, s.bucket, u.Key); err != nil {
+	incomplete, err := s.bucket.IncompleteUploads(ctx, prefix)
+	if err != nil {
+		return s.explain(err)
+	}
+	for _, key := range incomplete {
+		if err := s.bucket.RemoveIncompleteUpload(ctx, s.bucket.Name, key); err != nil && !s3.IsMissing(err) {
 			return s.explain(err)
 		}
 	}
 	return nil
 }
 
+// list returns all objects below a prefix.
+func (s *S3) list(ctx context.Context, prefix string) iter.Seq[minio.ObjectInfo] {
+	return s.bucket.ListObjectsIter(ctx, s.bucket.Name, minio.ListObjectsOptions{Prefix: prefix, Recursive: true})
+}
+
+// at returns another prefix in the same bucket.
+func (s *S3) at(prefix string) *s3.Bucket {
+	return &s3.Bucket{Client: s.bucket.Client, Name: s.bucket.Name, Prefix: prefix}
+}
+
 // Open implements Target.
 func (s *S3) Open(ctx context.Context, name string) fs.FS {
-	prefix := s.prefix
+	prefix := s.bucket.Prefix
 	if name != "" {
 		prefix += name + "/"
 	}
@@ -138,17 +144,17 @@ func (s *S3) Open(ctx context.Context, name string) fs.FS {
 
 // Files implements Target.
 func (s *S3) Files(region string, _ bool) (files.Bucket, error) {
-	return files.NewS3(&s3.Bucket{Client: s.client, Name: s.bucket, Prefix: s.prefix + FilesDir(region) + "/"}), nil
+	return files.NewS3(s.at(s.bucket.Prefix + FilesDir(region) + "/")), nil
 }
 
 // Parent implements Target.
 func (s *S3) Parent() Target {
-	prefix, _ := path.Split(strings.TrimSuffix(s.prefix, "/"))
-	return &S3{client: s.client, bucket: s.bucket, prefix: prefix}
+	prefix, _ := path.Split(strings.TrimSuffix(s.bucket.Prefix, "/"))
+	return &S3{s.at(prefix)}
 }
 
 // String implements Target.
-func (s *S3) String() string { return "s3://" + path.Join(s.bucket, s.prefix) }
+func (s *S3) String() string { return "s3://" + path.Join(s.bucket.Name, s.bucket.Prefix) }
 
 // explain adds the bucket to an error of the store.
 func (s *S3) explain(err error) error {
@@ -171,7 +177,7 @@ type objects struct {
 
 // Open implements fs.FS.
 func (o objects) Open(name string) (fs.File, error) {
-	opened, err := o.client.GetObject(o.ctx, o.bucket, o.prefix+name, minio.GetObjectOptions{})
+	opened, err := o.bucket.GetObject(o.ctx, o.bucket.Name, o.prefix+name, minio.GetObjectOptions{})
 	if err != nil {
 		return nil, o.explain(err)
 	}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/internal/s3test"
 )
 
 // startS3 runs a server with an empty bucket.
@@ -42,9 +43,9 @@ func startS3(t *testing.T) *S3 {
 	require.NoError(t, os.WriteFile(file, []byte("[default]\naws_access_key_id = operator\naws_secret_access_key = not-for-the-log\n"), 0o600))
 	s, err := NewS3(S3Config{Address: "s3://backups/parley/", Endpoint: "http://" + address, CredentialsFile: file})
 	require.NoError(t, err)
-	for err = s.client.MakeBucket(t.Context(), "backups", minio.MakeBucketOptions{}); err != nil; { // until it serves
+	for err = s.bucket.MakeBucket(t.Context(), "backups", minio.MakeBucketOptions{}); err != nil; { // until it serves
 		require.NoError(t, t.Context().Err())
-		err = s.client.MakeBucket(t.Context(), "backups", minio.MakeBucketOptions{})
+		err = s.bucket.MakeBucket(t.Context(), "backups", minio.MakeBucketOptions{})
 	}
 	return s
 }
@@ -53,11 +54,19 @@ func TestRestoreFromS3(t *testing.T) {
 	testRestore(t, startS3(t))
 }
 
+func TestRestoreFromOtherObjectStores(t *testing.T) {
+	s3test.ForEach(t, func(t *testing.T, store *s3test.Store) {
+		t.Parallel() // each waits for elections
+		testRestore(t, &S3{store.Bucket(t)})
+		require.Empty(t, store.Keys())
+	})
+}
+
 // Parts of a file that a crash has left take space, though no list of files has them.
 func TestAnInterruptedUploadIsRemoved(t *testing.T) {
 	s := startS3(t)
 	const name = "us-east-20260302T091407Z"
-	core := minio.Core{Client: s.client}
+	core := minio.Core{Client: s.bucket.Client}
 	id, err := core.NewMultipartUpload(t.Context(), "backups", "parley/"+name+"/shard-0", minio.PutObjectOptions{})
 	require.NoError(t, err)
 	_, err = core.PutObjectPart(t.Context(), "backups", "parley/"+name+"/shard-0", id, 1, strings.NewReader("part"), 4, minio.PutObjectPartOptions{})
