@@ -49,14 +49,15 @@ func (r *reader) run(ctx context.Context) {
 	r.isPositionKnown.Store(false)
 	r.isLeader.Store(true)
 	defer r.isLeader.Store(false)
+	defer r.disconnect()
 	delays := retry.New(100*time.Millisecond, 10*time.Second)
 	logged := ""
 	for {
 		before := r.sentUpTo.Load()
 		err := r.follow(ctx)
-		if r.sender != nil {
-			r.sender.close()
-			r.sender = nil
+		var refused *statusError
+		if !errors.As(err, &refused) {
+			r.disconnect()
 		}
 		if ctx.Err() != nil {
 			break
@@ -71,8 +72,8 @@ func (r *reader) run(ctx context.Context) {
 			logged = text
 		}
 		wait := delays.NextBackOff()
-		if busy := (*retryAfterError)(nil); errors.As(err, &busy) {
-			wait = max(wait, busy.wait)
+		if refused != nil {
+			wait = max(wait, refused.wait)
 		}
 		if !retry.Sleep(ctx, wait) {
 			break
@@ -87,14 +88,24 @@ func (r *reader) run(ctx context.Context) {
 	}
 }
 
+// disconnect closes the sender, if there is one.
+func (r *reader) disconnect() {
+	if r.sender != nil {
+		r.sender.close()
+		r.sender = nil
+	}
+}
+
 // follow sends events from the position in the log on, until an error occurs.
 func (r *reader) follow(ctx context.Context) (err error) {
 	if err := r.readPosition(ctx); err != nil {
 		return err
 	}
-	name := fmt.Sprintf("parley %s %s/%d", r.cfg.Node, r.target.Name, r.number)
-	if r.sender, err = r.target.connect(ctx, name); err != nil {
-		return fmt.Errorf("connect: %w", err)
+	if r.sender == nil {
+		name := fmt.Sprintf("parley %s %s/%d", r.cfg.Node, r.target.Name, r.number)
+		if r.sender, err = r.target.connect(ctx, name); err != nil {
+			return fmt.Errorf("connect: %w", err)
+		}
 	}
 	feed, err := r.shard.Feed(ctx, r.sentUpTo.Load(), "")
 	if errors.Is(err, shard.ErrCompacted) {

@@ -6,10 +6,11 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"strconv"
+	"slices"
 	"time"
 
 	signed "github.com/parley-chat/parley/region/internal/webhook"
+	"github.com/parley-chat/parley/region/retry"
 )
 
 const (
@@ -25,6 +26,12 @@ type webhook struct {
 	url    string
 	key    signed.Key
 	client *http.Client
+
+	// maxBytes bounds a request: half of the last one that was too large, or maxRequestBytes.
+	maxBytes int
+	// confirmed has the IDs of the events that were accepted before a request of the same send failed. The next send
+	// skips them. Otherwise a rate limit could end every attempt at the same request.
+	confirmed map[string]bool
 }
 
 func newWebhook(t Target) (sender, error) {
@@ -36,43 +43,67 @@ func newWebhook(t Target) (sender, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &webhook{url: t.URL, key: key, client: &http.Client{
+	return &webhook{url: t.URL, key: key, maxBytes: maxRequestBytes, client: &http.Client{
 		Timeout:       confirmTimeout,
 		Transport:     &http.Transport{TLSClientConfig: cfg, Proxy: http.ProxyFromEnvironment, IdleConnTimeout: time.Minute, ForceAttemptHTTP2: true},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}, nil
 }
 
-// retryAfterError is an answer that says when to try again.
-type retryAfterError struct {
+// statusError is a webhook's response with a status other than 2xx.
+type statusError struct {
 	error
-	wait time.Duration
+	status int
+	wait   time.Duration // from Retry-After
 }
-
-// Unwrap returns the answer.
-func (e *retryAfterError) Unwrap() error { return e.error }
 
 // send implements sender.
 func (w *webhook) send(ctx context.Context, messages []*message) error {
-	for len(messages) > 0 {
-		body := []byte{'['}
-		n := 0
-		for _, m := range messages[:min(len(messages), maxRequestEvents)] {
-			if n > 0 && len(body)+len(m.body) > maxRequestBytes {
-				break
+	rest := slices.DeleteFunc(slices.Clone(messages), func(m *message) bool { return w.confirmed[m.id] })
+	for len(rest) > 0 {
+		n, err := w.sendFirst(ctx, rest)
+		if err != nil {
+			w.confirmed = make(map[string]bool)
+			for _, m := range messages[:slices.Index(messages, rest[0])] {
+				w.confirmed[m.id] = true
 			}
-			if n > 0 {
-				body = append(body, ',')
-			}
-			body = append(body, m.body...)
-			n++
-		}
-		if err := w.post(ctx, append(body, ']')); err != nil {
 			return err
 		}
-		messages = messages[n:]
+		rest = rest[n:]
 	}
 	return nil
+}
+
+// sendFirst posts as many of the first messages as the webhook takes in one request, and returns their number.
+func (w *webhook) sendFirst(ctx context.Context, messages []*message) (int, error) {
+	for {
+		body, n := w.nextBody(messages)
+		err := w.post(ctx, body)
+		if err == nil && len(body) >= 2*w.maxBytes { // the webhook's limit was raised
+			w.maxBytes = maxRequestBytes
+		}
+		var refused *statusError
+		if !errors.As(err, &refused) || refused.status != http.StatusRequestEntityTooLarge {
+			return n, err
+		}
+		w.maxBytes = len(body) / 2
+		if n == 1 {
+			return n, fmt.Errorf("event %s is too large for the webhook: raise its body limit to at least %d bytes: %w",
+				messages[0].id, len(body), err)
+		}
+		if refused.wait > 0 {
+			return n, err
+		}
+	}
+}
+
+// nextBody returns an array of the first n messages that fit in a request.
+func (w *webhook) nextBody(messages []*message) (body []byte, n int) {
+	body = append([]byte{'['}, messages[0].body...)
+	for n = 1; n < min(len(messages), maxRequestEvents) && len(body)+len(messages[n].body)+len(",]") <= w.maxBytes; n++ {
+		body = append(append(body, ','), messages[n].body...)
+	}
+	return append(body, ']'), n
 }
 
 // post sends a signed request.
@@ -92,11 +123,11 @@ func (w *webhook) post(ctx context.Context, body []byte) error {
 	if response.StatusCode/100 == 2 {
 		return nil
 	}
-	err = fmt.Errorf("the webhook returned %s: %q", response.Status, answer)
-	if seconds, failed := strconv.Atoi(response.Header.Get("Retry-After")); failed == nil && seconds > 0 {
-		err = &retryAfterError{err, min(time.Duration(seconds)*time.Second, maxRetryAfter)}
+	return &statusError{
+		error:  fmt.Errorf("the webhook returned %s: %q", response.Status, answer),
+		status: response.StatusCode,
+		wait:   retry.After(response.Header, maxRetryAfter),
 	}
-	return err
 }
 
 // close implements sender.

@@ -9,7 +9,6 @@ import (
 	"io"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -17,6 +16,7 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/retry"
 )
 
 const (
@@ -121,12 +121,5 @@ func answerError(response *http.Response) error {
 	if code != http.StatusTooManyRequests && code/100 != 5 {
 		return fmt.Errorf("%w: %w", errRefused, err)
 	}
-	wait := time.Duration(0)
-	header := response.Header.Get("Retry-After")
-	if seconds, failed := strconv.Atoi(header); failed == nil {
-		wait = time.Duration(min(max(seconds, 0), int(maxRetryAfter.Seconds()))) * time.Second
-	} else if at, failed := http.ParseTime(header); failed == nil {
-		wait = min(max(time.Until(at), 0), maxRetryAfter)
-	}
-	return &retryError{err, wait}
+	return &retryError{err, retry.After(response.Header, maxRetryAfter)}
 }
