@@ -17,6 +17,7 @@ type ExportTarget struct {
 	Batch      bool   `yaml:"batch"`    // the messages in the queue are arrays of events
 	Exchange   string `yaml:"exchange"` // of RabbitMQ, instead of a queue
 	Topic      string `yaml:"topic"`    // of Kafka
+	SASL       string `yaml:"sasl"`     // Kafka's mechanism; "" means the strongest that the brokers offer
 	SecretFile string `yaml:"secret_file"`
 	CAFile     string `yaml:"ca_file"`  // certificates that may sign the target's, instead of those of the system
 	Insecure   bool   `yaml:"insecure"` // allows a target on another machine without TLS
@@ -75,6 +76,11 @@ func (r *reader) checkExportURL(key string, t ExportTarget) {
 	if needsSecret := u.User != nil || kind == "http"; needsSecret != (t.SecretFile != "") {
 		r.fail(key+"secret_file",
 			"want a file with the password for the user in url or a webhook's signing key; omit it if there is neither")
+	}
+	if t.SASL != "" && (kind != "kafka" || u.User == nil) {
+		r.fail(key+"sasl", "only valid for Kafka with a user in url, such as kafkas://parley@kafka.example.net:9093")
+	} else if !slices.Contains([]string{"", "plain", "scram-sha-256", "scram-sha-512"}, strings.ToLower(t.SASL)) {
+		r.fail(key+"sasl", "%q: want plain, scram-sha-256 or scram-sha-512", t.SASL)
 	}
 	if t.Batch && t.Queue == "" {
 		r.fail(key+"batch", "only valid with queue: each event published to an exchange has its own routing key")

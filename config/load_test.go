@@ -67,7 +67,7 @@ store:  { url: "postgres://parley@db.example.net/parley", unflushed_bytes: 50000
 recover: { node: us-east-2, backup: old, allow_empty_shards: true, lost_voters: [us-east-3] }
 files: { to: files, file_bytes: 1000, user_bytes: 3000000, types: ["image/*", application/pdf], copy_bytes: 2000000, cdn_url: "https://files.example.net" }
 backup: { to: "s3://backups/us-east", every: 6h, keep: 48h, endpoint: "https://s3.example.net", credentials_file: s3 }
-export: [ { name: data, url: "kafkas://parley@a.example.net:9093,b.example.net:9093", topic: chat, secret_file: kafka, ca_file: kafka.pem } ]
+export: [ { name: data, url: "kafkas://parley@a.example.net:9093,b.example.net:9093", topic: chat, sasl: plain, secret_file: kafka, ca_file: kafka.pem } ]
 links:  { eu-west: ["203.0.113.7:7946"], ap-south: ["198.51.100.9:7946", "[2001:db8::9]:7946"] }
 search: false
 standby: eu-west
@@ -102,7 +102,7 @@ func TestEveryKey(t *testing.T) {
 		Log:     Log{Voters: []string{"us-east-1", "us-east-2", "us-east-3"}, Shards: 8, Replicas: 3, ReplaceAfter: time.Hour, ElectionTimeout: 2 * time.Second, Keep: 14 * 24 * time.Hour, PurgeWithin: 72 * time.Hour, FinalizeAfter: time.Hour, Format: LogJSON, Level: "warn"},
 		Store:   Store{URL: "postgres://parley@db.example.net/parley", UnflushedBytes: 5_000_000},
 		Backup:  Backup{To: "s3://backups/us-east", Every: 6 * time.Hour, Keep: 48 * time.Hour, Endpoint: "https://s3.example.net", CredentialsFile: at("s3")},
-		Export:  []ExportTarget{{Name: "data", URL: "kafkas://parley@a.example.net:9093,b.example.net:9093", Topic: "chat", SecretFile: at("kafka"), CAFile: at("kafka.pem")}},
+		Export:  []ExportTarget{{Name: "data", URL: "kafkas://parley@a.example.net:9093,b.example.net:9093", Topic: "chat", SASL: "plain", SecretFile: at("kafka"), CAFile: at("kafka.pem")}},
 		Standby: "eu-west", StandbyAfter: 20 * time.Second, Detours: Detours{Via: []string{"us-east"}},
 		Probes: Probes{Every: 30 * time.Second, CAFile: at("clients.pem")},
 		Zones:  map[string][]string{"eu": {"eu-west", "eu-central"}},

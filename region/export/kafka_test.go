@@ -7,10 +7,12 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 )
 
@@ -63,4 +65,39 @@ func TestKafkaGetsAllEventsInOrder(t *testing.T) {
 	}
 	received.expect(one, want...)
 	received.expect(two, want...)
+}
+
+// The brokers offer every mechanism, but each user has a password for only one.
+func TestKafkaSignsInWithTheChosenMechanism(t *testing.T) {
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "events"), kfake.EnableSASL(),
+		kfake.Superuser("SCRAM-SHA-256", "parley", "secret"), kfake.Superuser("PLAIN", "chat@example.net", "secret"))
+	require.NoError(t, err)
+	defer cluster.Close()
+	for user, mechanism := range map[string]string{
+		"parley": "scram-sha-256", "chat@example.net": "plain", "chat%40example.net": "PLAIN",
+	} {
+		address := "kafka://" + user + "@" + cluster.ListenAddrs()[0]
+		s, err := Target{URL: address, Topic: "events", Secret: "secret", SASL: mechanism}.connect(t.Context(), "test")
+		require.NoError(t, err, user)
+		require.NoError(t, s.send(t.Context(), []*message{{body: []byte("1")}}), user)
+		s.close()
+	}
+}
+
+func TestKafkaSendEndsWhenABrokerNeverConfirms(t *testing.T) {
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "events"))
+	require.NoError(t, err)
+	defer cluster.Close()
+	s, err := Target{URL: "kafka://" + cluster.ListenAddrs()[0], Topic: "events"}.connect(t.Context(), "test")
+	require.NoError(t, err)
+	defer s.close()
+	messages := []*message{{body: []byte("1")}}
+	require.NoError(t, s.send(t.Context(), messages))
+
+	cluster.ControlKey(kmsg.Produce.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		return nil, nil, true
+	})
+	s.(*kafkaSender).timeout = 100 * time.Millisecond
+	require.ErrorContains(t, s.send(t.Context(), messages), "the brokers have not confirmed an event for 100ms")
 }

@@ -24,6 +24,7 @@ type Target struct {
 	Batch    bool   // each message in the queue has an array of events
 	Exchange string
 	Topic    string // of Kafka
+	SASL     string // Kafka's mechanism, or "" for the strongest that the brokers offer
 	Secret   string // the user's password, or the key that signs the requests of a webhook
 	CA       string // certificates in PEM that may sign the target's, or "" for those of the system
 	// Place says where the target is. It gets no events of pinned rooms that it may not hold.

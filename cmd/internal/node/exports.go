@@ -51,6 +51,7 @@ func readExportTargets(cfg *config.Config) ([]export.Target, error) {
 			Batch:    c.Batch,
 			Exchange: c.Exchange,
 			Topic:    c.Topic,
+			SASL:     c.SASL,
 			Place:    cfg.ExportPlace(i),
 			Secret:   secret,
 			CA:       ca,
