@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"net/url"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -62,9 +61,7 @@ func (c *Config) resolve(dir string) error {
 // YAML returns the configuration in the format that Load reads.
 func (c *Config) YAML() ([]byte, error) {
 	shown := *c
-	if u, err := url.Parse(c.Store.URL); err == nil && c.Store.URL != "" {
-		shown.Store.URL = u.Redacted()
-	}
+	shown.Store.URL = HidePasswords(c.Store.URL)
 	text, err := yaml.MarshalWithOptions(&shown, yaml.Indent(2), yaml.IndentSequence(true))
 	return append(bytes.TrimSpace(text), '\n'), err
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -59,6 +60,14 @@ func DatabaseLocation(databaseURL string) string {
 		return ""
 	}
 	return u.Host + u.Path
+}
+
+// urlPassword matches a password in a database's URL, after the user or as a parameter.
+var urlPassword = regexp.MustCompile(`(://[^/?:]*:)[^/?]*(@)|([?&](?:ssl)?password=)[^&]*`)
+
+// HidePasswords returns a database's URL with xxxxx in place of its passwords.
+func HidePasswords(databaseURL string) string {
+	return urlPassword.ReplaceAllString(databaseURL, "${1}${3}xxxxx${2}")
 }
 
 // checkStorageZones checks that storage declares only zones and regions that the configuration has.

@@ -50,3 +50,15 @@ func TestStorageDeclaresAKnownZone(t *testing.T) {
 func TestDatabaseLocationHasNoSecrets(t *testing.T) {
 	require.Equal(t, "a:26257,b:26257/parley", DatabaseLocation("postgres://parley:secret@a:26257,b:26257/parley?password=secret"))
 }
+
+func TestPrintedConfigurationHidesDatabasePasswords(t *testing.T) {
+	for url, want := range map[string]string{
+		"postgres://parley@db:5432/parley?passfile=/a":    "postgres://parley@db:5432/parley?passfile=/a",
+		"postgres://parley:a:b@c@db:5432/parley":          "postgres://parley:xxxxx@db:5432/parley",
+		"postgres://db/parley?password=a&sslpassword=b&c": "postgres://db/parley?password=xxxxx&sslpassword=xxxxx&c",
+	} {
+		text, err := (&Config{Store: Store{URL: url}}).YAML()
+		require.NoError(t, err)
+		require.Contains(t, string(text), want)
+	}
+}

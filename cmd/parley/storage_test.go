@@ -234,4 +234,5 @@ func TestStoreMigrateWarnsIfTheDatabaseContradictsAZone(t *testing.T) {
 	require.NoError(t, os.WriteFile(file, fmt.Appendf(nil,
 		"{ region: eu-west, node: a, data_dir: d, auth: { keys: [ { secret_file: s } ] }, zones: { eu: [eu-west] }, store: { url: %q } }", url), 0o600))
 	require.Contains(t, migrate("--config", file).errors, "warning: store.zone is not set: rooms pinned to eu need the database")
+	require.Equal(t, "nothing to do\n", parley(t, "store", "migrate", "--config", file).out, "without --store")
 }

@@ -31,10 +31,14 @@ func newStoreMigrate() *cobra.Command {
 	var zoneFlags []string
 	var regions store.Regions
 	c := &cobra.Command{
-		Use:   "migrate --store URL",
+		Use:   "migrate",
 		Short: "Create the database schema, or upgrade it to this version",
 		Long: `Create the database schema, or upgrade it to this version. Run this before you start nodes of this
 version. Nodes of the previous version can keep running.
+
+The database is the one in --store, the PARLEY_STORE_URL environment variable, or store.url in --config,
+in that order. Keep passwords out of --store, because anyone who can list processes can read it. Use one
+of the other two, PGPASSWORD or PGPASSFILE.
 
 In CockroachDB, an administrator first adds the regions to the database, using the names in its nodes'
 --locality=region=... flags. If the user in the URL may alter the database, --region does this, and
@@ -45,6 +49,7 @@ The command warns if the database may store a zone's rows outside that zone. It 
 --config and --zone, and those of the pinned rooms in the database. Warnings do not affect the exit
 status.`,
 		Example: `  parley store migrate --store postgres://parley@db.example.net/parley
+  parley store migrate --config /etc/parley/parley.yaml
   parley store migrate --store postgres://root@db.example.net:26257/parley \
     --region us-east,eu-west,ap-south --survive region
   parley store migrate --store postgres://parley@db.example.net:26257/parley --zone eu=eu-west,eu-central`,
@@ -55,7 +60,23 @@ status.`,
 					return usagef("--region: %v", err)
 				}
 			}
-			zones, warnings, err := declaredZones(zoneFlags, file, url)
+			if config.HidePasswords(url) != url {
+				warnf(cmd, "--store exposes the password to anyone who can list processes: use PGPASSWORD instead")
+			}
+			url = cmp.Or(url, os.Getenv("PARLEY_STORE_URL"))
+			var cfg *config.Config
+			if file != "" {
+				var err error
+				if cfg, err = config.Load(file, os.Environ()); err != nil {
+					return err
+				}
+				url = cmp.Or(url, cfg.Store.URL)
+			}
+			if url == "" {
+				return usagef(`required flag(s) "store" not set: ` +
+					"set --store, PARLEY_STORE_URL, or store.url in --config")
+			}
+			zones, warnings, err := declaredZones(zoneFlags, cfg, url)
 			if err != nil {
 				return err
 			}
@@ -79,18 +100,19 @@ status.`,
 			return nil
 		},
 	}
-	c.Flags().StringVar(&url, "store", "", "`URL` of the database")
+	c.Flags().StringVar(&url, "store", "", "`URL` of the database (default: $PARLEY_STORE_URL)")
 	c.Flags().StringSliceVar(&regions.Names, "region", nil, "comma-separated `REGION` names to add")
 	c.Flags().StringVar(&regions.Survive, "survive", "", "CockroachDB survival goal: zone or region")
-	c.Flags().StringVar(&file, "config", "", "a node's configuration `FILE`, whose zones to check")
+	c.Flags().StringVar(&file, "config", "", "a node's configuration `FILE`, with the database and the zones to check")
 	c.Flags().StringArrayVar(&zoneFlags, "zone", nil, "zone to check, as `NAME=REGION,...`; repeatable")
-	requireFlags(c, "store")
 	return c
 }
 
-// declaredZones returns the zones in the values of --zone and in a configuration file, which may be "". It also returns
-// warnings about that file's store.zone.
-func declaredZones(flags []string, file, databaseURL string) (zones []store.Zone, warnings []string, err error) {
+// declaredZones returns the zones in the values of --zone and in a configuration, which may be nil. It also returns
+// warnings about its store.zone.
+func declaredZones(
+	flags []string, c *config.Config, databaseURL string,
+) (zones []store.Zone, warnings []string, err error) {
 	for _, flag := range flags {
 		name, list, _ := strings.Cut(flag, "=")
 		regions := strings.Split(list, ",")
@@ -99,12 +121,8 @@ func declaredZones(flags []string, file, databaseURL string) (zones []store.Zone
 		}
 		zones = append(zones, store.Zone{Name: name, Regions: regions})
 	}
-	if file == "" {
+	if c == nil {
 		return zones, nil, nil
-	}
-	c, err := config.Load(file, os.Environ())
-	if err != nil {
-		return nil, nil, err
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.Zones)) {
 		zones = append(zones, store.Zone{Name: name, Regions: c.Zones[name]})

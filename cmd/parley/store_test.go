@@ -88,6 +88,17 @@ func (c *crowd) written(t *testing.T, url string, regions []*dev.Region) {
 	}
 }
 
+func TestStoreMigrateNeedsNoPasswordInItsArguments(t *testing.T) {
+	const withPassword = "mysql://parley:hunter2@db/one" // refused before any connection
+	t.Setenv("PARLEY_STORE_URL", withPassword)
+	got := parley(t, "store", "migrate")
+	require.Contains(t, got.errors, "store: want a URL such as")
+	require.NotContains(t, got.errors, "warning")
+	got = parley(t, "store", "migrate", "--store", withPassword)
+	require.Contains(t, got.errors, "warning: --store exposes the password")
+	require.NotContains(t, got.errors, "hunter2")
+}
+
 func TestStoreMigrateRejectsInvalidFlags(t *testing.T) {
 	for args, want := range map[string]string{
 		"":                       `required flag(s) "store" not set`,
