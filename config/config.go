@@ -1,6 +1,7 @@
 package config
 
 import (
+	"net"
 	"path/filepath"
 	"strings"
 	"time"
@@ -331,6 +332,11 @@ func (c *Config) complete() {
 		edge.Advertise = "http://" + addr
 		if edge.TLS.CertFile != "" {
 			edge.Advertise = "https://" + addr
+		}
+	}
+	for _, address := range []*string{&peer.Advertise, &gossip.Advertise} {
+		if host, port, err := net.SplitHostPort(*address); err == nil {
+			*address = net.JoinHostPort(host, port) // templates such as the Helm chart put IPv4 in brackets too
 		}
 	}
 	listen(&peer.Listen, "7946", peer.Insecure || peer.TLS.CertFile != "")
