@@ -1,6 +1,8 @@
 package kubernetes
 
 import (
+	"encoding/base64"
+	"maps"
 	"net/http"
 	"os"
 	"os/exec"
@@ -13,6 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/config/slowtest"
 )
 
@@ -132,4 +135,50 @@ func TestRegionIsRecoveredFromOneNode(t *testing.T) {
 	require.EventuallyWithT(t, func(c *assert.CollectT) { // a voter applies its last entries after its vote
 		require.Contains(c, output(t, nil, k.program, "status", "--admin", admin), "us-east-1, us-east-2, us-east-3\n")
 	}, time.Minute, 100*time.Millisecond)
+}
+
+// All pods stop at once and keep their disks. None is ready alone, so all must start again together.
+func TestRegionReturnsAfterAFullOutage(t *testing.T) {
+	slowtest.Mark(t, "check-kubernetes")
+	k, _ := installed(t)
+	before := maps.Clone(k.running)
+	k.kubectl("delete", "pods", "--all", "--wait=false")
+	k.until(func(ready int) bool { return ready == 3 && k.isUpdated() })
+	for name, p := range k.running {
+		require.NotSame(t, before[name], p, name)
+	}
+}
+
+func TestPodsAdvertiseIPv4AndIPv6Addresses(t *testing.T) {
+	slowtest.Mark(t, "check-kubernetes")
+	_, text, _ := strings.Cut(render(t, "config.yaml", "voters=3"), "parley.yaml: |\n")
+	file := filepath.Join(t.TempDir(), "parley.yaml")
+	require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
+	variables := regexp.MustCompile(`name: (\w+_ADVERTISE), value: "(.*)"`).FindAllStringSubmatch(podTemplate(t, "voters=3"), -1)
+	for ip, host := range map[string]string{"10.0.0.1": "10.0.0.1", "fd00::1": "[fd00::1]"} {
+		environ := []string{"PARLEY_NODE=us-east-1", "PARLEY_PEER_TLS_CERT_FILE=a.pem", "PARLEY_PEER_TLS_KEY_FILE=a.key"}
+		for _, v := range variables {
+			environ = append(environ, v[1]+"="+strings.ReplaceAll(v[2], "$(POD_IP)", ip))
+		}
+		c, err := config.Load(file, environ)
+		require.NoError(t, err)
+		require.Equal(t, host+":7946", c.Peer.Advertise)
+		require.Equal(t, host+":7947", c.Gossip.Advertise)
+	}
+}
+
+func TestMigrationJobHasNoPassword(t *testing.T) {
+	slowtest.Mark(t, "check-kubernetes")
+	for _, url := range []string{"postgres://parley:hunter2@db/parley", "postgres://parley@db/parley?password=hunter2"} {
+		text := render(t, "migrate.yaml", "config.store.url="+url)
+		require.NotContains(t, text, "hunter2")
+		require.NotContains(t, text, "--store")
+		require.Contains(t, text, "url: "+base64.StdEncoding.EncodeToString([]byte(url)))
+		require.Contains(t, text, "name: PARLEY_STORE_URL")
+	}
+	text := render(t, "migrate.yaml", "env[0].name=PARLEY_STORE_URL,env[0].valueFrom.secretKeyRef.name=database")
+	require.Contains(t, text, "kind: Job")
+	require.NotContains(t, text, "--store")
+	// Earlier images need the flag.
+	require.Contains(t, render(t, "migrate.yaml", "config.store.url=postgres://parley@db:5432/parley"), "--store")
 }

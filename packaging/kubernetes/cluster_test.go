@@ -25,6 +25,8 @@ import (
 const (
 	token     = "operator"
 	namespace = "chat"
+	// controller is the name and the token of the controllers' user.
+	controller = "system:kube-controller-manager"
 )
 
 // cluster is Kubernetes without machines: its API server and controllers, on loopback. Whoever runs its pods has to say so.
@@ -43,7 +45,8 @@ func startCluster(t *testing.T) *cluster {
 	run(t, dir, "etcd", "--data-dir", dir+"/etcd", "--listen-client-urls", etcd, "--advertise-client-urls", etcd,
 		"--listen-peer-urls", peers, "--initial-advertise-peer-urls", peers, "--initial-cluster", "default="+peers)
 
-	require.NoError(t, os.WriteFile(dir+"/tokens", []byte(token+",operator,1,system:masters\n"), 0o600))
+	tokens := token + ",operator,1,system:masters\n" + controller + "," + controller + ",2,system:masters\n"
+	require.NoError(t, os.WriteFile(dir+"/tokens", []byte(tokens), 0o600))
 	output(t, nil, "openssl", "genrsa", "-out", dir+"/key", "2048")
 	run(t, dir, "kube-apiserver", "--etcd-servers", etcd, "--cert-dir", dir, "--bind-address", "127.0.0.1", "--secure-port", ports[2],
 		"--endpoint-reconciler-type", "none", "--service-cluster-ip-range", "10.96.0.0/16", "--token-auth-file", dir+"/tokens", "--authorization-mode", "RBAC",
@@ -59,19 +62,21 @@ func startCluster(t *testing.T) *cluster {
 		return err == nil && roots.AppendCertsFromPEM(pem)
 	}, time.Minute, 50*time.Millisecond)
 	c.client = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}}}
-	require.NoError(t, os.WriteFile(c.config, fmt.Appendf(nil, `
+	for file, token := range map[string]string{c.config: token, dir + "/controller": controller} {
+		require.NoError(t, os.WriteFile(file, fmt.Appendf(nil, `
 apiVersion: v1
 kind: Config
 clusters: [{ name: test, cluster: { server: %q, certificate-authority: %q } }]
-users: [{ name: operator, user: { token: %s } }]
+users: [{ name: operator, user: { token: %q } }]
 contexts: [{ name: test, context: { cluster: test, user: operator, namespace: %s } }]
 current-context: test
 `, c.url, dir+"/apiserver.crt", token, namespace), 0o600))
+	}
 	require.EventuallyWithT(t, func(t *assert.CollectT) {
 		_, err := c.ask(http.MethodGet, "/readyz", nil, nil)
 		require.NoError(t, err)
 	}, 2*time.Minute, 100*time.Millisecond)
-	run(t, dir, "kube-controller-manager", "--kubeconfig", c.config, "--leader-elect=false", "--secure-port", "0",
+	run(t, dir, "kube-controller-manager", "--kubeconfig", dir+"/controller", "--leader-elect=false", "--secure-port", "0",
 		"--controllers", "statefulset-controller,disruption-controller")
 
 	_, err := c.ask(http.MethodPost, "/api/v1/namespaces", map[string]any{"metadata": map[string]any{

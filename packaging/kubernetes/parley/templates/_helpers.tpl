@@ -98,3 +98,23 @@ the placement table says who votes, so a change of log.voters restarts nothing e
 {{- end }}
 {{- $number }}
 {{- end }}
+
+{{- /*
+Whether update-policy.yaml applies: "true", "false", or "" for a release from before it. Whoever upgrades such a release
+may have no rights outside its namespace, so it has to opt in.
+*/}}
+{{- define "parley.guardUpdates" -}}
+{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace .Values.region }}
+{{- if kindIs "bool" .Values.guardUpdates }}
+{{- .Values.guardUpdates }}
+{{- else if $installed }}
+{{- dig "metadata" "annotations" "parley/guard-updates" "" $installed }}
+{{- else }}
+{{- true }}
+{{- end }}
+{{- end }}
+
+{{- /* Not empty if config.store.url has a password, after the user or as a parameter. */}}
+{{- define "parley.hasStorePassword" -}}
+{{- if dig "url" "" (.Values.config.store | default dict) | toString | regexMatch "://[^/]*:[^/]*@|[?&](ssl)?password=" }}true{{ end }}
+{{- end }}

@@ -1,5 +1,29 @@
 {{- /* Before an installation or an upgrade, the new version migrates the database. A recovery does not wait for it. */}}
-{{- if and (.Values.config.store | default dict).url (not (.Values.config.recover | default dict).node) }}
+{{- $url := (.Values.config.store | default dict).url }}
+{{- $isInEnv := false }}
+{{- range .Values.env }}
+{{- $isInEnv = or $isInEnv (eq .name "PARLEY_STORE_URL") }}
+{{- end }}
+{{- if and (or $url $isInEnv) (not (.Values.config.recover | default dict).node) }}
+{{- /* Arguments show in the pod's spec and the machine's process list, so a URL with a password goes in a Secret. */}}
+{{- $isInSecret := and (not $isInEnv) (include "parley.hasStorePassword" .) }}
+{{- $env := .Values.env | default list }}
+{{- if $isInSecret }}
+{{- $from := dict "secretKeyRef" (dict "name" (printf "%s-migrate" .Values.region) "key" "url") }}
+{{- $env = append $env (dict "name" "PARLEY_STORE_URL" "valueFrom" $from) }}
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ .Values.region }}-migrate
+  labels: {{- include "parley.labels" . | nindent 4 }}
+  annotations:
+    helm.sh/hook: pre-install,pre-upgrade
+    helm.sh/hook-weight: "-1"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+data:
+  url: {{ b64enc $url }}
+---
+{{- end }}
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -32,12 +56,14 @@ spec:
           args:
             - store
             - migrate
+            {{- if not (or $isInEnv $isInSecret) }}
             - --store
-            - {{ .Values.config.store.url | quote }}
+            - {{ quote $url }}
+            {{- end }}
             {{- range $name, $regions := .Values.config.zones }}
             - {{ printf "--zone=%s=%s" $name (join "," $regions) | quote }}
             {{- end }}
-          {{- with .Values.env }}
+          {{- with $env }}
           env: {{- toYaml . | nindent 12 }}
           {{- end }}
           securityContext: {{- include "parley.containerSecurity" . | nindent 12 }}

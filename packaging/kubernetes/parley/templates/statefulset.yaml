@@ -5,6 +5,9 @@ kind: StatefulSet
 metadata:
   name: {{ .Values.region }}
   labels: {{- include "parley.labels" . | nindent 4 }}
+  {{- with include "parley.guardUpdates" . }}
+  annotations: { parley/guard-updates: {{ quote . }} }
+  {{- end }}
 spec:
   {{- with (.Values.config.recover | default dict).node }}
   replicas: 1 # the node that recovers the region must be alone
@@ -14,8 +17,10 @@ spec:
   ordinals: { start: 1 }
   {{- end }}
   serviceName: {{ .Values.region }}-peers
-  podManagementPolicy: Parallel # voters found the log together. Updates still go one node at a time
-  updateStrategy: { type: RollingUpdate }
+  # No voter is ready without a majority, so OrderedReady would never start the second. update-policy.yaml paces updates.
+  podManagementPolicy: Parallel
+  # With a partition, a pod that an operator deletes during an update returns with the new template.
+  updateStrategy: { type: RollingUpdate, rollingUpdate: { partition: 0 } }
   minReadySeconds: {{ .Values.minReadySeconds }}
   persistentVolumeClaimRetentionPolicy: { whenDeleted: Retain, whenScaled: Retain }
   selector:
@@ -61,11 +66,12 @@ spec:
           env:
             - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
             - { name: PARLEY_NODE, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
-            - { name: PARLEY_PEER_ADVERTISE, value: "$(POD_IP):7946" }
+            # IPv6 needs the brackets, and IPv4 allows them.
+            - { name: PARLEY_PEER_ADVERTISE, value: "[$(POD_IP)]:7946" }
             - { name: PARLEY_PEER_TLS_CERT_FILE, value: /etc/parley/$(PARLEY_NODE).pem }
             - { name: PARLEY_PEER_TLS_KEY_FILE, value: /etc/parley/$(PARLEY_NODE).key }
             {{- if gt (include "parley.nodes" . | int) 1 }}
-            - { name: PARLEY_GOSSIP_ADVERTISE, value: "$(POD_IP):7947" }
+            - { name: PARLEY_GOSSIP_ADVERTISE, value: "[$(POD_IP)]:7947" }
             {{- end }}
             {{- if $placed }}
             # Kubernetes 1.35 and later copy this label from the pod's node. Without it, the variable is empty.
