@@ -12,8 +12,9 @@ import (
 )
 
 const (
-	// maxContent bounds the JSON of a push. Push services accept 4096 bytes with the encryption.
-	maxContent = 3500
+	// maxContent bounds the JSON of a push. With encryption and padding, that is a body of 2,560 bytes. Firefox on
+	// Android accepts less than the 4,096 of RFC 8030, because Mozilla passes the body on in base64.
+	maxContent = 2400
 	// maxPreview bounds the text of a message in a notification, in bytes.
 	maxPreview = 1000
 )

@@ -24,6 +24,10 @@ const (
 	pushTimeout = 5 * time.Second
 	// maxRetryAfter bounds the time for which a push service or the webhook can ask to wait.
 	maxRetryAfter = time.Hour
+	// encryptionBytes is what RFC 8291 adds to the content: a header, a delimiter and an authentication tag.
+	encryptionBytes = 86 + 1 + 16
+	// A body is padded to a multiple of paddingStep bytes, so that its size says little about the message.
+	paddingStep = 512
 )
 
 // Push sends notifications by Web Push (RFC 8030), encrypted for the browser (RFC 8291) and signed by the server's key
@@ -88,12 +92,14 @@ func (p *Push) send(ctx context.Context, to *logpb.PushSubscription, conv event.
 	if isUrgent {
 		urgency = webpush.UrgencyHigh
 	}
+	size := (len(content) + encryptionBytes + paddingStep - 1) / paddingStep * paddingStep
 	// The library appends to the content, which other requests share.
 	response, err := webpush.SendNotificationWithContext(ctx, slices.Clip(content), &webpush.Subscription{
 		Endpoint: to.GetEndpoint(), Keys: webpush.Keys{Auth: to.GetAuth(), P256dh: to.GetP256Dh()},
 	}, &webpush.Options{
 		HTTPClient: p.client, Subscriber: p.contact, VAPIDPublicKey: p.publicKey, VAPIDPrivateKey: p.privateKey,
 		TTL: int(maxAge.Seconds()), Topic: base64.RawURLEncoding.EncodeToString(conv[:]), Urgency: urgency,
+		RecordSize: uint32(size), //nolint:gosec // a few thousand
 	})
 	if errors.Is(err, errNotPublic) {
 		return fmt.Errorf("%w: %w", errRefused, err)

@@ -27,6 +27,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+// maxBody is about what Mozilla's service accepts for Firefox on Android, the lowest limit of the major browsers.
+const maxBody = 2800
+
 // Service is a push service with the browsers that it serves.
 type Service struct {
 	URL string
@@ -55,6 +58,7 @@ type Browser struct {
 type Push struct {
 	Topic   string
 	Content map[string]any
+	Size    int // of the encrypted body
 }
 
 // Answer replaces the answer of the service to one request.
@@ -153,9 +157,10 @@ func (b *Browser) receive(r *http.Request) (Push, error) {
 		return p, fmt.Errorf("signature: %w", err)
 	}
 	body, err := io.ReadAll(r.Body)
-	if err != nil || len(body) > 4096 {
+	if err != nil || len(body) > maxBody {
 		return p, fmt.Errorf("body of %d bytes: %w", len(body), err)
 	}
+	p.Size = len(body)
 	text, err := b.decrypt(body)
 	if err != nil {
 		return p, err
