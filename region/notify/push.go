@@ -36,7 +36,7 @@ type Push struct {
 	privateKey, publicKey string // in base64url
 	contact               string
 	hosts                 hosts
-	client                *http.Client
+	client                *vapidClient
 }
 
 // NewPushKey returns a new private key in base64url, for the file of the configuration.
@@ -59,7 +59,8 @@ func NewPush(privateKey, contact string, allowedHosts []string) (*Push, error) {
 	h := hosts{allowed: allowedHosts}
 	return &Push{
 		privateKey: base64.RawURLEncoding.EncodeToString(secret), publicKey: base64.RawURLEncoding.EncodeToString(key.PublicKey().Bytes()),
-		contact: strings.TrimPrefix(contact, "mailto:"), hosts: h, client: h.client(),
+		contact: strings.TrimPrefix(contact, "mailto:"), hosts: h,
+		client: &vapidClient{client: h.client(), now: time.Now},
 	}, nil
 }
 

@@ -3,6 +3,7 @@ package notify
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -44,4 +45,21 @@ func TestPushFitsFirefoxOnAndroid(t *testing.T) {
 	} {
 		require.Equal(t, size, pushTo(t, push, phone, content{Text: text}).Size, "%d bytes of text", len(text))
 	}
+}
+
+func TestVAPIDTokenIsReusedForAnHourPerService(t *testing.T) {
+	t.Parallel()
+	service, other := pushtest.New(t), pushtest.New(t)
+	push, now := newTestPush(t, service.Host(), other.Host()), time.Now()
+	push.client.now = func() time.Time { return now }
+	tokenAt := func(s *pushtest.Service) string { return pushTo(t, push, s.Subscribe(), content{}).Token }
+	first := tokenAt(service)
+	require.NotEqual(t, first, tokenAt(other))
+	now = now.Add(59 * time.Minute)
+	require.Equal(t, first, tokenAt(service))
+	now = now.Add(time.Minute)
+	second := tokenAt(service)
+	require.NotEqual(t, first, second)
+	now = now.Add(-24 * time.Hour) // the clock was wrong
+	require.NotEqual(t, second, tokenAt(service))
 }

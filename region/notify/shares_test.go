@@ -20,7 +20,7 @@ import (
 // It must be called before the Notifier starts.
 func (r *testRegion) stall(browsers ...*pushtest.Browser) (arrived <-chan struct{}, resume func()) {
 	requests, resumed := make(chan struct{}, 10_000), make(chan struct{})
-	client := r.cfg.Push.client
+	client := r.cfg.Push.client.client
 	next := client.Transport
 	client.Timeout, client.Transport = 0, roundTripper(func(q *http.Request) (*http.Response, error) {
 		for _, b := range browsers {

@@ -58,7 +58,8 @@ type Browser struct {
 type Push struct {
 	Topic   string
 	Content map[string]any
-	Size    int // of the encrypted body
+	Token   string // the Authorization header
+	Size    int    // of the encrypted body
 }
 
 // Answer replaces the answer of the service to one request.
@@ -148,7 +149,7 @@ func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func (b *Browser) receive(r *http.Request) (Push, error) {
-	p := Push{Topic: r.Header.Get("Topic")}
+	p := Push{Topic: r.Header.Get("Topic"), Token: r.Header.Get("Authorization")}
 	ttl, err := strconv.Atoi(r.Header.Get("TTL"))
 	if err != nil || ttl <= 0 || r.Method != http.MethodPost || r.Header.Get("Content-Encoding") != "aes128gcm" || len(p.Topic) > 32 {
 		return p, fmt.Errorf("method %s, headers %v", r.Method, r.Header)
