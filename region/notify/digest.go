@@ -82,6 +82,7 @@ func (w *worker) startDigest(ctx context.Context, n *logpb.Notice, key readKey) 
 		if errors.Is(err, errRefused) {
 			w.log.Info("the mail server rejected a digest", "user", n.GetUser(), "err", err)
 		} else if err != nil {
+			w.log.Warn("cannot send a digest", "user", n.GetUser(), "attempt", n.GetAttempts()+1, "err", err)
 			next = &logpb.Notice{User: n.GetUser(), Attempts: n.GetAttempts() + 1, FirstDue: cmp.Or(n.GetFirstDue(), n.GetDue())}
 			next.Due = w.cfg.Now().Add(min(minRetry<<n.GetAttempts(), maxRetryAfter)).UnixMilli()
 			if next.GetAttempts() >= maxAttempts {

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -80,10 +81,14 @@ func (m *Mail) sendDigest(ctx context.Context, d digest, link string) error {
 	return m.send(ctx, d.to, countOf(d.unread, "unread message"), d.text(link), d.user+" "+strconv.FormatInt(d.due, 10))
 }
 
-// send sends a plain text. A subject and a text about the same occasion have the same Message-ID.
+// send sends a plain text. A subject and a text about the same occasion have the same Message-ID. The error is
+// errRefused only if the recipient's address is at fault.
 func (m *Mail) send(ctx context.Context, to, subject, text, occasion string) error {
 	message := mail.NewMsg()
-	if err := errors.Join(message.From(m.From), message.To(to)); err != nil {
+	if err := message.From(m.From); err != nil {
+		return err
+	}
+	if err := message.To(to); err != nil {
 		return fmt.Errorf("%w: %w", errRefused, err)
 	}
 	message.Subject(subject)
@@ -103,10 +108,30 @@ func (m *Mail) send(ctx context.Context, to, subject, text, occasion string) err
 		return nil
 	}
 	err = fmt.Errorf("%s: %w", client.ServerAddr(), err)
-	if refused := (*mail.SendError)(nil); errors.As(err, &refused) && !refused.IsTemp() && refused.ErrorCode()/100 == 5 {
+	if isAboutRecipient(err) {
 		return fmt.Errorf("%w: %w", errRefused, err)
 	}
 	return &retryError{error: err}
+}
+
+var (
+	// recipientStatus matches the enhanced status codes about a destination address or mailbox (RFC 3463, RFC 7505).
+	recipientStatus = regexp.MustCompile(`\b5\.(1\.([12346]|10)|2\.\d+)\b`)
+	// senderProblem matches codes and words about the sender's address, its authentication, or its right to relay.
+	senderProblem = regexp.MustCompile(`(?i): 530 |\b5\.(1\.[78]|7\.\d+)\b|sender|relay|authenticat|helo|client host`)
+	// quotedAddress matches an address, which may contain any of those words.
+	quotedAddress = regexp.MustCompile(`\S+@\S+`)
+)
+
+// isAboutRecipient reports whether a mail server has rejected the recipient for good. Only a reply to RCPT TO can mean
+// that, and not each one does: Postfix and Exim hold back their objections to the sender until then.
+func isAboutRecipient(err error) bool {
+	var reply *mail.SendError
+	if !errors.As(err, &reply) || reply.Reason != mail.ErrSMTPRcptTo || reply.ErrorCode()/100 != 5 {
+		return false
+	}
+	text := quotedAddress.ReplaceAllString(reply.Error(), "")
+	return recipientStatus.MatchString(text) || !senderProblem.MatchString(text)
 }
 
 // text returns the body, which is plain text. Messages are indented, so that none looks like a part of the digest.

@@ -49,3 +49,33 @@ func TestAcceptedMailIsNotRepeated(t *testing.T) {
 	m := &Mail{URL: mailtest.New(t).URL, From: "chat@example.net", Insecure: true}
 	require.NoError(t, m.send(t.Context(), "bob@example.net", "hello", "hello", "1"))
 }
+
+func TestOnlyRepliesAboutTheRecipientAreBlamedOnThem(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		command, reply string
+		isRefused      bool
+	}{
+		{"RCPT", "550 5.1.1 <sender@example.net>: Recipient address rejected: User unknown in relay table", true},
+		{"RCPT", "556 5.1.10 Domain does not accept mail", true},
+		{"RCPT", "552 5.2.2 Mailbox full", true},
+		{"RCPT", "550 Unrouteable address", true},
+		{"RCPT", "450 4.1.1 Try again later", false},
+		{"RCPT", "553 5.7.1 <chat@example.net>: Sender address rejected: not owned by user parley", false},
+		{"RCPT", "550 5.1.0 <chat@example.net>: Sender address rejected: User unknown", false},
+		{"RCPT", "554 5.7.1 Access denied", false},
+		{"RCPT", "550 Sender verify failed", false},
+		{"RCPT", "550 relay not permitted", false},
+		{"RCPT", "530 Must issue a STARTTLS command first", false},
+		{"MAIL", "550 no such mailbox", false},
+		{"DATA", "554 Transaction failed", false},
+		{".", "554 Message rejected: Email address is not verified", false},
+	} {
+		server := mailtest.New(t)
+		server.Reply(c.command, c.reply)
+		m := &Mail{URL: server.URL, From: "chat@example.net", Insecure: true}
+		err := m.send(t.Context(), "sender@example.net", "hello", "hello", "1")
+		require.ErrorContains(t, err, c.reply[4:])
+		require.Equal(t, c.isRefused, errors.Is(err, errRefused), c.reply)
+	}
+}

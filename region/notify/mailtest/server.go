@@ -2,11 +2,13 @@ package mailtest
 
 import (
 	"bufio"
+	"fmt"
 	"io"
 	"mime/quotedprintable"
 	"net"
 	"net/mail"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -19,6 +21,7 @@ type Server struct {
 
 	t        testing.TB
 	received chan Message
+	replies  sync.Map // by command
 }
 
 // Message is an e-mail with a plain text.
@@ -42,6 +45,9 @@ func New(t testing.TB) *Server {
 	}()
 	return s
 }
+
+// Reply replaces the reply to a command, such as RCPT. The command "." is the end of a message.
+func (s *Server) Reply(command, reply string) { s.replies.Store(command, reply) }
 
 // Next waits for the next message.
 func (s *Server) Next() Message {
@@ -71,7 +77,12 @@ func (s *Server) serve(conn net.Conn) {
 			return
 		}
 		line = strings.TrimSpace(line)
-		switch verb, _, _ := strings.Cut(strings.ToUpper(line), " "); verb {
+		verb, _, _ := strings.Cut(strings.ToUpper(line), " ")
+		if reply, ok := s.replies.Load(verb); ok {
+			answer(fmt.Sprint(reply))
+			continue
+		}
+		switch verb {
 		case "RCPT":
 			if to = strings.Trim(line[len("RCPT TO:"):], "<> "); strings.HasPrefix(to, "unknown") {
 				answer("550 no such mailbox")
@@ -80,7 +91,12 @@ func (s *Server) serve(conn net.Conn) {
 			answer("250 ok")
 		case "DATA":
 			answer("354 go on")
-			s.received <- s.read(r, to)
+			m := s.read(r, to)
+			if reply, ok := s.replies.Load("."); ok {
+				answer(fmt.Sprint(reply))
+				continue
+			}
+			s.received <- m
 			answer("250 ok")
 		case "QUIT":
 			return
