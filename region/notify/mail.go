@@ -51,7 +51,7 @@ func (m *Mail) client() (*mail.Client, error) {
 	}
 	options := []mail.Option{mail.WithTimeout(mailTimeout), mail.WithPort(port), security}
 	if user := u.User.Username(); user != "" {
-		options = append(options, mail.WithSMTPAuth(mail.SMTPAuthAutoDiscover), mail.WithUsername(user), mail.WithPassword(m.Password))
+		options = append(options, mail.WithSMTPAuthCustom(&mailAuth{user: user, password: m.Password}))
 	}
 	host := u.Hostname()
 	if strings.Contains(host, ":") { // the library joins it with the port as it is

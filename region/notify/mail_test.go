@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/wneessen/go-mail"
+	"github.com/wneessen/go-mail/smtp"
 
 	"github.com/parley-chat/parley/region/notify/mailtest"
 )
@@ -78,4 +79,39 @@ func TestOnlyRepliesAboutTheRecipientAreBlamedOnThem(t *testing.T) {
 		require.ErrorContains(t, err, c.reply[4:])
 		require.Equal(t, c.isRefused, errors.Is(err, errRefused), c.reply)
 	}
+}
+
+func TestMailPrefersPlainOverTLS(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		offered string
+		hasTLS  bool
+		want    string // "" for an error
+	}{
+		{"SCRAM-SHA-256 CRAM-MD5 LOGIN PLAIN", true, "PLAIN"},
+		{"GSSAPI NTLM LOGIN", true, "LOGIN"},
+		{"CRAM-MD5", true, "CRAM-MD5"},
+		{"XOAUTH2", true, ""},
+		{"PLAIN LOGIN CRAM-MD5", false, "CRAM-MD5"},
+		{"PLAIN LOGIN", false, ""},
+	} {
+		server := &smtp.ServerInfo{Name: "mail.example.net", TLS: c.hasTLS, Auth: strings.Fields(c.offered)}
+		mechanism, _, err := (&mailAuth{user: "parley", password: "secret"}).Start(server)
+		require.Equal(t, c.want, mechanism, "%+v", c)
+		require.Equal(t, c.want == "", err != nil, "%+v: %v", c, err)
+	}
+}
+
+func TestMailSignsInToALocalServerWithoutTLS(t *testing.T) {
+	t.Parallel()
+	server := mailtest.New(t)
+	server.Reply("EHLO", "250-mailtest\r\n250 AUTH PLAIN")
+	server.Reply("AUTH", "235 welcome")
+	url := strings.Replace(server.URL, "://", "://parley@", 1)
+	m := &Mail{URL: url, Password: "secret", From: "chat@example.net", Insecure: true}
+	require.NoError(t, m.send(t.Context(), "bob@example.net", "hello", "hello", "1"))
+	server.Reply("AUTH", "535 5.7.8 wrong password")
+	err := m.send(t.Context(), "bob@example.net", "hello", "hello", "2")
+	require.ErrorContains(t, err, "wrong password")
+	require.NotErrorIs(t, err, errRefused)
 }
