@@ -565,7 +565,7 @@ paths:
     get:
       operationId: streamConversation
       summary: Stream a conversation's events to an EventSource
-      description: Each server-sent event is an `event` or a `gap` frame. Its ID is the cursor to resume from.
+      description: Each server-sent event is an `event` or a `gap` frame. Its ID is the cursor to resume from. If the request accepts `text/event-stream`, a temporary failure is an empty stream with a `retry` delay.
       tags: [messages]
       security: [{ token: [] }, { query: [] }]
       parameters:

@@ -93,7 +93,7 @@ func (n *Node) startHTTP() {
 	h := &n.http
 	h.admin.metrics = n.metrics.handler()
 	h.authorizer = admin.NewAuthorizer(&h.admin, admin.NewRules(n.cfg, n.loaded.credentials, n.log), n.log)
-	h.clientServer = h.serve(n.listeners.Edge, n.limiter.handler(&h.clients), n.log)
+	h.clientServer = h.serve(n.listeners.Edge, keepEventSources(n.limiter.handler(&h.clients)), n.log)
 	h.serve(n.listeners.Admin, h.authorizer, n.log)
 	if n.listeners.Metrics != nil {
 		h.serve(n.listeners.Metrics, n.metrics.listenerHandler(), n.log)

@@ -201,7 +201,8 @@ func (s *stream) open(welcome answer) {
 		s.append(welcome.frame)
 		return
 	}
-	s.buf = append(append(append(s.buf, "id: "...), s.cursor.String()...), "\n\n"...)
+	// An EventSource would otherwise keep the retry delay of its latest failure.
+	s.buf = append(append(append(s.buf, "retry: 3000\nid: "...), s.cursor.String()...), "\n\n"...)
 }
 
 // append adds a frame to the buffer. In the stream of a conversation, its events have the cursor as their ID.
