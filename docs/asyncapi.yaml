@@ -994,6 +994,7 @@ components:
         t: { const: push }
         id: { $ref: '#/components/schemas/id' }
         subscription: { $ref: '#/components/schemas/pushSubscription' }
+        secret: { type: string, minLength: 22, maxLength: 128, description: A random string with which the service worker maintains the subscription without a token }
     client.unpush:
       type: object
       required: [t, id, endpoint]

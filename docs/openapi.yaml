@@ -456,6 +456,7 @@ paths:
               required: [subscription]
               properties:
                 subscription: { $ref: '#/components/schemas/pushSubscription' }
+                secret: { type: string, minLength: 22, maxLength: 128, description: A random string with which the service worker maintains the subscription without a token }
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }

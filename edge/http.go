@@ -9,6 +9,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/api"
 	"github.com/parley-chat/parley/edge/internal/policy"
+	"github.com/parley-chat/parley/edge/internal/recipients"
 	"github.com/parley-chat/parley/edge/internal/request"
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/edge/wire"
@@ -30,6 +31,7 @@ func (s *Server) Handler(page http.Handler) http.Handler {
 		{Pattern: "GET /livez", Policy: policy.Public, Serve: serveLiveness},
 		{Pattern: "GET /readyz", Policy: policy.Public, Serve: s.serveReadiness},
 	}, signin.NewHandler(signInNode{s}, s.cfg.Metrics, s.log).Routes()...)
+	routes = append(routes, recipients.Routes(s.region.Recipients, s.cfg.Notifier, s.log)...)
 	if page != nil {
 		routes = append(routes, api.Route{Pattern: "/", Policy: policy.Public, Serve: page.ServeHTTP})
 	}

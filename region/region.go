@@ -43,6 +43,8 @@ type Region struct {
 	Directory *accounts.Directory // profiles and contacts
 	Eraser    *accounts.Eraser    // erases a user's content
 
+	Recipients *accounts.Recipients // unsubscribe links and service workers
+
 	History     *history.History         // pages, search and backfill
 	Invitations *invitations.Invitations // invitations to rooms
 	Remover     *removal.Remover         // removes a region
@@ -67,6 +69,7 @@ func New(name string, clients []shard.Shard, others OtherRegions) *Region {
 	r.Invitations = invitations.New(name, shards, r.Peers, r.Zones, others)
 	r.Accounts, r.Bindings, r.Directory, r.Eraser = accounts.New(name, shards, r.Peers, r.History, others)
 	r.Homes, r.Moves, r.Standby, r.Failovers = homes.New(name, shards, r.Peers, r.Zones, r.Invitations, others)
+	r.Recipients = accounts.NewRecipients(name, r.Accounts, r.Homes, others)
 	r.Remover = removal.New(removal.Config{
 		Region:      name,
 		Shards:      shards,

@@ -93,6 +93,11 @@ func clientFrames() []ClientFrame {
 		&Notify{ID: 26, Conv: convB, Level: LevelDefault},
 		&Notify{ID: 26, Level: LevelAll, Quiet: &QuietHours{From: "22:00", To: "07:00", Zone: "Europe/Berlin"}, Email: new("bob@example.net")},
 		&Notify{ID: 26, Quiet: &QuietHours{}, Email: new("")},
+		&Push{ID: 24, Secret: "0b8e34c1-6d0e-4b41-9f6a-2f5c1f7c9f3a", Subscription: PushSubscription{
+			Endpoint: "https://push.example.net/x",
+			P256DH:   "BP4z9KsN6nGRTbVYI_c7VJSPQTBtkgcy27mlmlMoZIIgDll6e3vCYLocInmYWAmS6TlzAC8wEqKK6PBru3jl7A8",
+			Auth:     "BTBZMqHH6r4Tts7J_aSIgg",
+		}},
 		&Notify{ID: 26, EmailCode: "012345"},
 		&Notify{ID: 26, Conv: convB, Favourite: new(true), MarkedUnread: new(false)},
 		&Mark{Conv: convA, Upto: curA},

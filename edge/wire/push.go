@@ -20,6 +20,8 @@ const MaxEndpoint = 2048
 type Push struct {
 	ID           uint64
 	Subscription PushSubscription
+	// Secret lets the browser's service worker maintain the subscription without a token; "" for none.
+	Secret string
 }
 
 // Type returns "push".
@@ -34,12 +36,14 @@ func (f *Push) appendTo(dst []byte) []byte {
 	dst = appendString(append(appendName(dst, "subscription"), `{"endpoint":`...), f.Subscription.Endpoint)
 	dst = appendString(append(appendName(dst, "keys"), `{"p256dh":`...), f.Subscription.P256DH)
 	dst = strField(dst, "auth", f.Subscription.Auth)
-	return append(dst, "}}}"...)
+	dst = optStrField(append(dst, "}}"...), "secret", f.Secret)
+	return append(dst, '}')
 }
 
 func (f *Push) decode(r reader) *Error {
 	f.ID = r.positive("id")
 	f.Subscription = object(&r, "subscription", r.need("subscription"), (*reader).pushSubscription)
+	f.Secret = r.checked("secret", checkWorkerSecret)
 	return r.err
 }
 
@@ -111,6 +115,13 @@ func checkPublicKey(s string) error {
 func checkPushSecret(s string) error {
 	if secret, err := decodeBase64URL(s); err != nil || len(secret) != 16 {
 		return errors.New("want 16 bytes in base64url, as provided by the browser")
+	}
+	return nil
+}
+
+func checkWorkerSecret(s string) error {
+	if len(s) < 22 || len(s) > 128 || strings.ContainsFunc(s, func(r rune) bool { return r <= ' ' || r > '~' }) {
+		return errors.New("want 22 to 128 random ASCII characters without spaces, such as a UUID")
 	}
 	return nil
 }

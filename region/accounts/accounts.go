@@ -6,6 +6,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/querypb"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -15,6 +16,8 @@ type Remote interface {
 	Bindings(ctx context.Context, region string, q *logpb.BindingsQuery) ([]*logpb.Binding, error)
 	// Erase asks a region to run Eraser.EraseLocal.
 	Erase(ctx context.Context, region, user string, onlyCount bool) (events int, err error)
+	// ServeRecipient asks a region to run Recipients.ServeLocal.
+	ServeRecipient(ctx context.Context, region string, q *querypb.RecipientRequest) (*querypb.RecipientReply, error)
 }
 
 // Accounts ends and restores the access of users, and stores their settings.

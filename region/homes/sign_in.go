@@ -35,6 +35,20 @@ func (h *Homes) Home(ctx context.Context, user string) (string, error) {
 	return h.learnHome(ctx, user)
 }
 
+// ServingRegion returns the region that serves a user, or "" if no region knows the user. Unlike SignIn, it registers
+// no new user.
+func (h *Homes) ServingRegion(ctx context.Context, user string) (string, error) {
+	u, err := h.shards.OfUser(user).UserHome(ctx, user)
+	if err != nil {
+		return "", err
+	}
+	if u.GetHome() != "" {
+		return h.failovers.ServingRegion(u), nil
+	}
+	home, err := h.learnHome(ctx, user)
+	return cmp.Or(h.failovers.Lost()[home], home), err
+}
+
 // learnHome asks the other regions for the home of a user whom this region does not know, and records it. It returns ""
 // if they do not know the user either.
 func (h *Homes) learnHome(ctx context.Context, user string) (string, error) {

@@ -154,6 +154,9 @@ func (w *worker) sendDigest(ctx context.Context, n *logpb.Notice) (next *logpb.N
 	if active[user] {
 		return next, nil, nil
 	}
+	if d.unsubscribe, err = w.unsubscribeLink(ctx, x); err != nil {
+		return nil, nil, err
+	}
 	sendCtx, cancel := withStopTime(ctx)
 	defer cancel()
 	err = w.cfg.Mail.sendDigest(sendCtx, d, w.cfg.URL)

@@ -67,6 +67,8 @@ type digest struct {
 	due    int64 // identifies the digest with its user
 	chats  []digestChat
 	unread int
+
+	unsubscribe string // a link, or ""
 }
 
 // digestChat has the unread messages of a conversation. Title and lines are empty without content.
@@ -78,13 +80,21 @@ type digestChat struct {
 
 // sendDigest sends a digest. A repeated one has the same Message-ID.
 func (m *Mail) sendDigest(ctx context.Context, d digest, link string) error {
-	return m.send(ctx, d.to, countOf(d.unread, "unread message"), d.text(link), d.user+" "+strconv.FormatInt(d.due, 10))
+	occasion := d.user + " " + strconv.FormatInt(d.due, 10)
+	return m.send(ctx, d.to, countOf(d.unread, "unread message"), d.text(link), occasion, func(message *mail.Msg) {
+		if d.unsubscribe != "" {
+			message.SetListUnsubscribe(d.unsubscribe)
+		}
+		if strings.HasPrefix(d.unsubscribe, "https://") { // RFC 8058 requires it
+			message.SetListUnsubscribePost()
+		}
+	})
 }
 
 // send sends a plain text. A subject and a text about the same occasion have the same Message-ID. The error is
 // errRefused only if the recipient's address is at fault.
-func (m *Mail) send(ctx context.Context, to, subject, text, occasion string) error {
-	message := mail.NewMsg()
+func (m *Mail) send(ctx context.Context, to, subject, text, occasion string, options ...mail.MsgOption) error {
+	message := mail.NewMsg(options...)
 	if err := message.From(m.From); err != nil {
 		return err
 	}
@@ -147,8 +157,12 @@ func (d digest) text(link string) string {
 			fmt.Fprintf(&b, "    %s\n", oneLine(line))
 		}
 	}
-	fmt.Fprintf(&b,
-		"\nRead your messages: %s\nTo unsubscribe, remove your email address in your notification settings.\n", link)
+	fmt.Fprintf(&b, "\nRead your messages: %s\n", link)
+	if d.unsubscribe == "" {
+		b.WriteString("To unsubscribe, remove your email address in your notification settings.\n")
+	} else {
+		fmt.Fprintf(&b, "Unsubscribe: %s\n", d.unsubscribe)
+	}
 	return b.String()
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -39,11 +40,12 @@ func addPushSubscription(ctx context.Context, s *Session, f *wire.Push) (wire.Se
 		token.ID = "" // no revocation can name it
 	}
 	err = changeNotifications(ctx, s, &logpb.NotificationChange{Subscribe: &logpb.PushSubscription{
-		Endpoint: x.Endpoint,
-		P256Dh:   x.P256DH,
-		Auth:     x.Auth,
-		Issued:   token.Issued,
-		TokenId:  token.ID,
+		Endpoint:   x.Endpoint,
+		P256Dh:     x.P256DH,
+		Auth:       x.Auth,
+		Issued:     token.Issued,
+		TokenId:    token.ID,
+		SecretHash: accounts.HashSecret(f.Secret),
 	}})
 	return &wire.OK{Re: f.ID}, err
 }

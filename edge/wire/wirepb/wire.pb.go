@@ -3233,6 +3233,7 @@ type Push struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
 	Subscription  *PushSubscription      `protobuf:"bytes,2,opt,name=subscription,proto3" json:"subscription,omitempty"`
+	Secret        *string                `protobuf:"bytes,1240,opt,name=secret,proto3,oneof" json:"secret,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3279,6 +3280,13 @@ func (x *Push) GetSubscription() *PushSubscription {
 		return x.Subscription
 	}
 	return nil
+}
+
+func (x *Push) GetSecret() string {
+	if x != nil && x.Secret != nil {
+		return *x.Secret
+	}
+	return ""
 }
 
 type PushSubscription struct {
@@ -6362,10 +6370,12 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x06_afterB\b\n" +
 	"\x06_limitB\f\n" +
 	"\n" +
-	"_time_zone\"^\n" +
+	"_time_zone\"\x87\x01\n" +
 	"\x04Push\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12F\n" +
-	"\fsubscription\x18\x02 \x01(\v2\".parley.client.v1.PushSubscriptionR\fsubscription\"^\n" +
+	"\fsubscription\x18\x02 \x01(\v2\".parley.client.v1.PushSubscriptionR\fsubscription\x12\x1c\n" +
+	"\x06secret\x18\xd8\t \x01(\tH\x00R\x06secret\x88\x01\x01B\t\n" +
+	"\a_secret\"^\n" +
 	"\x10PushSubscription\x12\x1a\n" +
 	"\bendpoint\x18\x01 \x01(\tR\bendpoint\x12.\n" +
 	"\x04keys\x18\x02 \x01(\v2\x1a.parley.client.v1.PushKeysR\x04keys\"6\n" +
@@ -6944,6 +6954,7 @@ func file_edge_wire_wirepb_wire_proto_init() {
 	file_edge_wire_wirepb_wire_proto_msgTypes[30].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[31].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[34].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[35].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[39].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[40].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[41].OneofWrappers = []any{}

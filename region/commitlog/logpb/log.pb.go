@@ -3261,23 +3261,24 @@ func (x *Profile) GetKeepsPicture() bool {
 // NotificationSettings are a user's settings for conversations, and say when and how the user is notified without an active client. The
 // regions that may serve the user have them.
 type NotificationSettings struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	Subscriptions []*PushSubscription    `protobuf:"bytes,2,rep,name=subscriptions,proto3" json:"subscriptions,omitempty"` // the oldest first
-	Level         string                 `protobuf:"bytes,3,opt,name=level,proto3" json:"level,omitempty"`                 // of conversations without their own; empty for all in direct ones and mentions in rooms
-	All           []byte                 `protobuf:"bytes,4,opt,name=all,proto3" json:"all,omitempty"`                     // the conversations with their own level, 16 bytes each
-	Mentions      []byte                 `protobuf:"bytes,5,opt,name=mentions,proto3" json:"mentions,omitempty"`
-	None          []byte                 `protobuf:"bytes,6,opt,name=none,proto3" json:"none,omitempty"`
-	Quiet         *QuietHours            `protobuf:"bytes,7,opt,name=quiet,proto3" json:"quiet,omitempty"`
-	Email         string                 `protobuf:"bytes,8,opt,name=email,proto3" json:"email,omitempty"`
-	Ts            int64                  `protobuf:"varint,9,opt,name=ts,proto3" json:"ts,omitempty"`                                 // of the latest change; set by the state
-	EmailCode     *EmailCode             `protobuf:"bytes,650,opt,name=email_code,json=emailCode,proto3" json:"email_code,omitempty"` // until the address is confirmed
-	Favourites    []byte                 `protobuf:"bytes,800,opt,name=favourites,proto3" json:"favourites,omitempty"`                // conversations, as in all
-	MarkedUnread  []byte                 `protobuf:"bytes,801,opt,name=marked_unread,json=markedUnread,proto3" json:"marked_unread,omitempty"`
-	EmailIssued   int64                  `protobuf:"varint,820,opt,name=email_issued,json=emailIssued,proto3" json:"email_issued,omitempty"` // when the token was issued with which email was set, Unix seconds; from version 4 on
-	Stamps        *FieldStamps           `protobuf:"bytes,970,opt,name=stamps,proto3" json:"stamps,omitempty"`                               // set by the state, from version 4 on
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	User           string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Subscriptions  []*PushSubscription    `protobuf:"bytes,2,rep,name=subscriptions,proto3" json:"subscriptions,omitempty"` // the oldest first
+	Level          string                 `protobuf:"bytes,3,opt,name=level,proto3" json:"level,omitempty"`                 // of conversations without their own; empty for all in direct ones and mentions in rooms
+	All            []byte                 `protobuf:"bytes,4,opt,name=all,proto3" json:"all,omitempty"`                     // the conversations with their own level, 16 bytes each
+	Mentions       []byte                 `protobuf:"bytes,5,opt,name=mentions,proto3" json:"mentions,omitempty"`
+	None           []byte                 `protobuf:"bytes,6,opt,name=none,proto3" json:"none,omitempty"`
+	Quiet          *QuietHours            `protobuf:"bytes,7,opt,name=quiet,proto3" json:"quiet,omitempty"`
+	Email          string                 `protobuf:"bytes,8,opt,name=email,proto3" json:"email,omitempty"`
+	Ts             int64                  `protobuf:"varint,9,opt,name=ts,proto3" json:"ts,omitempty"`                                 // of the latest change; set by the state
+	EmailCode      *EmailCode             `protobuf:"bytes,650,opt,name=email_code,json=emailCode,proto3" json:"email_code,omitempty"` // until the address is confirmed
+	Favourites     []byte                 `protobuf:"bytes,800,opt,name=favourites,proto3" json:"favourites,omitempty"`                // conversations, as in all
+	MarkedUnread   []byte                 `protobuf:"bytes,801,opt,name=marked_unread,json=markedUnread,proto3" json:"marked_unread,omitempty"`
+	EmailIssued    int64                  `protobuf:"varint,820,opt,name=email_issued,json=emailIssued,proto3" json:"email_issued,omitempty"`          // when the token was issued with which email was set, Unix seconds; from version 4 on
+	Stamps         *FieldStamps           `protobuf:"bytes,970,opt,name=stamps,proto3" json:"stamps,omitempty"`                                        // set by the state, from version 4 on
+	UnsubscribeKey string                 `protobuf:"bytes,1240,opt,name=unsubscribe_key,json=unsubscribeKey,proto3" json:"unsubscribe_key,omitempty"` // in the links of digests, until another address is set; from version 4 on
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *NotificationSettings) Reset() {
@@ -3408,6 +3409,13 @@ func (x *NotificationSettings) GetStamps() *FieldStamps {
 	return nil
 }
 
+func (x *NotificationSettings) GetUnsubscribeKey() string {
+	if x != nil {
+		return x.UnsubscribeKey
+	}
+	return ""
+}
+
 // EmailCode confirms an e-mail address to which it was sent.
 type EmailCode struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -3536,8 +3544,9 @@ type PushSubscription struct {
 	Endpoint      string                 `protobuf:"bytes,1,opt,name=endpoint,proto3" json:"endpoint,omitempty"`
 	P256Dh        string                 `protobuf:"bytes,2,opt,name=p256dh,proto3" json:"p256dh,omitempty"` // the browser's keys, in base64url
 	Auth          string                 `protobuf:"bytes,3,opt,name=auth,proto3" json:"auth,omitempty"`
-	Issued        int64                  `protobuf:"varint,620,opt,name=issued,proto3" json:"issued,omitempty"`                 // when the token was issued with which it was added, Unix seconds; 0 if unknown
-	TokenId       string                 `protobuf:"bytes,820,opt,name=token_id,json=tokenId,proto3" json:"token_id,omitempty"` // of that token, if it has one
+	Issued        int64                  `protobuf:"varint,620,opt,name=issued,proto3" json:"issued,omitempty"`                           // when the token was issued with which it was added, Unix seconds; 0 if unknown
+	TokenId       string                 `protobuf:"bytes,820,opt,name=token_id,json=tokenId,proto3" json:"token_id,omitempty"`           // of that token, if it has one
+	SecretHash    []byte                 `protobuf:"bytes,1240,opt,name=secret_hash,json=secretHash,proto3" json:"secret_hash,omitempty"` // SHA-256 of the secret with which the browser acts without a token; empty for none
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3607,6 +3616,13 @@ func (x *PushSubscription) GetTokenId() string {
 	return ""
 }
 
+func (x *PushSubscription) GetSecretHash() []byte {
+	if x != nil {
+		return x.SecretHash
+	}
+	return nil
+}
+
 // QuietHours are times of the day, in minutes since midnight. A user is not notified between them.
 type QuietHours struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -3670,22 +3686,23 @@ func (x *QuietHours) GetZone() string {
 
 // NotificationChange changes what it names in the settings of a user.
 type NotificationChange struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	Subscribe     *PushSubscription      `protobuf:"bytes,2,opt,name=subscribe,proto3" json:"subscribe,omitempty"`
-	Unsubscribe   string                 `protobuf:"bytes,3,opt,name=unsubscribe,proto3" json:"unsubscribe,omitempty"` // an endpoint
-	Level         string                 `protobuf:"bytes,4,opt,name=level,proto3" json:"level,omitempty"`             // "default" to remove the level; empty to keep it
-	Conv          []byte                 `protobuf:"bytes,5,opt,name=conv,proto3" json:"conv,omitempty"`               // to which the level applies; empty for all without their own
-	Quiet         *QuietHours            `protobuf:"bytes,6,opt,name=quiet,proto3" json:"quiet,omitempty"`
-	Email         *string                `protobuf:"bytes,7,opt,name=email,proto3,oneof" json:"email,omitempty"`
-	Erase         bool                   `protobuf:"varint,8,opt,name=erase,proto3" json:"erase,omitempty"`                                           // removes all settings
-	NewCode       *EmailCode             `protobuf:"bytes,650,opt,name=new_code,json=newCode,proto3" json:"new_code,omitempty"`                       // with which email has to be confirmed, unless it is the confirmed address
-	Code          string                 `protobuf:"bytes,651,opt,name=code,proto3" json:"code,omitempty"`                                            // confirms the address
-	Favourite     *bool                  `protobuf:"varint,800,opt,name=favourite,proto3,oneof" json:"favourite,omitempty"`                           // conv is one of the favourites
-	MarkedUnread  *bool                  `protobuf:"varint,801,opt,name=marked_unread,json=markedUnread,proto3,oneof" json:"marked_unread,omitempty"` // conv is shown as unread
-	Issued        int64                  `protobuf:"varint,820,opt,name=issued,proto3" json:"issued,omitempty"`                                       // with email: when the token of the request was issued, Unix seconds; 0 if unknown
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	User           string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Subscribe      *PushSubscription      `protobuf:"bytes,2,opt,name=subscribe,proto3" json:"subscribe,omitempty"`
+	Unsubscribe    string                 `protobuf:"bytes,3,opt,name=unsubscribe,proto3" json:"unsubscribe,omitempty"` // an endpoint
+	Level          string                 `protobuf:"bytes,4,opt,name=level,proto3" json:"level,omitempty"`             // "default" to remove the level; empty to keep it
+	Conv           []byte                 `protobuf:"bytes,5,opt,name=conv,proto3" json:"conv,omitempty"`               // to which the level applies; empty for all without their own
+	Quiet          *QuietHours            `protobuf:"bytes,6,opt,name=quiet,proto3" json:"quiet,omitempty"`
+	Email          *string                `protobuf:"bytes,7,opt,name=email,proto3,oneof" json:"email,omitempty"`
+	Erase          bool                   `protobuf:"varint,8,opt,name=erase,proto3" json:"erase,omitempty"`                                           // removes all settings
+	NewCode        *EmailCode             `protobuf:"bytes,650,opt,name=new_code,json=newCode,proto3" json:"new_code,omitempty"`                       // with which email has to be confirmed, unless it is the confirmed address
+	Code           string                 `protobuf:"bytes,651,opt,name=code,proto3" json:"code,omitempty"`                                            // confirms the address
+	Favourite      *bool                  `protobuf:"varint,800,opt,name=favourite,proto3,oneof" json:"favourite,omitempty"`                           // conv is one of the favourites
+	MarkedUnread   *bool                  `protobuf:"varint,801,opt,name=marked_unread,json=markedUnread,proto3,oneof" json:"marked_unread,omitempty"` // conv is shown as unread
+	Issued         int64                  `protobuf:"varint,820,opt,name=issued,proto3" json:"issued,omitempty"`                                       // with email: when the token of the request was issued, Unix seconds; 0 if unknown
+	UnsubscribeKey string                 `protobuf:"bytes,1240,opt,name=unsubscribe_key,json=unsubscribeKey,proto3" json:"unsubscribe_key,omitempty"` // is stored unless the settings have one
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *NotificationChange) Reset() {
@@ -3807,6 +3824,13 @@ func (x *NotificationChange) GetIssued() int64 {
 		return x.Issued
 	}
 	return 0
+}
+
+func (x *NotificationChange) GetUnsubscribeKey() string {
+	if x != nil {
+		return x.UnsubscribeKey
+	}
+	return ""
 }
 
 // Notice records that a user was notified of unread messages in a conversation, or is to be. It is in the shard of the
@@ -5971,7 +5995,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x06stamps\x18\xca\a \x01(\v2\x1a.parley.log.v1.FieldStampsR\x06stamps\x12\x1e\n" +
 	"\n" +
 	"keeps_name\x18\xcb\a \x01(\bR\tkeepsName\x12$\n" +
-	"\rkeeps_picture\x18\xcc\a \x01(\bR\fkeepsPicture\"\xfa\x03\n" +
+	"\rkeeps_picture\x18\xcc\a \x01(\bR\fkeepsPicture\"\xa4\x04\n" +
 	"\x14NotificationSettings\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12E\n" +
 	"\rsubscriptions\x18\x02 \x03(\v2\x1f.parley.log.v1.PushSubscriptionR\rsubscriptions\x12\x14\n" +
@@ -5989,7 +6013,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"favourites\x12$\n" +
 	"\rmarked_unread\x18\xa1\x06 \x01(\fR\fmarkedUnread\x12\"\n" +
 	"\femail_issued\x18\xb4\x06 \x01(\x03R\vemailIssued\x123\n" +
-	"\x06stamps\x18\xca\a \x01(\v2\x1a.parley.log.v1.FieldStampsR\x06stamps\"U\n" +
+	"\x06stamps\x18\xca\a \x01(\v2\x1a.parley.log.v1.FieldStampsR\x06stamps\x12(\n" +
+	"\x0funsubscribe_key\x18\xd8\t \x01(\tR\x0eunsubscribeKey\"U\n" +
 	"\tEmailCode\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x18\n" +
 	"\aexpires\x18\x02 \x01(\x03R\aexpires\x12\x1a\n" +
@@ -5997,18 +6022,20 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\tMailQuota\x12\x18\n" +
 	"\asubject\x18\x01 \x01(\fR\asubject\x12\x14\n" +
 	"\x05limit\x18\x02 \x01(\rR\x05limit\x12\x14\n" +
-	"\x05count\x18\x03 \x01(\rR\x05count\"\x8f\x01\n" +
+	"\x05count\x18\x03 \x01(\rR\x05count\"\xb1\x01\n" +
 	"\x10PushSubscription\x12\x1a\n" +
 	"\bendpoint\x18\x01 \x01(\tR\bendpoint\x12\x16\n" +
 	"\x06p256dh\x18\x02 \x01(\tR\x06p256dh\x12\x12\n" +
 	"\x04auth\x18\x03 \x01(\tR\x04auth\x12\x17\n" +
 	"\x06issued\x18\xec\x04 \x01(\x03R\x06issued\x12\x1a\n" +
-	"\btoken_id\x18\xb4\x06 \x01(\tR\atokenId\"D\n" +
+	"\btoken_id\x18\xb4\x06 \x01(\tR\atokenId\x12 \n" +
+	"\vsecret_hash\x18\xd8\t \x01(\fR\n" +
+	"secretHash\"D\n" +
 	"\n" +
 	"QuietHours\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\rR\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\rR\x02to\x12\x12\n" +
-	"\x04zone\x18\x03 \x01(\tR\x04zone\"\xf2\x03\n" +
+	"\x04zone\x18\x03 \x01(\tR\x04zone\"\x9c\x04\n" +
 	"\x12NotificationChange\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12=\n" +
 	"\tsubscribe\x18\x02 \x01(\v2\x1f.parley.log.v1.PushSubscriptionR\tsubscribe\x12 \n" +
@@ -6022,7 +6049,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x04code\x18\x8b\x05 \x01(\tR\x04code\x12\"\n" +
 	"\tfavourite\x18\xa0\x06 \x01(\bH\x01R\tfavourite\x88\x01\x01\x12)\n" +
 	"\rmarked_unread\x18\xa1\x06 \x01(\bH\x02R\fmarkedUnread\x88\x01\x01\x12\x17\n" +
-	"\x06issued\x18\xb4\x06 \x01(\x03R\x06issuedB\b\n" +
+	"\x06issued\x18\xb4\x06 \x01(\x03R\x06issued\x12(\n" +
+	"\x0funsubscribe_key\x18\xd8\t \x01(\tR\x0eunsubscribeKeyB\b\n" +
 	"\x06_emailB\f\n" +
 	"\n" +
 	"_favouriteB\x10\n" +

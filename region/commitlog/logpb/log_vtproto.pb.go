@@ -3288,6 +3288,15 @@ func (m *NotificationSettings) MarshalToSizedBufferVT(dAtA []byte) (int, error) 
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if len(m.UnsubscribeKey) > 0 {
+		i -= len(m.UnsubscribeKey)
+		copy(dAtA[i:], m.UnsubscribeKey)
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.UnsubscribeKey)))
+		i--
+		dAtA[i] = 0x4d
+		i--
+		dAtA[i] = 0xc2
+	}
 	if m.Stamps != nil {
 		size, err := m.Stamps.MarshalToSizedBufferVT(dAtA[:i])
 		if err != nil {
@@ -3539,6 +3548,15 @@ func (m *PushSubscription) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if len(m.SecretHash) > 0 {
+		i -= len(m.SecretHash)
+		copy(dAtA[i:], m.SecretHash)
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.SecretHash)))
+		i--
+		dAtA[i] = 0x4d
+		i--
+		dAtA[i] = 0xc2
+	}
 	if len(m.TokenId) > 0 {
 		i -= len(m.TokenId)
 		copy(dAtA[i:], m.TokenId)
@@ -3658,6 +3676,15 @@ func (m *NotificationChange) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 	if m.unknownFields != nil {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
+	}
+	if len(m.UnsubscribeKey) > 0 {
+		i -= len(m.UnsubscribeKey)
+		copy(dAtA[i:], m.UnsubscribeKey)
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.UnsubscribeKey)))
+		i--
+		dAtA[i] = 0x4d
+		i--
+		dAtA[i] = 0xc2
 	}
 	if m.Issued != 0 {
 		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.Issued))
@@ -6982,6 +7009,10 @@ func (m *NotificationSettings) SizeVT() (n int) {
 		l = m.Stamps.SizeVT()
 		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
+	l = len(m.UnsubscribeKey)
+	if l > 0 {
+		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
 	n += len(m.unknownFields)
 	return n
 }
@@ -7048,6 +7079,10 @@ func (m *PushSubscription) SizeVT() (n int) {
 		n += 2 + protohelpers.SizeOfVarint(uint64(m.Issued))
 	}
 	l = len(m.TokenId)
+	if l > 0 {
+		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	l = len(m.SecretHash)
 	if l > 0 {
 		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
@@ -7128,6 +7163,10 @@ func (m *NotificationChange) SizeVT() (n int) {
 	}
 	if m.Issued != 0 {
 		n += 2 + protohelpers.SizeOfVarint(uint64(m.Issued))
+	}
+	l = len(m.UnsubscribeKey)
+	if l > 0 {
+		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -17173,6 +17212,38 @@ func (m *NotificationSettings) UnmarshalVT(dAtA []byte) error {
 				return err
 			}
 			iNdEx = postIndex
+		case 1240:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field UnsubscribeKey", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.UnsubscribeKey = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
@@ -17614,6 +17685,40 @@ func (m *PushSubscription) UnmarshalVT(dAtA []byte) error {
 				return io.ErrUnexpectedEOF
 			}
 			m.TokenId = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 1240:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field SecretHash", wireType)
+			}
+			var byteLen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				byteLen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if byteLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + byteLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.SecretHash = append(m.SecretHash[:0], dAtA[iNdEx:postIndex]...)
+			if m.SecretHash == nil {
+				m.SecretHash = []byte{}
+			}
 			iNdEx = postIndex
 		default:
 			iNdEx = preIndex
@@ -18171,6 +18276,38 @@ func (m *NotificationChange) UnmarshalVT(dAtA []byte) error {
 					break
 				}
 			}
+		case 1240:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field UnsubscribeKey", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.UnsubscribeKey = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

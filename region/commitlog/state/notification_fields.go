@@ -13,6 +13,7 @@ const (
 	fieldLevel        = "level"
 	fieldQuiet        = "quiet"
 	fieldEmail        = "email"
+	fieldEmailKey     = "unsubscribe_key"
 	fieldSubscription = "subscription "
 	fieldConvLevel    = "level "
 	fieldFavourite    = "favourite "
@@ -25,9 +26,10 @@ type settingsFields = fieldSet[logpb.NotificationSettings]
 func notificationFields(x *logpb.NotificationSettings) *settingsFields {
 	type settings = logpb.NotificationSettings
 	s := newFieldSet[settings](x.GetTs(), x.GetStamps())
-	level, quiet := x.GetLevel(), x.GetQuiet()
+	level, quiet, key := x.GetLevel(), x.GetQuiet(), x.GetUnsubscribeKey()
 	s.add(fieldLevel, level, func(to *settings) { to.Level = level })
 	s.add(fieldQuiet, messageValue(quiet), func(to *settings) { to.Quiet = quiet })
+	s.add(fieldEmailKey, key, func(to *settings) { to.UnsubscribeKey = key })
 	if x.GetEmail() != "" {
 		email := &settings{Email: x.GetEmail(), EmailCode: x.GetEmailCode(), EmailIssued: emailIssued(x)}
 		s.add(fieldEmail, messageValue(email), func(to *settings) {

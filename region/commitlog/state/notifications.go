@@ -137,6 +137,12 @@ func (t *txn) changeNotifications(x *logpb.NotificationChange) (Result, error) {
 	if x.Email != nil && (x.GetEmail() != settings.GetEmail() || settings.GetEmailCode() != nil) {
 		settings.Email, settings.EmailCode = x.GetEmail(), x.GetNewCode()
 		issued = cmp.Or(x.GetIssued(), t.now/1000)
+		if x.GetEmail() != "" { // whoever reads the former address has no say over this one
+			settings.UnsubscribeKey = ""
+		}
+	}
+	if t.version >= versionFields && settings.GetEmail() != "" {
+		settings.UnsubscribeKey = cmp.Or(settings.GetUnsubscribeKey(), x.GetUnsubscribeKey())
 	}
 	if t.version >= versionGrants && settings.GetEmail() != "" {
 		settings.EmailIssued = issued

@@ -1784,7 +1784,7 @@ var File_region_link_linkpb_link_proto protoreflect.FileDescriptor
 
 const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\n" +
-	"\x1dregion/link/linkpb/link.proto\x12\x0eparley.link.v1\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\x1aregion/querypb/query.proto\"h\n" +
+	"\x1dregion/link/linkpb/link.proto\x12\x0eparley.link.v1\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\x1aregion/querypb/query.proto\x1a\x1eregion/querypb/recipient.proto\"h\n" +
 	"\fHeardRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
@@ -1925,7 +1925,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"EntryPoint\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x12\n" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x19\n" +
-	"\anearest\x18\xe8\x02 \x01(\tR\anearest2\xe6\b\n" +
+	"\anearest\x18\xe8\x02 \x01(\tR\anearest2\xbc\t\n" +
 	"\x06Region\x12;\n" +
 	"\x04Read\x12\x1b.parley.link.v1.ReadRequest\x1a\x14.parley.link.v1.Rows0\x01\x12G\n" +
 	"\aReached\x12\x1e.parley.link.v1.ReachedRequest\x1a\x1c.parley.link.v1.ReachedReply\x12K\n" +
@@ -1941,7 +1941,8 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x05Heard\x12\x1c.parley.link.v1.HeardRequest\x1a\x1b.parley.log.v1.LinkPosition\x12H\n" +
 	"\x06Remove\x12\x1f.parley.query.v1.RemovalRequest\x1a\x1d.parley.query.v1.RemovalReply\x12?\n" +
 	"\x05Adopt\x12\x19.parley.log.v1.Invitation\x1a\x1b.parley.link.v1.InviteReply\x12>\n" +
-	"\x06Search\x12\x1c.parley.query.v1.SearchQuery\x1a\x16.parley.query.v1.Found\x12J\n" +
+	"\x06Search\x12\x1c.parley.query.v1.SearchQuery\x1a\x16.parley.query.v1.Found\x12T\n" +
+	"\x0eServeRecipient\x12!.parley.query.v1.RecipientRequest\x1a\x1f.parley.query.v1.RecipientReply\x12J\n" +
 	"\x06Travel\x12\x1d.parley.link.v1.RelayedFrames\x1a\x1d.parley.link.v1.RelayedFrames(\x010\x01B2Z0github.com/parley-chat/parley/region/link/linkpbb\x06proto3"
 
 var (
@@ -1993,11 +1994,13 @@ var file_region_link_linkpb_link_proto_goTypes = []any{
 	(*logpb.BindingsQuery)(nil),        // 32: parley.log.v1.BindingsQuery
 	(*querypb.RemovalRequest)(nil),     // 33: parley.query.v1.RemovalRequest
 	(*querypb.SearchQuery)(nil),        // 34: parley.query.v1.SearchQuery
-	(*logpb.Bindings)(nil),             // 35: parley.log.v1.Bindings
-	(*logpb.ConversationSnapshot)(nil), // 36: parley.log.v1.ConversationSnapshot
-	(*logpb.LinkPosition)(nil),         // 37: parley.log.v1.LinkPosition
-	(*querypb.RemovalReply)(nil),       // 38: parley.query.v1.RemovalReply
-	(*querypb.Found)(nil),              // 39: parley.query.v1.Found
+	(*querypb.RecipientRequest)(nil),   // 35: parley.query.v1.RecipientRequest
+	(*logpb.Bindings)(nil),             // 36: parley.log.v1.Bindings
+	(*logpb.ConversationSnapshot)(nil), // 37: parley.log.v1.ConversationSnapshot
+	(*logpb.LinkPosition)(nil),         // 38: parley.log.v1.LinkPosition
+	(*querypb.RemovalReply)(nil),       // 39: parley.query.v1.RemovalReply
+	(*querypb.Found)(nil),              // 40: parley.query.v1.Found
+	(*querypb.RecipientReply)(nil),     // 41: parley.query.v1.RecipientReply
 }
 var file_region_link_linkpb_link_proto_depIdxs = []int32{
 	25, // 0: parley.link.v1.InviteRequest.change:type_name -> parley.log.v1.InvitationChange
@@ -2032,25 +2035,27 @@ var file_region_link_linkpb_link_proto_depIdxs = []int32{
 	33, // 29: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
 	26, // 30: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
 	34, // 31: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
-	23, // 32: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
-	4,  // 33: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
-	7,  // 34: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
-	9,  // 35: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
-	11, // 36: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
-	14, // 37: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
-	35, // 38: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
-	16, // 39: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
-	36, // 40: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
-	21, // 41: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
-	19, // 42: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
-	2,  // 43: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
-	37, // 44: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
-	38, // 45: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
-	2,  // 46: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
-	39, // 47: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
-	23, // 48: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
-	33, // [33:49] is the sub-list for method output_type
-	17, // [17:33] is the sub-list for method input_type
+	35, // 32: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
+	23, // 33: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
+	4,  // 34: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
+	7,  // 35: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
+	9,  // 36: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
+	11, // 37: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
+	14, // 38: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
+	36, // 39: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
+	16, // 40: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
+	37, // 41: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
+	21, // 42: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
+	19, // 43: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
+	2,  // 44: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
+	38, // 45: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
+	39, // 46: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
+	2,  // 47: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
+	40, // 48: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
+	41, // 49: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
+	23, // 50: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
+	34, // [34:51] is the sub-list for method output_type
+	17, // [17:34] is the sub-list for method input_type
 	17, // [17:17] is the sub-list for extension type_name
 	17, // [17:17] is the sub-list for extension extendee
 	0,  // [0:17] is the sub-list for field type_name

@@ -23,22 +23,23 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	Region_Read_FullMethodName         = "/parley.link.v1.Region/Read"
-	Region_Reached_FullMethodName      = "/parley.link.v1.Region/Reached"
-	Region_Compare_FullMethodName      = "/parley.link.v1.Region/Compare"
-	Region_Greet_FullMethodName        = "/parley.link.v1.Region/Greet"
-	Region_Home_FullMethodName         = "/parley.link.v1.Region/Home"
-	Region_FindBindings_FullMethodName = "/parley.link.v1.Region/FindBindings"
-	Region_Page_FullMethodName         = "/parley.link.v1.Region/Page"
-	Region_Introduce_FullMethodName    = "/parley.link.v1.Region/Introduce"
-	Region_Arrived_FullMethodName      = "/parley.link.v1.Region/Arrived"
-	Region_Erase_FullMethodName        = "/parley.link.v1.Region/Erase"
-	Region_Invite_FullMethodName       = "/parley.link.v1.Region/Invite"
-	Region_Heard_FullMethodName        = "/parley.link.v1.Region/Heard"
-	Region_Remove_FullMethodName       = "/parley.link.v1.Region/Remove"
-	Region_Adopt_FullMethodName        = "/parley.link.v1.Region/Adopt"
-	Region_Search_FullMethodName       = "/parley.link.v1.Region/Search"
-	Region_Travel_FullMethodName       = "/parley.link.v1.Region/Travel"
+	Region_Read_FullMethodName           = "/parley.link.v1.Region/Read"
+	Region_Reached_FullMethodName        = "/parley.link.v1.Region/Reached"
+	Region_Compare_FullMethodName        = "/parley.link.v1.Region/Compare"
+	Region_Greet_FullMethodName          = "/parley.link.v1.Region/Greet"
+	Region_Home_FullMethodName           = "/parley.link.v1.Region/Home"
+	Region_FindBindings_FullMethodName   = "/parley.link.v1.Region/FindBindings"
+	Region_Page_FullMethodName           = "/parley.link.v1.Region/Page"
+	Region_Introduce_FullMethodName      = "/parley.link.v1.Region/Introduce"
+	Region_Arrived_FullMethodName        = "/parley.link.v1.Region/Arrived"
+	Region_Erase_FullMethodName          = "/parley.link.v1.Region/Erase"
+	Region_Invite_FullMethodName         = "/parley.link.v1.Region/Invite"
+	Region_Heard_FullMethodName          = "/parley.link.v1.Region/Heard"
+	Region_Remove_FullMethodName         = "/parley.link.v1.Region/Remove"
+	Region_Adopt_FullMethodName          = "/parley.link.v1.Region/Adopt"
+	Region_Search_FullMethodName         = "/parley.link.v1.Region/Search"
+	Region_ServeRecipient_FullMethodName = "/parley.link.v1.Region/ServeRecipient"
+	Region_Travel_FullMethodName         = "/parley.link.v1.Region/Travel"
 )
 
 // RegionClient is the client API for Region service.
@@ -76,6 +77,8 @@ type RegionClient interface {
 	Adopt(ctx context.Context, in *logpb.Invitation, opts ...grpc.CallOption) (*InviteReply, error)
 	// Search finds messages in conversations that the query names.
 	Search(ctx context.Context, in *querypb.SearchQuery, opts ...grpc.CallOption) (*querypb.Found, error)
+	// ServeRecipient handles a request from a digest's link or a service worker, for a user whom the region serves.
+	ServeRecipient(ctx context.Context, in *querypb.RecipientRequest, opts ...grpc.CallOption) (*querypb.RecipientReply, error)
 	// Travel relays the frames of a roaming client to its home region.
 	Travel(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[RelayedFrames, RelayedFrames], error)
 }
@@ -256,6 +259,16 @@ func (c *regionClient) Search(ctx context.Context, in *querypb.SearchQuery, opts
 	return out, nil
 }
 
+func (c *regionClient) ServeRecipient(ctx context.Context, in *querypb.RecipientRequest, opts ...grpc.CallOption) (*querypb.RecipientReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(querypb.RecipientReply)
+	err := c.cc.Invoke(ctx, Region_ServeRecipient_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *regionClient) Travel(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[RelayedFrames, RelayedFrames], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	stream, err := c.cc.NewStream(ctx, &Region_ServiceDesc.Streams[2], Region_Travel_FullMethodName, cOpts...)
@@ -304,6 +317,8 @@ type RegionServer interface {
 	Adopt(context.Context, *logpb.Invitation) (*InviteReply, error)
 	// Search finds messages in conversations that the query names.
 	Search(context.Context, *querypb.SearchQuery) (*querypb.Found, error)
+	// ServeRecipient handles a request from a digest's link or a service worker, for a user whom the region serves.
+	ServeRecipient(context.Context, *querypb.RecipientRequest) (*querypb.RecipientReply, error)
 	// Travel relays the frames of a roaming client to its home region.
 	Travel(grpc.BidiStreamingServer[RelayedFrames, RelayedFrames]) error
 	mustEmbedUnimplementedRegionServer()
@@ -360,6 +375,9 @@ func (UnimplementedRegionServer) Adopt(context.Context, *logpb.Invitation) (*Inv
 }
 func (UnimplementedRegionServer) Search(context.Context, *querypb.SearchQuery) (*querypb.Found, error) {
 	return nil, status.Error(codes.Unimplemented, "method Search not implemented")
+}
+func (UnimplementedRegionServer) ServeRecipient(context.Context, *querypb.RecipientRequest) (*querypb.RecipientReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method ServeRecipient not implemented")
 }
 func (UnimplementedRegionServer) Travel(grpc.BidiStreamingServer[RelayedFrames, RelayedFrames]) error {
 	return status.Error(codes.Unimplemented, "method Travel not implemented")
@@ -641,6 +659,24 @@ func _Region_Search_Handler(srv interface{}, ctx context.Context, dec func(inter
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Region_ServeRecipient_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(querypb.RecipientRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RegionServer).ServeRecipient(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Region_ServeRecipient_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RegionServer).ServeRecipient(ctx, req.(*querypb.RecipientRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Region_Travel_Handler(srv interface{}, stream grpc.ServerStream) error {
 	return srv.(RegionServer).Travel(&grpc.GenericServerStream[RelayedFrames, RelayedFrames]{ServerStream: stream})
 }
@@ -706,6 +742,10 @@ var Region_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Search",
 			Handler:    _Region_Search_Handler,
+		},
+		{
+			MethodName: "ServeRecipient",
+			Handler:    _Region_ServeRecipient_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{

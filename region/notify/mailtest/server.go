@@ -25,7 +25,10 @@ type Server struct {
 }
 
 // Message is an e-mail with a plain text.
-type Message struct{ ID, To, Subject, Text string }
+type Message struct {
+	ID, To, Subject, Text string
+	Header                mail.Header
+}
 
 // New starts a server, which runs until the end of the test.
 func New(t testing.TB) *Server {
@@ -129,5 +132,11 @@ func (s *Server) read(r *bufio.Reader, to string) Message {
 	if err != nil {
 		s.t.Errorf("invalid email: %v", err)
 	}
-	return Message{ID: m.Header.Get("Message-Id"), To: to, Subject: m.Header.Get("Subject"), Text: strings.ReplaceAll(string(text), "\r\n", "\n")}
+	return Message{
+		ID:      m.Header.Get("Message-Id"),
+		To:      to,
+		Subject: m.Header.Get("Subject"),
+		Text:    strings.ReplaceAll(string(text), "\r\n", "\n"),
+		Header:  m.Header,
+	}
 }

@@ -1,0 +1,134 @@
+package accounts
+
+import (
+	"context"
+	"crypto/sha256"
+	"crypto/subtle"
+	"slices"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/querypb"
+)
+
+// Homes finds the region that serves a user.
+type Homes interface {
+	// ServingRegion returns "" for an unknown user.
+	ServingRegion(ctx context.Context, user string) (string, error)
+}
+
+// Recipients handles what the recipients of notifications request without a token. Each request has a secret instead,
+// which is stored with the user's settings. So it moves and fails over with the user, and ends with an erasure.
+type Recipients struct {
+	name     string
+	accounts *Accounts
+	homes    Homes
+	remote   Remote
+}
+
+// NewRecipients returns the Recipients of the region with a name.
+func NewRecipients(name string, a *Accounts, homes Homes, remote Remote) *Recipients {
+	return &Recipients{name: name, accounts: a, homes: homes, remote: remote}
+}
+
+// HashSecret returns what a push subscription stores of its secret, or nil for "". A reader of the database or of a
+// backup thus can't redirect a user's notifications.
+func HashSecret(secret string) []byte {
+	if secret == "" {
+		return nil
+	}
+	hash := sha256.Sum256([]byte(secret))
+	return hash[:]
+}
+
+// Serve handles a request in the region that serves its user. It is idempotent. An unknown user and a wrong secret get
+// the same reply.
+func (r *Recipients) Serve(ctx context.Context, q *querypb.RecipientRequest) (*querypb.RecipientReply, error) {
+	if event.CheckUser(q.GetUser()) != nil || q.GetSecret() == "" {
+		return &querypb.RecipientReply{}, nil
+	}
+	switch region, err := r.homes.ServingRegion(ctx, q.GetUser()); {
+	case err != nil || region == "":
+		return &querypb.RecipientReply{}, err
+	case region == r.name:
+		return r.ServeLocal(ctx, q)
+	default:
+		return r.remote.ServeRecipient(ctx, region, q)
+	}
+}
+
+// ServeLocal is Serve for a user whom this region serves.
+func (r *Recipients) ServeLocal(ctx context.Context, q *querypb.RecipientRequest) (*querypb.RecipientReply, error) {
+	all, err := r.accounts.Notifications(ctx, []string{q.GetUser()})
+	if err != nil {
+		return nil, err
+	}
+	settings, reply := all[q.GetUser()], &querypb.RecipientReply{}
+	if q.GetUnsubscribe() {
+		reply.Accepted = isSameSecret([]byte(settings.GetUnsubscribeKey()), []byte(q.GetSecret()))
+		if reply.GetAccepted() && settings.GetEmail() != "" {
+			err = r.accounts.ChangeNotifications(ctx, &logpb.NotificationChange{User: q.GetUser(), Email: new("")})
+		}
+		return reply, err
+	}
+	subscription := subscriptionWith(settings, q.GetSecret())
+	switch reply.Accepted = subscription != nil; {
+	case subscription == nil:
+	case q.GetRenewed() != nil:
+		err = r.renew(ctx, q.GetUser(), subscription, q.GetRenewed())
+	default:
+		reply.Read, err = r.selectRead(ctx, q.GetUser(), q.GetShown())
+	}
+	return reply, err
+}
+
+func isSameSecret(stored, presented []byte) bool {
+	return len(stored) > 0 && subtle.ConstantTimeCompare(stored, presented) == 1
+}
+
+// subscriptionWith returns the latest subscription with a secret, or nil.
+func subscriptionWith(settings *logpb.NotificationSettings, secret string) *logpb.PushSubscription {
+	hash := HashSecret(secret)
+	for _, s := range slices.Backward(settings.GetSubscriptions()) {
+		if isSameSecret(s.GetSecretHash(), hash) {
+			return s
+		}
+	}
+	return nil
+}
+
+// renew replaces a subscription. The new one still ends with the token that set up the old one.
+func (r *Recipients) renew(ctx context.Context, user string, old, renewed *logpb.PushSubscription) error {
+	return r.accounts.ChangeNotifications(ctx, &logpb.NotificationChange{
+		User:        user,
+		Unsubscribe: old.GetEndpoint(),
+		Subscribe: &logpb.PushSubscription{
+			Endpoint:   renewed.GetEndpoint(),
+			P256Dh:     renewed.GetP256Dh(),
+			Auth:       renewed.GetAuth(),
+			Issued:     old.GetIssued(),
+			TokenId:    old.GetTokenId(),
+			SecretHash: old.GetSecretHash(),
+		},
+	})
+}
+
+// selectRead returns the messages that a user has read.
+func (r *Recipients) selectRead(
+	ctx context.Context, user string, shown []*querypb.ShownMessage,
+) (read []*querypb.ShownMessage, err error) {
+	for _, m := range shown {
+		conv, err := event.ConvFromBytes(m.GetConv())
+		if err != nil {
+			return nil, err
+		}
+		upto, err := r.accounts.shards.Of(conv).ReadUpTo(ctx, conv, user)
+		if err != nil {
+			return nil, err
+		}
+		if upto.Get(m.GetId().GetOrigin()) >= m.GetId().GetSeq() {
+			read = append(read, m)
+		}
+	}
+	return read, nil
+}

@@ -1,0 +1,44 @@
+package notify
+
+import (
+	"context"
+	"crypto/rand"
+	"net/url"
+	"strings"
+
+	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+)
+
+const (
+	// UnsubscribePath is the path of the link in a digest that ends digests. Its query has user and key.
+	UnsubscribePath = "/v1/unsubscribe"
+	// unsubscribeVersion is the first version of the log's entries that store the key.
+	unsubscribeVersion = 4
+)
+
+// unsubscribeLink returns the link for the digests of a user in this shard. The first digest to an address creates its
+// key. The link is "" until the upgrade is finalized.
+func (w *worker) unsubscribeLink(ctx context.Context, x *logpb.NotificationSettings) (string, error) {
+	user, key := x.GetUser(), x.GetUnsubscribeKey()
+	if key == "" {
+		var version uint32
+		err := w.shard.ReadAsLeader(ctx, func(l commitlog.LeaderView) error {
+			version = l.Version()
+			return nil
+		})
+		if err != nil || version < unsubscribeVersion {
+			return "", err
+		}
+		change := &logpb.NotificationChange{User: user, UnsubscribeKey: rand.Text()}
+		if err := w.region.Accounts.ChangeNotifications(ctx, change); err != nil {
+			return "", err
+		}
+		stored, err := w.region.Accounts.Notifications(ctx, []string{user})
+		if key = stored[user].GetUnsubscribeKey(); key == "" || stored[user].GetEmail() != x.GetEmail() {
+			return "", err // the address may have changed meanwhile
+		}
+	}
+	query := url.Values{"user": {user}, "key": {key}}
+	return strings.TrimRight(w.cfg.URL, "/") + UnsubscribePath + "?" + query.Encode(), nil
+}
