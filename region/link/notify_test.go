@@ -63,7 +63,9 @@ func TestPushArrivesOnceWhileRegionsAreCutOff(t *testing.T) {
 	w := newTestRegions(t, "aa", "bb", "cc")
 	shared := w.open("ann", "ben", "cid")
 	service, push := newPushService(t)
-	phone := service.Subscribe()
+	phone, hook := service.Subscribe(), newWebhook(t)
+	to, err := notify.NewWebhook(hook.url, base64.StdEncoding.EncodeToString(make([]byte, 32)))
+	require.NoError(t, err)
 	for _, x := range []*logpb.NotificationChange{
 		{Subscribe: &logpb.PushSubscription{Endpoint: phone.Endpoint, P256Dh: phone.P256DH, Auth: phone.Auth}}, {Level: "all"},
 	} {
@@ -71,7 +73,7 @@ func TestPushArrivesOnceWhileRegionsAreCutOff(t *testing.T) {
 		require.NoError(t, w.sites["bb"].Accounts.ChangeNotifications(t.Context(), x))
 	}
 	for _, s := range w.sites {
-		t.Cleanup(s.startNotifying(notify.Config{Push: push, Delay: 20 * time.Millisecond}))
+		t.Cleanup(s.startNotifying(notify.Config{Push: push, Webhook: to, Delay: 20 * time.Millisecond}))
 		for _, shard := range s.Shards() {
 			eventually(t, "the position of notifications", func() bool {
 				p, err := shard.ExportPosition(t.Context(), "@notifications")
@@ -86,7 +88,7 @@ func TestPushArrivesOnceWhileRegionsAreCutOff(t *testing.T) {
 	w.sites["cc"].waitFor(shared.id, upto)
 	w.sites["cc"].do(shared.id, &logpb.Command{ReadMark: &logpb.ReadMark{Conv: shared.id[:], User: "ben", Upto: logpb.FromCursor(upto)}})
 	w.setCut("bb", "cc", false)
-	require.Equal(t, true, phone.Next().Content["read"])
+	eventually(t, "the read at the webhook", func() bool { return hook.count("read") > 0 })
 	require.Zero(t, phone.Received())
 }
 

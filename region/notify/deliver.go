@@ -6,9 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
-	"net/url"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -150,7 +148,9 @@ func (w *worker) eachDevice(ctx context.Context, x *logpb.NotificationSettings, 
 			}
 		})
 	}
-	if w.cfg.Push != nil && len(x.GetSubscriptions()) > 0 {
+	// Only the webhook learns of reads. After a push that shows nothing, Chrome shows a notice of its own, and Firefox
+	// and Safari soon end the subscription.
+	if w.cfg.Push != nil && len(x.GetSubscriptions()) > 0 && !c.Read {
 		text, err := c.encode()
 		if err != nil {
 			w.log.Error("cannot encode a notification", "err", err)
@@ -158,9 +158,6 @@ func (w *worker) eachDevice(ctx context.Context, x *logpb.NotificationSettings, 
 		}
 		conv, _ := event.ParseConv(c.Conv)
 		for _, to := range x.GetSubscriptions() {
-			if c.Read && !acceptsReads(to.GetEndpoint()) {
-				continue
-			}
 			try(deviceOf(to), byPush, func() error {
 				err := w.cfg.Push.send(sendCtx, to, conv, text, isUrgent)
 				if errors.Is(err, errGone) {
@@ -188,13 +185,6 @@ func withStopTime(ctx context.Context) (context.Context, context.CancelFunc) {
 }
 
 func idOf(e *event.Event) *logpb.Pos { return &logpb.Pos{Origin: e.Origin, Seq: e.Seq} }
-
-// acceptsReads reports whether a browser can be told that messages were read. WebKit ends a subscription after pushes that show
-// no notification.
-func acceptsReads(endpoint string) bool {
-	u, err := url.Parse(endpoint)
-	return err == nil && u.Hostname() != "push.apple.com" && !strings.HasSuffix(u.Hostname(), ".push.apple.com")
-}
 
 // deviceOf returns the ID of a subscription among the devices of a user.
 func deviceOf(s *logpb.PushSubscription) string {

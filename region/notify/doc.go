@@ -9,6 +9,7 @@
 //     repeats the notification with the same topic and content, so that it replaces the first one.
 //   - This also holds if another region serves the user by then: their standby, or the region to which they move. The log sends
 //     it the notices. While the two cannot reach each other, package region decides which of them is responsible.
+//   - Every push shows a notification. Only the webhook is told when one was read.
 //   - Notifications of a pinned room have no text, and no names of the room, senders or files.
 //   - Messages of one conversation within Delay make one notification.
 //   - Sending a message never waits for a notification. A room of any size costs one entry of the log at a time.

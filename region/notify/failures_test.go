@@ -32,7 +32,7 @@ type hookRequest struct {
 // useWebhook replaces Web Push by a webhook, and returns its requests.
 func (r *testRegion) useWebhook() chan hookRequest {
 	r.t.Helper()
-	requests := make(chan hookRequest, 100)
+	requests := make(chan hookRequest, 2*maxStep)
 	hook := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, request *http.Request) {
 		x := hookRequest{id: request.Header.Get("webhook-id")}
 		if err := json.NewDecoder(request.Body).Decode(&x.body); err != nil {
@@ -92,18 +92,18 @@ func TestWebhookRequestsWithoutContentHaveTheirOwnIDs(t *testing.T) {
 func TestNotificationFromBeforeQuietHoursIsTakenBack(t *testing.T) {
 	t.Parallel()
 	r := newTestRegion(t)
+	requests := r.useWebhook()
 	conv := r.conversation(event.ConvDM, "ann", "bob")
 	r.startFirst()
-	phone := r.subscribe("bob")
 	first := r.say(conv, "one")
-	require.Equal(t, "one", phone.Next().Content["text"])
+	require.Equal(t, "one", (<-requests).body["text"])
 	r.waitForNotice(conv, "bob", func(n *logpb.Notice) bool { return len(n.GetNotified()) > 0 })
 	r.setQuiet("bob")
 	second := r.say(conv, "two")
 	r.waitForNotice(conv, "bob", func(n *logpb.Notice) bool { return n.GetDue() > 0 })
 	r.read(conv, "bob", first) // the second is still to be notified of
 	r.read(conv, "bob", second)
-	require.Equal(t, true, phone.Next().Content["read"])
+	require.Equal(t, true, (<-requests).body["read"])
 }
 
 func TestRetryAfterQuietHoursReachesOnlyTheFailedDevice(t *testing.T) {
@@ -212,12 +212,5 @@ func TestGroupedNoticesCanBeStoredAgain(t *testing.T) {
 		grouped := groupNotices(all)
 		require.Len(t, grouped, 1)
 		require.Equal(t, []string{"b", "c"}, grouped[0].GetOthers())
-	}
-}
-
-func TestReadMessagesAreNotPushedToWebKit(t *testing.T) {
-	t.Parallel()
-	for endpoint, want := range map[string]bool{"https://web.push.apple.com/x": false, "https://push.apple.com.example.net/x": true, "https://push.example.net/x": true} {
-		require.Equal(t, want, acceptsReads(endpoint), endpoint)
 	}
 }

@@ -212,10 +212,13 @@ func TestMessageNotifiesOnceUntilItIsRead(t *testing.T) {
 		require.Len(t, p.Topic, 22)
 	}
 	r.read(conv, "bob", second)
-	for _, b := range []*pushtest.Browser{phone, laptop} {
-		require.Equal(t, map[string]any{"conv": conv.String(), "read": true}, b.Next().Content)
+	require.Eventually(t, func() bool {
+		notices, err := r.ShardOf(conv).NoticesOf(t.Context(), "bob")
+		return err == nil && len(notices) == 0
+	}, time.Minute, 10*time.Millisecond)
+	for _, b := range []*pushtest.Browser{phone, laptop, own} {
+		require.Zero(t, b.Received(), "browsers punish a push that shows nothing")
 	}
-	require.Zero(t, own.Received())
 }
 
 func TestLevelsAndActiveClientsDecideWhoIsNotified(t *testing.T) {

@@ -1,6 +1,8 @@
 package notify
 
 import (
+	"bytes"
+	"io"
 	"net/http"
 	"slices"
 	"strconv"
@@ -19,15 +21,27 @@ import (
 // stall makes the requests for some browsers hang, without a timeout, until resume is called. Each is announced on arrived.
 // It must be called before the Notifier starts.
 func (r *testRegion) stall(browsers ...*pushtest.Browser) (arrived <-chan struct{}, resume func()) {
+	return stallClient(r.cfg.Push.client.client, func(q *http.Request) bool {
+		return slices.ContainsFunc(browsers, func(b *pushtest.Browser) bool { return q.URL.String() == b.Endpoint })
+	})
+}
+
+// stallReads is stall for the webhook's requests about read conversations.
+func (r *testRegion) stallReads() (arrived <-chan struct{}, resume func()) {
+	return stallClient(r.cfg.Webhook.client, func(q *http.Request) bool {
+		body, err := io.ReadAll(q.Body)
+		q.Body = io.NopCloser(bytes.NewReader(body))
+		return err == nil && bytes.Contains(body, []byte(`"read":true`))
+	})
+}
+
+func stallClient(client *http.Client, isStalled func(*http.Request) bool) (arrived <-chan struct{}, resume func()) {
 	requests, resumed := make(chan struct{}, 10_000), make(chan struct{})
-	client := r.cfg.Push.client.client
 	next := client.Transport
 	client.Timeout, client.Transport = 0, roundTripper(func(q *http.Request) (*http.Response, error) {
-		for _, b := range browsers {
-			if q.URL.String() == b.Endpoint {
-				requests <- struct{}{}
-				<-resumed
-			}
+		if isStalled(q) {
+			requests <- struct{}{}
+			<-resumed
 		}
 		return next.RoundTrip(q)
 	})
@@ -83,8 +97,8 @@ func TestBacklogOfOneUserHidesNoDueNotice(t *testing.T) {
 	t.Parallel()
 	r := newTestRegion(t)
 	room := r.roomsOfOneShard(1, "ann", "bob", "cyd")[0]
-	dead, phone := r.subscribe("cyd"), r.subscribe("bob")
-	arrived, resume := r.stall(dead)
+	requests := r.useWebhook()
+	arrived, resume := r.stallReads()
 	defer resume()
 	r.startFirst()
 	backlog := &logpb.Notices{} // of notifications to take back
@@ -98,7 +112,7 @@ func TestBacklogOfOneUserHidesNoDueNotice(t *testing.T) {
 	r.say(room, "bob?", "bob")
 	r.waitForNotice(room, "bob", func(n *logpb.Notice) bool { return n.GetDue() > 0 })
 	r.ahead.Store(int64(time.Hour + time.Minute))
-	require.Equal(t, "bob?", phone.Next().Content["text"])
+	require.Equal(t, "bob?", (<-requests).body["text"])
 	waiting, err := r.Shards()[0].NoticesOf(t.Context(), "cyd")
 	require.NoError(t, err)
 	require.False(t, slices.ContainsFunc(waiting, func(n *logpb.Notice) bool { return n.GetDue() != 1 }), "the backlog is not written again")
@@ -108,18 +122,18 @@ func TestPostponedNotificationsAreTakenBack(t *testing.T) {
 	t.Parallel()
 	r := newTestRegion(t)
 	rooms := r.roomsOfOneShard(maxUserTasks+2, "ann", "bob")
-	phone := r.subscribe("bob")
+	requests := r.useWebhook()
 	r.startFirst()
 	var ids []event.ID
 	for _, room := range rooms {
 		ids = append(ids, r.say(room, "bob?", "bob"))
 	}
 	for _, room := range rooms {
-		phone.Next()
+		<-requests
 		r.waitForNotice(room, "bob", func(n *logpb.Notice) bool { return n.GetDue() == 0 })
 	}
 	r.stop()
-	arrived, resume := r.stall(phone)
+	arrived, resume := r.stallReads()
 	defer resume()
 	for i, room := range rooms {
 		r.read(room, "bob", ids[i])
@@ -132,6 +146,6 @@ func TestPostponedNotificationsAreTakenBack(t *testing.T) {
 	}, time.Minute, 10*time.Millisecond)
 	resume()
 	for range rooms {
-		require.Equal(t, true, phone.Next().Content["read"])
+		require.Equal(t, true, (<-requests).body["read"])
 	}
 }

@@ -123,7 +123,7 @@ func (w *worker) withoutUnread(ctx context.Context, notices []*logpb.Notice, set
 	})
 }
 
-// takeBack closes a notification on all devices, and removes its notice.
+// takeBack tells the webhook that a notification was read, and removes its notice. Browsers find that out themselves.
 func (w *worker) takeBack(ctx context.Context, n *logpb.Notice, x *logpb.NotificationSettings, o *outcome) {
 	o.begin()
 	if len(n.GetNotified()) == 0 || x == nil {

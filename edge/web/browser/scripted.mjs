@@ -161,7 +161,11 @@ export class Scripted {
       case 'users':
         answer({ t: 'profiles', users: frame.users.map((user) => ({ user, name: '', bot: user.includes(':') })) });
         break;
-      case 'push': this.subscriptions.set(frame.subscription.endpoint, session.user); answer({ t: 'ok' }); break;
+      case 'push':
+        this.subscriptions.set(frame.subscription.endpoint, session.user);
+        this.pushSecret = frame.secret;
+        answer({ t: 'ok' });
+        break;
       case 'unpush': this.subscriptions.delete(frame.endpoint); answer({ t: 'ok' }); break;
       case 'notify': answer(this.#notify(session.user, frame)); break;
       case 'search': answer(this.#search(session.user, frame)); break;

@@ -1,8 +1,11 @@
 // The service worker: it keeps the page and its files, so that the page opens without a network, shows pushed notifications,
-// and opens their conversations. It keeps no messages and no token.
+// and opens their conversations. It keeps no messages and no token, only a secret for each push subscription.
 'use strict';
 
 const CACHE = 'parley';
+const SUBSCRIBERS = 'parley-push'; // the cache in which state/push.mjs keeps a Subscriber for each user
+const RENEWAL_DELAYS = [0, 5000, 20_000]; // ms before each attempt to send a new subscription
+const MAX_SHOWN = 50; // messages in a request to /v1/push/read
 const FILES = /\/s\/[0-9a-f]{20}\/[\w./-]+/g;
 const FIXED = ['/reload.js', '/manifest.webmanifest'];
 const PATIENCE = 4000; // ms for which the network may delay a page that is kept
@@ -50,8 +53,11 @@ async function file(request) {
   return response;
 }
 
-// A push message has a conversation with unread messages, or one that the user has read elsewhere.
-addEventListener('push', (event) => event.waitUntil(show(event.data.json())));
+// A push message has a conversation with unread messages, or, from an earlier version, one that the user has read.
+addEventListener('push', (event) => {
+  const content = event.data.json();
+  event.waitUntil(show(content).then(() => closeRead(content.conv)));
+});
 
 async function show({ conv, read, title, from, text, event, count }) {
   const shown = await registration.getNotifications({ tag: conv });
@@ -64,6 +70,65 @@ async function show({ conv, read, title, from, text, event, count }) {
   const icon = (await caches.open(CACHE).then((cache) => cache.keys())).find(({ url }) => url.endsWith('/icon-192.png'))?.url;
   const isRepeat = event !== undefined && shown.some(({ data }) => data.event === event); // a page has shown it, or the server repeats it
   await registration.showNotification(title || 'Parley', { body, icon, tag: conv, renotify: !isRepeat, data: { conv, event } });
+}
+
+/** @typedef {{user: string, key: string, secret: string}} Subscriber */
+
+/** @returns {Promise<Subscriber[]>} the users whom this browser notifies */
+async function subscribers() {
+  const records = await (await caches.open(SUBSCRIBERS)).matchAll();
+  return Promise.all(records.map((record) => record.json()));
+}
+
+/**
+ * Sends a request about a user's subscription.
+ * @param {Subscriber} subscriber
+ * @param {string} name
+ * @param {{query?: string[][], method?: string, body?: string}} request
+ * @returns {Promise<Response | null>} null without a network
+ */
+function ask({ user, secret }, name, { query = [], ...options }) {
+  const url = `/v1/push/${name}?${new URLSearchParams([['user', user], ...query])}`;
+  const headers = { Authorization: `Bearer ${secret}` };
+  return fetch(url, { ...options, headers, signal: AbortSignal.timeout(10_000) }).catch(() => null);
+}
+
+/**
+ * Closes the notifications that the user has read elsewhere. The server can't push that, since a push must show
+ * something. For the same reason, the notification of the latest push stays.
+ * @param {string} latest the conversation of that push
+ */
+async function closeRead(latest) {
+  const shown = async () => (await registration.getNotifications())
+    .filter(({ data }) => data?.event && data.conv !== latest);
+  const nameOf = ({ data }) => `${data.conv}/${data.event}`;
+  const query = (await shown()).slice(0, MAX_SHOWN).map((notification) => ['message', nameOf(notification)]);
+  if (query.length === 0) return;
+  for (const subscriber of await subscribers()) {
+    const response = await ask(subscriber, 'read', { query });
+    if (!response?.ok) continue;
+    const { read } = await response.json();
+    // Another push may have replaced a notification meanwhile.
+    for (const notification of await shown()) if (read.includes(nameOf(notification))) notification.close();
+  }
+}
+
+// The browser has replaced or dropped the subscription. If renewing it fails, the next page that opens subscribes.
+addEventListener('pushsubscriptionchange', (event) => event.waitUntil(renew(event.newSubscription)));
+
+/** @param {PushSubscription | null | undefined} renewed what the browser has subscribed to by itself, if anything */
+async function renew(renewed) {
+  let waiting = await subscribers();
+  for (const delay of RENEWAL_DELAYS) {
+    if (waiting.length === 0) return;
+    await new Promise((resolve) => { setTimeout(resolve, delay); });
+    const options = { userVisibleOnly: true, applicationServerKey: waiting[0].key };
+    const subscription = renewed ?? await registration.pushManager.subscribe(options).catch(() => null);
+    if (!subscription) continue;
+    const request = { method: 'PUT', body: JSON.stringify(subscription) };
+    const responses = await Promise.all(waiting.map((subscriber) => ask(subscriber, 'subscription', request)));
+    waiting = waiting.filter((_, i) => !responses[i] || responses[i].status === 429 || responses[i].status >= 500);
+  }
 }
 
 addEventListener('notificationclick', (event) => {

@@ -22,6 +22,10 @@ await context.addInitScript(({ endpoint, muted }) => {
 const alice = await enter(browser, world, 'alice', { context });
 const { page } = alice;
 const settings = () => world.notified.get('alice');
+const subscribers = () => page.evaluate(async () => {
+  const records = await (await caches.open('parley-push')).matchAll();
+  return Promise.all(records.map((record) => record.json()));
+});
 
 test('the server adopts the muted rooms of a browser, and notifies the browser', async () => {
   await eventually(async () => assert.deepEqual(settings()?.convs, { [rooms[0]]: 'mentions' }));
@@ -106,12 +110,19 @@ test('a pushed notification replaces the former one of its conversation, and clo
   await eventually(async () => assert.deepEqual(await shown(), ['Parley: 3 new messages']));
   await push({ conv, read: true });
   await eventually(async () => assert.deepEqual(await shown(), []));
+  await push({ conv, count: 1 });
+  await eventually(async () => assert.deepEqual(await shown(), ['Parley: New message']));
+  await page.reload(); // the conversation has nothing unread
+  await eventually(async () => assert.deepEqual(await shown(), []));
 });
 
 test('a page that signs in again sends its subscription again, because that ends with its token', async () => {
   world.subscriptions.clear();
+  const before = await subscribers();
   await page.reload();
   await eventually(async () => assert.deepEqual([...world.subscriptions], [[ENDPOINT, 'alice']]));
+  assert.deepEqual(before, [{ user: 'alice', key: 'BPk', secret: world.pushSecret }]);
+  assert.deepEqual(await subscribers(), before);
 });
 
 test('signing out ends notifications', async () => {
@@ -119,5 +130,6 @@ test('signing out ends notifications', async () => {
   await page.getByRole('button', { name: 'Sign out', exact: true }).click();
   await page.getByRole('textbox', { name: 'Token' }).waitFor();
   assert.equal(world.subscriptions.size, 0);
+  assert.deepEqual(await subscribers(), []);
   await alice.leave();
 });

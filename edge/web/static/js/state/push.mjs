@@ -1,11 +1,31 @@
 // Push messages: the server notifies this browser while no page is open. The service worker shows the notifications.
 
+import * as Cursor from '../../../../client/js/cursor.mjs';
+import { uuid } from '../shared/random.mjs';
+
+const SUBSCRIBERS = 'parley-push'; // the cache for the service worker, which can't read localStorage
 const PATIENCE = 2000; // ms for which the server may delay a sign-out
 
 // The endpoint that each client has sent. A subscription ends with the token that sent it, so each sign-in sends it again.
 const sent = new WeakMap();
 
 const registration = async () => (await navigator.serviceWorker?.getRegistration())?.pushManager && navigator.serviceWorker.ready;
+
+/** @param {string} user */
+const recordOf = (user) => `/subscriber?${new URLSearchParams({ user })}`;
+
+/**
+ * Stores what the service worker needs to act for a user while no page is open.
+ * @param {string} user
+ * @param {string} key the server's public key
+ * @returns {Promise<string>} the secret that stands in for the user's token
+ */
+async function shareWithWorker(user, key) {
+  const cache = await caches.open(SUBSCRIBERS);
+  const { secret = uuid() } = await (await cache.match(recordOf(user)))?.json() ?? {};
+  await cache.put(recordOf(user), new Response(JSON.stringify({ user, key, secret })));
+  return secret;
+}
 
 // subscribe has the server notify this browser. The browser may have no push service; then open pages notify.
 export async function subscribe(client) {
@@ -21,7 +41,8 @@ export async function subscribe(client) {
   const name = `pushed.${client.me}/`;
   if (!subscription || (client.store.get(name) === subscription.endpoint && sent.get(client) === subscription.endpoint)) return;
   const { endpoint, keys } = subscription.toJSON();
-  await client.request({ t: 'push', subscription: { endpoint, keys } });
+  const secret = await shareWithWorker(client.me, key).catch(() => undefined); // pushes arrive without it too
+  await client.request({ t: 'push', subscription: { endpoint, keys }, secret });
   client.store.set(name, endpoint);
   sent.set(client, endpoint);
 }
@@ -29,11 +50,29 @@ export async function subscribe(client) {
 // unsubscribe ends that for the user. It works without a connection too: the push service then refuses what the server sends.
 export async function unsubscribe(client) {
   const name = `pushed.${client.me}/`;
-  const endpoint = client.store.get(name);
-  if (!endpoint) return;
+  const stored = client.store.get(name);
+  if (!stored) return;
   client.store.set(name, null);
   const isLast = client.store.names('pushed.').length === 0; // other users of this browser have the same subscription
-  if (isLast) await (await (await registration())?.pushManager.getSubscription())?.unsubscribe();
+  await caches.open(SUBSCRIBERS).then((cache) => cache.delete(recordOf(client.me))).catch(() => {});
+  const subscription = await (await registration())?.pushManager.getSubscription().catch(() => null);
+  const endpoint = subscription?.endpoint ?? stored; // the service worker may have renewed it
+  if (isLast) await subscription?.unsubscribe();
   const late = new Promise((resolve) => { setTimeout(resolve, PATIENCE); });
   await Promise.race([client.request({ t: 'unpush', endpoint }).catch(() => {}), late]);
+}
+
+/**
+ * Closes the notifications of messages that the user has read, on any device. No push tells the browser that.
+ * @param {import('./client.mjs').Client} client
+ * @param {Pick<ServiceWorkerRegistration, 'getNotifications'> | undefined} worker
+ */
+export async function closeRead(client, worker) {
+  for (const notification of await worker?.getNotifications() ?? []) {
+    const { conv, event } = notification.data ?? {};
+    const c = conv && await client.directory.find(conv); // null for that of another user of this browser
+    if (!c) continue;
+    const [origin, seq] = event?.split('/') ?? [];
+    if (!c.member || (event ? Cursor.has(c.read, { origin, seq: Number(seq) }) : !c.isUnread)) notification.close();
+  }
 }

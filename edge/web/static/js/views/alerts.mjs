@@ -7,7 +7,7 @@ import { contentOf } from '../state/items.mjs';
 import { idOf } from '../state/log.mjs';
 import { plain } from '../shared/markdown.mjs';
 import { withNames } from '../shared/mentions.mjs';
-import { subscribe } from '../state/push.mjs';
+import { closeRead, subscribe } from '../state/push.mjs';
 import * as settings from '../state/settings.mjs';
 
 const WAIT = 1000; // ms in which another tab or device may show the message
@@ -19,6 +19,8 @@ export class Alerts {
     Object.assign(this, { client, looking, open, shown: null });
     this.latest = new Map(); // conversation -> its last message that may notify
     this.notified = new Set(); // ids of conversations with a notification of this page
+    this.checked = null; // what count had seen when it last closed pushed notifications
+    client.onFrame('welcome', () => { this.checked = null; });
     client.onFrame('welcome', () => this.#begin().catch(() => {})); // the next connection takes it up again
   }
 
@@ -58,6 +60,17 @@ export class Alerts {
     notify(title, { body: c.direct ? words : `${nameOf(from)}: ${words}`, tag: c.id, renotify: true, silent: true, icon: icon(), data: { conv: c.id, event: idOf(event) } }, () => this.open(c.id));
   }
 
+  /**
+   * Closes pushed notifications that were read, whenever that may have changed.
+   * @param {{id: string}[]} unread
+   */
+  #closePushed(unread) {
+    const state = [document.visibilityState, ...unread.map(({ id }) => id)].join();
+    if (state === this.checked || !allowed() || this.client.connection.state !== 'online') return;
+    this.checked = state;
+    navigator.serviceWorker?.getRegistration().then((worker) => closeRead(this.client, worker)).catch(() => {});
+  }
+
   // count shows how many messages are unread in some conversations, of muted ones only the mentions, and the name of the open one. It closes
   // the notifications of other conversations.
   async count(unread, name = '') {
@@ -66,6 +79,7 @@ export class Alerts {
       this.notified.delete(conv);
       closeAll(conv);
     }
+    this.#closePushed(unread);
     const totals = unread.map((c) => ({ ...c.counter.total, isMuted: this.client.notify.isMuted(c) }));
     const n = totals.reduce((sum, { messages, mentions, isMuted }) => sum + Math.max(1, isMuted ? mentions : messages), 0);
     const title = `${n > 0 ? `(${few(n, totals.some(({ more, isMuted }) => more && !isMuted))}) ` : ''}${name && `${clip(name, 60)} – `}Parley`;

@@ -1,0 +1,95 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { runInNewContext } from 'node:vm';
+import { closeRead } from '../static/js/state/push.mjs';
+import { CONV, conversation, settle, Tab, US } from './fake.mjs';
+
+const ALICE = { user: 'alice', key: 'BPk', secret: 'of-alice' };
+const BOB = { user: 'bob', key: 'BPk', secret: 'of-bob' };
+
+/** Stands in for a ServiceWorkerRegistration. */
+class Registration {
+  shown = new Map(); // by tag
+  pushManager = { subscribe: async ({ applicationServerKey }) => ({ endpoint: `for ${applicationServerKey}` }) };
+
+  async showNotification(_title, { tag, data }) {
+    this.shown.set(tag, { tag, data, close: () => this.shown.delete(tag) });
+  }
+
+  async getNotifications({ tag } = {}) {
+    return [...this.shown.values()].filter((notification) => !tag || notification.tag === tag);
+  }
+}
+
+/** Runs the service worker. respond answers its requests. */
+function startWorker(subscribers, respond) {
+  const [listeners, requests, registration] = [new Map(), [], new Registration()];
+  const cache = { keys: async () => [], matchAll: async () => subscribers.map((s) => Response.json(s)) };
+  runInNewContext(readFileSync(new URL('../static/worker.js', import.meta.url), 'utf8'), {
+    AbortSignal,
+    URLSearchParams,
+    registration,
+    addEventListener: (type, listener) => listeners.set(type, listener),
+    caches: { open: async () => cache },
+    setTimeout: (f) => f(),
+    fetch: async (url, { method = 'GET', headers, body = '' }) => {
+      requests.push(`${method} ${decodeURIComponent(url)} ${headers.Authorization} ${body}`.trim());
+      return respond(url);
+    },
+  });
+  const fire = (type, event) => new Promise((resolve) => { listeners.get(type)({ ...event, waitUntil: resolve }); });
+  const push = (conv, event) => fire('push', { data: { json: () => ({ conv, event, count: 1 }) } });
+  return { fire, push, requests, shown: () => [...registration.shown.keys()] };
+}
+
+test('a push closes the other notifications that were read elsewhere', async () => {
+  let read = [];
+  const worker = startWorker([ALICE], () => Response.json({ read }));
+  await worker.push('tea', 'us/1');
+  assert.deepEqual(worker.requests, []);
+  await worker.push('cake', 'us/2');
+  assert.deepEqual(worker.requests, ['GET /v1/push/read?user=alice&message=tea/us/1 Bearer of-alice']);
+  read = ['tea/us/1', 'cake/us/1', 'milk/us/3'];
+  await worker.push('milk', 'us/3');
+  assert.deepEqual(worker.shown(), ['cake', 'milk']);
+});
+
+test('a push is shown even if the server is unreachable', async () => {
+  const worker = startWorker([ALICE], () => { throw new TypeError('offline'); });
+  await worker.push('tea', 'us/1');
+  await worker.push('cake', 'us/2');
+  assert.deepEqual(worker.shown(), ['tea', 'cake']);
+});
+
+test('a changed subscription is sent for each user, and again after a temporary failure', async () => {
+  const statuses = [401, 503, 204];
+  const worker = startWorker([ALICE, BOB], () => new Response(null, { status: statuses.shift() }));
+  await worker.fire('pushsubscriptionchange', { newSubscription: { endpoint: 'new' } });
+  assert.deepEqual(worker.requests, ['alice', 'bob', 'bob'].map(
+    (user) => `PUT /v1/push/subscription?user=${user} Bearer of-${user} {"endpoint":"new"}`));
+});
+
+test('the worker subscribes again if the browser has not, unless everyone has signed out', async () => {
+  const renewal = 'PUT /v1/push/subscription?user=bob Bearer of-bob {"endpoint":"for BPk"}';
+  for (const [subscribers, requests] of [[[BOB], [renewal]], [[], []]]) {
+    const worker = startWorker(subscribers, () => new Response(null, { status: 204 }));
+    await worker.fire('pushsubscriptionchange', {});
+    assert.deepEqual(worker.requests, requests);
+  }
+});
+
+test('a page closes the notifications that were read, also of conversations that are not listed', async () => {
+  const t = await Tab.start();
+  t.conv.read = new Map([[US, 2]]);
+  const unlisted = '00000000-0000-4000-8000-000000000002';
+  const registration = new Registration();
+  for (const [tag, conv, seq] of [['read', CONV, 2], ['unread', CONV, 3], ['unlisted', unlisted, 1]]) {
+    await registration.showNotification('', { tag, data: { conv, event: `${US}/${seq}` } });
+  }
+  const closing = closeRead(t.client, registration);
+  await settle();
+  await t.socket.answer('info', conversation({ id: unlisted, head: `${US}:1`, read: `${US}:1` }));
+  await closing;
+  assert.deepEqual([...registration.shown.keys()], ['unread']);
+});
