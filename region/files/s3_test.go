@@ -3,8 +3,10 @@ package files
 import (
 	"io"
 	"path"
+	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/region/internal/s3test"
@@ -27,5 +29,24 @@ func TestFilesInOtherObjectStores(t *testing.T) {
 		require.Equal(t, "hello", string(content))
 		require.NoError(t, second.remove(t.Context(), u.File.ID), "it has no cached copy to remove")
 		require.Equal(t, []string{"parley/" + markerName, "parley/" + unsentDir + u.File.ID}, store.Keys())
+	})
+}
+
+func TestNodesThatStartTogetherAgreeOnTheMarker(t *testing.T) {
+	buckets(t, func(t *testing.T, b Bucket) {
+		ids := make([]string, 5)
+		var nodes sync.WaitGroup
+		for i := range ids {
+			f := newFiles(t, b, nil)
+			nodes.Go(func() {
+				var err error
+				ids[i], err = f.BucketID(t.Context())
+				assert.NoError(t, err)
+			})
+		}
+		nodes.Wait()
+		for _, id := range ids {
+			require.Equal(t, ids[0], id)
+		}
 	})
 }

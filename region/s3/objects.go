@@ -52,7 +52,7 @@ const (
 
 // Create writes the object with a key unless there is one. Of concurrent calls on any nodes, only one writes.
 //
-// It doesn't use If-None-Match, which Backblaze B2 refuses and Google Cloud Storage ignores. Instead, a caller writes a
+// It can't rely on If-None-Match, which Backblaze B2 refuses and Google Cloud Storage ignores. So a caller writes a
 // claim, and then lists all claims. Of two callers, at least one sees the other's, and tries again later.
 func (b *Bucket) Create(ctx context.Context, key string, content []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, createTimeout)
@@ -71,12 +71,16 @@ func (b *Bucket) Create(ctx context.Context, key string, content []byte) error {
 func (b *Bucket) tryCreate(ctx context.Context, key string, content []byte) (exists bool, err error) {
 	claims := key + ".claims/"
 	own := claims + rand.Text()
+	mayStillWrite := false
 	defer func() {
+		if mayStillWrite { // a late write must not replace another node's, so the claim stays until it expires
+			return
+		}
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), releaseTimeout)
 		defer cancel()
 		_ = b.Remove(ctx, own) // otherwise it expires
 	}()
-	if err := b.put(ctx, own, nil); err != nil {
+	if err := b.put(ctx, own, nil, minio.PutObjectOptions{}); err != nil {
 		return false, err
 	}
 	isAlone, err := b.isOnlyClaim(ctx, claims, own)
@@ -90,7 +94,26 @@ func (b *Bucket) tryCreate(ctx context.Context, key string, content []byte) (exi
 	if !isAlone {
 		return false, nil
 	}
-	return true, b.put(ctx, key, content)
+	err = b.putIfMissing(ctx, key, content)
+	status := minio.ToErrorResponse(err).StatusCode
+	if status == http.StatusPreconditionFailed || status == http.StatusConflict {
+		return false, nil // the next attempt finds the other write, if that succeeded
+	}
+	mayStillWrite = err != nil && status/100 != 4
+	return err == nil, err
+}
+
+// putIfMissing writes an object with If-None-Match, or without it if the store refuses that. Nodes of earlier versions
+// make no claims, so only the condition protects what they write.
+func (b *Bucket) putIfMissing(ctx context.Context, key string, content []byte) error {
+	var conditional minio.PutObjectOptions
+	conditional.SetMatchETagExcept("*")
+	err := b.put(ctx, key, content, conditional)
+	if status := minio.ToErrorResponse(err).StatusCode; status == http.StatusNotImplemented ||
+		status == http.StatusBadRequest {
+		return b.put(ctx, key, content, minio.PutObjectOptions{})
+	}
+	return err
 }
 
 // isOnlyClaim reports whether all other claims below a prefix have expired, by the clock of the store.
@@ -111,7 +134,7 @@ func (b *Bucket) isOnlyClaim(ctx context.Context, prefix, own string) (bool, err
 	return !slices.ContainsFunc(others, isCurrent), ctx.Err()
 }
 
-func (b *Bucket) put(ctx context.Context, key string, content []byte) error {
-	_, err := b.PutObject(ctx, b.Name, key, bytes.NewReader(content), int64(len(content)), minio.PutObjectOptions{})
+func (b *Bucket) put(ctx context.Context, key string, content []byte, options minio.PutObjectOptions) error {
+	_, err := b.PutObject(ctx, b.Name, key, bytes.NewReader(content), int64(len(content)), options)
 	return err
 }

@@ -1,6 +1,8 @@
 package s3_test
 
 import (
+	"context"
+	"io"
 	"math/rand/v2"
 	"net/http"
 	"strings"
@@ -18,6 +20,10 @@ import (
 	"github.com/parley-chat/parley/region/s3"
 )
 
+func writesMarker(r *http.Request) bool {
+	return r.Method == http.MethodPut && strings.HasSuffix(r.URL.Path, "/marker")
+}
+
 func TestOneOfSeveralNodesCreatesAnObject(t *testing.T) {
 	s3test.ForEach(t, func(t *testing.T, store *s3test.Store) {
 		clocktest.Bubble(t, func(t *testing.T) {
@@ -25,7 +31,7 @@ func TestOneOfSeveralNodesCreatesAnObject(t *testing.T) {
 			var writes atomic.Int32
 			random := rand.New(rand.NewPCG(1, 2)) //nolint:gosec // for latencies
 			store.Before = func(r *http.Request) {
-				if r.Method == http.MethodPut && strings.HasSuffix(r.URL.Path, "/marker") {
+				if writesMarker(r) && r.Header.Get("If-None-Match") != "" { // each writer tries this first
 					writes.Add(1)
 				}
 				mu.Lock()
@@ -55,6 +61,50 @@ func TestClaimOfACrashedNodeExpires(t *testing.T) {
 		<-time.After(time.Minute)
 		require.NoError(t, b.Create(t.Context(), "marker", []byte("a")))
 		require.Contains(t, store.Keys(), "marker")
+	})
+}
+
+// A node of an earlier version writes without a claim, just before this node does.
+func TestCreateKeepsAnObjectWrittenWithoutAClaim(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		store := s3test.New(s3test.Quirks{})
+		b := store.Bucket(t)
+		var hasWritten atomic.Bool
+		store.Before = func(r *http.Request) {
+			if writesMarker(r) && !hasWritten.Swap(true) {
+				_, err := b.PutObject(t.Context(), b.Name, "marker", strings.NewReader("a"), 1, minio.PutObjectOptions{})
+				assert.NoError(t, err)
+			}
+		}
+		require.NoError(t, b.Create(t.Context(), "marker", []byte("b")))
+		object, err := b.GetObject(t.Context(), b.Name, "marker", minio.GetObjectOptions{})
+		require.NoError(t, err)
+		content, err := io.ReadAll(object)
+		require.NoError(t, err)
+		require.NoError(t, object.Close())
+		require.Equal(t, "a", string(content))
+		require.Equal(t, []string{"marker"}, store.Keys())
+	})
+}
+
+// The store may yet apply a write that its sender has given up on.
+func TestNobodyWritesRightAfterAnInterruptedWrite(t *testing.T) {
+	s3test.ForEach(t, func(t *testing.T, store *s3test.Store) {
+		clocktest.Bubble(t, func(t *testing.T) {
+			b := store.Bucket(t)
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			store.Before = func(r *http.Request) {
+				if writesMarker(r) {
+					cancel()
+				}
+			}
+			require.ErrorIs(t, b.Create(ctx, "marker", []byte("a")), context.Canceled)
+			require.Error(t, b.Create(t.Context(), "marker", []byte("b")))
+			require.NotContains(t, store.Keys(), "marker")
+			<-time.After(time.Minute)
+			require.NoError(t, b.Create(t.Context(), "marker", []byte("b")))
+		})
 	})
 }
 

@@ -20,9 +20,10 @@ import (
 	"github.com/parley-chat/parley/region/s3"
 )
 
-// Quirks are the ways in which a store differs from Amazon S3. No Store honors the conditions of a write.
+// Quirks are the ways in which a store differs from Amazon S3.
 type Quirks struct {
 	RefusesMissingDeletes bool // with 404
+	IgnoresConditions     bool // of a write
 	RefusesConditions     bool // of a write, with 501
 	RefusesUploadListings bool // with 501
 }
@@ -31,7 +32,7 @@ type Quirks struct {
 func ForEach(t *testing.T, test func(*testing.T, *Store)) {
 	t.Helper()
 	for name, quirks := range map[string]Quirks{
-		"Google Cloud Storage": {RefusesMissingDeletes: true},
+		"Google Cloud Storage": {RefusesMissingDeletes: true, IgnoresConditions: true},
 		"Backblaze B2":         {RefusesConditions: true},
 		"minimal":              {RefusesConditions: true, RefusesUploadListings: true},
 	} {
@@ -86,6 +87,9 @@ func (s *Store) RoundTrip(r *http.Request) (*http.Response, error) {
 	if s.Before != nil {
 		s.Before(r)
 	}
+	if err := r.Context().Err(); err != nil {
+		return nil, err
+	}
 	var body []byte
 	if r.Body != nil {
 		defer r.Body.Close() //nolint:errcheck // it is only read
@@ -107,10 +111,12 @@ func (s *Store) serve(w http.ResponseWriter, r *http.Request, body []byte) {
 	key := strings.TrimPrefix(r.URL.Path, "/"+bucket+"/")
 	o, exists := s.objects[key]
 	listsUploads := r.URL.Query().Has("uploads")
+	isConditional := r.Method == http.MethodPut && r.Header.Get("If-None-Match") != ""
 	switch {
-	case listsUploads && s.quirks.RefusesUploadListings,
-		r.Method == http.MethodPut && r.Header.Get("If-None-Match") != "" && s.quirks.RefusesConditions:
+	case listsUploads && s.quirks.RefusesUploadListings, isConditional && s.quirks.RefusesConditions:
 		refuse(w, http.StatusNotImplemented, minio.NotImplemented)
+	case isConditional && exists && !s.quirks.IgnoresConditions:
+		refuse(w, http.StatusPreconditionFailed, minio.PreconditionFailed)
 	case listsUploads:
 		_, _ = io.WriteString(w, "<ListMultipartUploadsResult/>") // a recorder never fails
 	case key == "":
