@@ -129,8 +129,8 @@ var (
 	recipientStatus = regexp.MustCompile(`\b5\.(1\.([12346]|10)|2\.\d+)\b`)
 	// senderProblem matches codes and words about the sender's address, its authentication, or its right to relay.
 	senderProblem = regexp.MustCompile(`(?i): 530 |\b5\.(1\.[78]|7\.\d+)\b|sender|relay|authenticat|helo|client host`)
-	// quotedAddress matches an address, which may contain any of those words.
-	quotedAddress = regexp.MustCompile(`\S+@\S+`)
+	// quotedAddress matches an email or IPv4 address, which may contain any of those words or codes.
+	quotedAddress = regexp.MustCompile(`\S+@\S+|\d+(\.\d+){3}`)
 )
 
 // isAboutRecipient reports whether a mail server has rejected the recipient for good. Only a reply to RCPT TO can mean

@@ -65,6 +65,7 @@ func TestOnlyRepliesAboutTheRecipientAreBlamedOnThem(t *testing.T) {
 		{"RCPT", "553 5.7.1 <chat@example.net>: Sender address rejected: not owned by user parley", false},
 		{"RCPT", "550 5.1.0 <chat@example.net>: Sender address rejected: User unknown", false},
 		{"RCPT", "554 5.7.1 Access denied", false},
+		{"RCPT", "554 5.7.1 Client host [10.5.2.3] blocked", false},
 		{"RCPT", "550 Sender verify failed", false},
 		{"RCPT", "550 relay not permitted", false},
 		{"RCPT", "530 Must issue a STARTTLS command first", false},
