@@ -39,7 +39,7 @@ func TestWebhookWithBodyAndRateLimitsGetsEachEventOnce(t *testing.T) {
 			w.WriteHeader(http.StatusTooManyRequests)
 		case len(body) > 1000:
 			w.WriteHeader(http.StatusRequestEntityTooLarge)
-		case assert.NoError(t, json.Unmarshal(body, &events)):
+		case assert.NoError(t, json.Unmarshal(body, &events)): //nolint:testifylint // not the test's goroutine
 			received.add(events...)
 		}
 	})
