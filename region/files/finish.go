@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime/debug"
 	"time"
 
 	"github.com/parley-chat/parley/region/shard"
@@ -29,7 +30,13 @@ func (l localUploads) Finish(ctx context.Context, user, id string) (Upload, erro
 }
 
 // assembleDetached is assemble within the user's share of the node. It ends when it stops making progress.
-func (l localUploads) assembleDetached(ctx context.Context, user, id string) (Upload, error) {
+func (l localUploads) assembleDetached(ctx context.Context, user, id string) (_ Upload, err error) {
+	defer func() { // it parses what a user has sent, and no HTTP server is above it to contain a panic
+		if cause := recover(); cause != nil {
+			l.logger.Error("cannot assemble a file", "file", id, "panic", cause, "stack", string(debug.Stack()))
+			err = errors.New("the file could not be processed")
+		}
+	}()
 	if err := l.assembling.TryAcquire(user); err != nil {
 		return Upload{}, fmt.Errorf("%w: %w", shard.ErrUnavailable, err)
 	}

@@ -24,12 +24,16 @@ type slowAssembly struct {
 	Bucket
 
 	perByte time.Duration
+	panics  bool
 	begun   atomic.Int32
 }
 
 func (b *slowAssembly) Put(ctx context.Context, name string, content io.Reader, size int64) error {
 	if !strings.HasPrefix(name, fileDir) || strings.HasSuffix(name, infoSuffix) {
 		return b.Bucket.Put(ctx, name, content, size)
+	}
+	if b.panics {
+		panic("a bug")
 	}
 	b.begun.Add(1)
 	var all bytes.Buffer
@@ -82,6 +86,16 @@ func TestAssemblyOutlivesItsRequests(t *testing.T) {
 		require.NoError(t, <-finishLater(t.Context(), home, id))
 		require.EqualValues(t, 1, b.begun.Load())
 	})
+}
+
+func TestPanicDuringAssemblyFailsOnlyThatUpload(t *testing.T) {
+	b, home, id := slowUpload(t, 1, 0)
+	b.panics = true
+	_, err := home.Finish(t.Context(), "ann", id)
+	require.ErrorContains(t, err, "could not be processed")
+	b.panics = false
+	_, err = home.Finish(t.Context(), "ann", id)
+	require.NoError(t, err)
 }
 
 func TestStalledAssemblyEnds(t *testing.T) {

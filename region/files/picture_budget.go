@@ -123,7 +123,7 @@ func frameCost(header []byte, isProgressive bool) int64 {
 // decodeWithinBudget decodes an image unless it is over the budget. It gives up soon after ctx has ended.
 func decodeWithinBudget(ctx context.Context, data []byte) (picture image.Image, err error) {
 	defer func() {
-		if cause := recover(); cause != nil { // the upload of a roaming user runs in a gRPC handler, where it would end the node
+		if cause := recover(); cause != nil { // the file is still usable without a preview
 			err = fmt.Errorf("the decoder failed: %v", cause)
 		}
 	}()
