@@ -72,7 +72,7 @@ func installed(t *testing.T) (k *kubelet, upgrade func(values ...string)) {
 
 	k = newKubelet(c, dir+"/parley")
 	upgrade = func(values ...string) {
-		all := append([]string{baseValues}, values...)
+		all := append([]string{baseValues, "guardUpdates=true"}, values...)
 		c.helm("upgrade", "--install", "us-east", "parley", "--set", strings.Join(all, ","))
 	}
 	upgrade()

@@ -79,7 +79,7 @@ func TestUpdateWaitsUntilEveryPodIsAvailable(t *testing.T) {
 	slowtest.Mark(t, "check-kubernetes")
 	c := startCluster(t)
 	upgrade := func(values string) {
-		c.helm("upgrade", "--install", "us-east", "parley", "--set", slowValues+","+values)
+		c.helm("upgrade", "--install", "us-east", "parley", "--set", slowValues+",guardUpdates=true,"+values)
 	}
 	upgrade("image.tag=v1")
 	c.setReady(long, "us-east-2", "us-east-3")
@@ -140,4 +140,11 @@ func TestReleasedChartUpgradesAndOptsIntoThePolicy(t *testing.T) {
 	c.expectVersions("v1", "v2", "v3")
 	c.helm("rollback", "us-east", "1")
 	c.expectVersions("v1", "v2", "v1")
+}
+
+func TestDefaultValuesNeedNoRightsOutsideTheNamespace(t *testing.T) {
+	slowtest.Mark(t, "check-kubernetes")
+	rendered := output(t, nil, "helm", "template", "us-east", "parley", "--set", slowValues)
+	require.Contains(t, rendered, "StatefulSet")
+	require.NotContains(t, rendered, "ValidatingAdmissionPolicy")
 }

@@ -48,5 +48,5 @@ deregisterSeconds: 15      # how long a stopping node keeps accepting clients, s
 minReadySeconds: 30        # wait after a node is ready before updating the next, so load balancers can register it
 
 # Pauses updates while any pod is down, and enforces minReadySeconds. It needs the right to manage admission policies,
-# which are cluster-wide. Default: true for a new release, and unchanged in an upgrade.
+# which are cluster-wide. Recommended. Default: off for a new release, and unchanged in an upgrade.
 guardUpdates: null

@@ -2,6 +2,7 @@
 region: ap-south
 url: https://ap-south.example.net
 image: { repository: registry.example.net/parley, tag: v1.0.0 }
+guardUpdates: true # needs a cluster administrator
 links:
   us-east: ["peers.us-east.example.net:7946"]
   eu-west: ["peers.eu-west.example.net:7946"]

@@ -2,6 +2,7 @@
 region: eu-west
 url: https://eu-west.example.net
 image: { repository: registry.example.net/parley, tag: v1.0.0 }
+guardUpdates: true # needs a cluster administrator
 links:
   us-east: ["peers.us-east.example.net:7946"]
   ap-south: ["peers.ap-south.example.net:7946"]

@@ -2,6 +2,7 @@
 region: us-east
 url: https://us-east.example.net
 image: { repository: registry.example.net/parley, tag: v1.0.0 }
+guardUpdates: true # needs a cluster administrator
 links:
   eu-west: ["peers.eu-west.example.net:7946"]
   ap-south: ["peers.ap-south.example.net:7946"]

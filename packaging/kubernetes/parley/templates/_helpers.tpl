@@ -100,8 +100,8 @@ the placement table says who votes, so a change of log.voters restarts nothing e
 {{- end }}
 
 {{- /*
-Whether update-policy.yaml applies: "true", "false", or "" for a release from before it. Whoever upgrades such a release
-may have no rights outside its namespace, so it has to opt in.
+Whether update-policy.yaml applies: "true", "false", or "" if nobody has chosen. Whoever deploys a release may have no
+rights outside its namespace, so it has to opt in.
 */}}
 {{- define "parley.guardUpdates" -}}
 {{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace .Values.region }}
@@ -109,8 +109,6 @@ may have no rights outside its namespace, so it has to opt in.
 {{- .Values.guardUpdates }}
 {{- else if $installed }}
 {{- dig "metadata" "annotations" "parley/guard-updates" "" $installed }}
-{{- else }}
-{{- true }}
 {{- end }}
 {{- end }}
 
