@@ -104,9 +104,9 @@ func TestFileCrossesACut(t *testing.T) {
 
 	roaming := d.connect(1, "ann")
 	require.Regexp(t, `^`+d.Regions[0].Name+`\.`, roaming.upload("a", "from elsewhere"), "the home region stores it")
-	_, err = roaming.Upload(t.Context(), event.File{Name: "a.png", Type: "image/png", Size: 4}, strings.NewReader("text"))
+	_, err = roaming.Upload(t.Context(), event.File{Name: "empty.txt"}, strings.NewReader(""))
 	var refusal *client.FileError
 	require.ErrorAs(t, err, &refusal)
 	require.Equal(t, http.StatusBadRequest, refusal.Status, "the home region's refusal arrives as one: %v", err)
-	require.NotContains(t, refusal.Detail, "rpc error")
+	require.Equal(t, "This file is empty.", refusal.Detail)
 }
