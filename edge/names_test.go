@@ -20,7 +20,8 @@ import (
 func (n *node) named(user, name string) *peer {
 	p, _ := n.connect(user)
 	p.send(&wire.SetProfile{ID: 90, Name: &name})
-	answer[*wire.OK](p, 90)
+	// The response and the notice of the change come in either order.
+	require.ElementsMatch(p.t, []string{wire.TypeOK, "profile"}, []string{p.read().Type(), p.read().Type()})
 	return p
 }
 
