@@ -73,7 +73,12 @@ func TestMessagesKeepTheirOrder(t *testing.T) {
 		require.Equal(t, "other", next[*wire.Send](p).Text)
 		p.send(accepted(first, 1))
 		for i, text := range []string{"2", "3"} {
-			f := next[*wire.Send](p)
+			frame := next[wire.ClientFrame](p)
+			if _, isReport := frame.(*wire.Ping); isReport { // of a wait, if reconnecting took a second
+				frame = next[wire.ClientFrame](p)
+			}
+			f, ok := frame.(*wire.Send)
+			require.True(t, ok, "got %s", frame.Type())
 			require.Equal(t, text, f.Text)
 			p.send(accepted(f, uint64(i)+2))
 		}
