@@ -161,7 +161,7 @@ async function files() {
   const { bob } = people;
   await give('drop', 'a picture');
   await arrives('a picture');
-  assert.match(await bob.message('a picture').locator('img').getAttribute('src'), /\/thumbnail$/);
+  await bob.message('a picture').locator('img[src$="/thumbnail"]').waitFor(); // its inline preview comes first
   await bob.message('a picture').locator('.photo').click();
   await bob.page.getByRole('dialog', { name: 'picture.png' }).getByRole('img').waitFor();
   await bob.page.keyboard.press('Escape');
