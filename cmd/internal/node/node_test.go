@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -61,9 +62,11 @@ func TestCloseWorksAfterAnyFailedStart(t *testing.T) {
 			parts = slices.Insert(slices.Clone(all), i, func(*Node) part { return failing })
 			n, err := New(t.Context(), cfg, quiet)
 			require.NoError(t, err)
-			cfg.Edge.Listen, cfg.Peer.Listen = n.listeners.Edge.Addr().String(), n.listeners.Peer.Addr().String()
+			listeners := n.listeners
 			require.ErrorIs(t, n.Start(t.Context()), failure, "before part %d", i)
 			require.NoError(t, n.Close(), "before part %d", i)
+			require.ErrorIs(t, listeners.Edge.Close(), net.ErrClosed, "before part %d", i)
+			require.ErrorIs(t, listeners.Peer.Close(), net.ErrClosed, "before part %d", i)
 		}
 	}
 }
