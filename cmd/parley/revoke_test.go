@@ -99,7 +99,8 @@ func (d *devProcess) effects(sessions map[string]*testUser) (ended func()) {
 		d.t.Helper()
 		for region, c := range all {
 			awaitClosed(d.t, c.noted, "the session in "+region+" is closed")
-			require.ErrorContains(d.t, sessions[region].Err(), "4005")
+			// A client that happens to be reconnecting is refused instead of closed.
+			require.Regexp(d.t, "4005|token was revoked", sessions[region].Err().Error())
 			d.t.Logf("%s: a session in %s was closed after %s", sessions[region].name, region, c.elapsed.Round(time.Millisecond))
 		}
 	}
