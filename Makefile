@@ -148,11 +148,13 @@ check-web: ## test the web client's accessibility, speed, offline use and three-
 	@.ci/deps
 	go test -count=1 -timeout 10m -run TestScreens -v ./edge/web/browser/screens
 	go test -count=1 -timeout 10m ./edge/web/browser/regions
+	go test -count=1 -timeout 10m ./edge/web/browser/accounts
 
 .PHONY: pictures
 pictures: ## retake docs/chat.png, and write the other screenshots to .tools/pictures (needs pngquant and a color emoji font)
 	@.ci/deps
 	go test -count=1 -run TestPictures ./edge/web/browser/regions -pictures $(TOOLS)/pictures
+	SLOW_TESTS=1 go test -count=1 -run TestScreens ./edge/web/browser/accounts -pictures $(TOOLS)/pictures
 	pngquant --force --output docs/chat.png $(TOOLS)/pictures/chat.png
 
 # CLIENT="command" is that of another client: edge/client/conformance/doc.go describes what it reads and writes.

@@ -38,6 +38,10 @@ var contentTypes = map[string]string{
 // fixed are the files whose path is the same in all versions.
 var fixed = []string{"manifest.webmanifest", "reload.js", "worker.js"}
 
+// lazyFolders have the modules that the page imports on demand. It doesn't preload them, and so the service worker
+// doesn't either.
+var lazyFolders = []string{pageFolder + "js/account"}
+
 // Cache-Control headers.
 const (
 	cacheNever      = "no-store"
@@ -135,7 +139,7 @@ func load(static, client fs.FS) (map[string]*file, error) {
 		case slices.Contains(fixed, fixedName):
 			at, cache = "/"+fixedName, cacheRevalidate
 			content = bytes.ReplaceAll(content, []byte(versionMark), []byte(version))
-		case path.Ext(name) == ".mjs":
+		case path.Ext(name) == ".mjs" && !slices.Contains(lazyFolders, path.Dir(name)):
 			modules = append(modules, `<link rel="modulepreload" href="`+at+`">`)
 		}
 		if files[at], err = newFile(name, content, cache); err != nil {

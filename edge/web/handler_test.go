@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -69,6 +70,10 @@ func TestPageNamesFilesByVersion(t *testing.T) {
 	require.NoError(t, err)
 	client, err := fs.Glob(js.Files, "*.mjs")
 	require.NoError(t, err)
+	nested = slices.DeleteFunc(nested, func(name string) bool {
+		return slices.Contains(lazyFolders, "web/"+name[:strings.LastIndex(name, "/")])
+	})
+	assert.NotContains(t, page, "/js/account/", "signed-in users don't download the sign-in screens")
 	assert.Equal(t, len(files)+len(nested)+len(client)+1, modules, "each module once, and the one that starts")
 }
 

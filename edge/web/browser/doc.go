@@ -4,6 +4,7 @@
 //	page          the list, notifications, use without a network, by keyboard and on a phone
 //	search        searching messages
 //	signin        signing in, with a token and at an OpenID provider
+//	accounts      built-in accounts: their screens, a team in three regions, and a standby; make check-web runs all of it
 //	regions       three users in three regions of parley dev; make check-web runs all of it. make pictures draws the screens there
 //	screens       accessibility and speed, for make check-web
 //

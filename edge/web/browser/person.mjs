@@ -21,7 +21,7 @@ export class Person {
   // open opens the link of a user in a new browser context. routes is called with the page before it is loaded, and enter after
   // it: the default confirms the sign-in. With offline, open does not wait for a connection.
   static async open(browser, name, url, { routes = () => {}, enter = agree(name), offline = false, context, ...options } = {}) {
-    const person = new Person();
+    const person = new this();
     const own = context ?? await browser.newContext({ ...DESK, ...options });
     own.setDefaultTimeout(PATIENCE);
     const page = await own.newPage();

@@ -1,7 +1,7 @@
 // The start of the web client: keeps the token, makes the client and its views, and draws
 // them once per frame when something changed.
 
-import { format as addressOf, invitationIn, parse as parseAddress } from './shared/address.mjs';
+import { format as addressOf, invitationIn, oneTimeLinkIn, parse as parseAddress } from './shared/address.mjs';
 import { Alerts } from './views/alerts.mjs';
 import { Archive } from './state/archive.mjs';
 import { Client } from './state/client.mjs';
@@ -20,12 +20,13 @@ import { isControl, shortcuts } from './views/view_keys.mjs';
 import { ListView } from './views/view_list.mjs';
 import { me } from './views/view_me.mjs';
 import { members, newConversation } from './views/view_people.mjs';
-import { question, restoreAddress, signIn, single } from './views/view_signin.mjs';
+import { hasAccounts, loadFailure, question, restoreAddress, signIn, single } from './views/view_signin.mjs';
 import { ConversationView } from './views/view_conversation.mjs';
 
 const NOTICE_FOR = 6000; // ms
 const LINKS_EVERY = 5000; // ms
 const SAVE_AFTER = 2000; // ms after a change
+const LINK = /^#(token|join|setup|reset|email)=/; // the fragments that arrive handles
 
 const root = document.getElementById('app');
 const notices = document.getElementById('notices');
@@ -35,7 +36,7 @@ const tokens = new Tokens(store, tab);
 moveFormer(tab, store);
 let running = null; // what the signed-in user has open
 let linked = null; // the token of a link, until the user has said whether to take it
-let asked = 0; // how often the server was asked who is signed in
+let screen = new AbortController(); // is aborted when the page shows something else
 
 function storage(name) {
   try {
@@ -52,6 +53,18 @@ function notice(message) {
   setTimeout(() => el.remove(), NOTICE_FOR);
 }
 
+// nextScreen cancels what the page is about to show, and returns the signal for what it shows next.
+function nextScreen() {
+  screen.abort();
+  screen = new AbortController();
+  return screen.signal;
+}
+
+// failedToLoad reports a module that can't be downloaded. After an upgrade, the page's version is no longer served.
+function failedToLoad() {
+  throw new Error('Couldn’t load this part of Parley. Reload the page and try again.');
+}
+
 // arrive begins, or goes on, with the token that there is. One in the URL's fragment is taken out of it, where it would stay in
 // the history and be copied with the address. Unless this tab has asked for it, the user is asked whether to take it.
 function arrive() {
@@ -61,16 +74,18 @@ function arrive() {
     history.replaceState(history.state, '', location.pathname + addressOf(running?.client.open));
     running?.join();
   }
+  const oneTime = oneTimeLinkIn(location.hash);
   const told = tokenIn(location.hash, tab);
+  if (oneTime || invitation || told) tab.set('link', oneTime); // until it is used, or another link is opened
   settings.set('view', new URLSearchParams(location.hash.slice(1)).get('view')); // the links of parley dev turn the network view on
-  if (told) history.replaceState(history.state, '', location.pathname + addressOf(running?.client.open));
+  if (told || oneTime) history.replaceState(history.state, '', location.pathname + addressOf(running?.client.open));
   restoreAddress(tab);
   if (told?.expected) {
     accept(told.token);
     return;
   }
   if (told) linked = told.token;
-  if (!running) enter();
+  if (!running || oneTime) enter();
   else if (told) askAboutLink();
 }
 
@@ -93,7 +108,7 @@ function askAboutLink() {
     form.addEventListener('close', forget);
     return;
   }
-  asked++; // no answer replaces the question
+  nextScreen(); // no answer replaces the question
   root.replaceChildren(form);
   root.querySelector('[autofocus]').focus();
 }
@@ -104,23 +119,40 @@ async function enter(message = '', refused = null) {
   running?.stop();
   running = null;
   for (const box of document.querySelectorAll('dialog')) box.remove();
+  const signal = nextScreen();
+  if (tab.get('link')) { // also for a user who is signed in
+    await showAccountScreens('', signal);
+    return;
+  }
   const token = tokens.get();
   if (token) running = start(token);
   else document.title = 'Parley';
   if (linked) askAboutLink();
   if (token || linked) return;
-  if (single) {
-    const turn = ++asked;
+  if (single || hasAccounts) {
     const found = await session();
-    if (turn !== asked || running) return;
+    if (signal.aborted) return;
     if (found && found !== refused) {
       tokens.set(found);
       enter();
       return;
     }
   }
+  if (hasAccounts) {
+    await showAccountScreens(message, signal);
+    return;
+  }
   root.replaceChildren(signIn(message, tab, accept));
   root.querySelector('[autofocus]').focus();
+}
+
+// showAccountScreens downloads the screens of built-in accounts, and shows the first one.
+async function showAccountScreens(message, signal) {
+  root.querySelector('.shell')?.remove();
+  const loaded = await import('./account/screens.mjs').catch(() => null);
+  if (signal.aborted) return;
+  if (loaded) await new loaded.Screens({ root, tab, signal, onToken: accept, onLeave: () => enter() }).start(message);
+  else root.replaceChildren(loadFailure());
 }
 
 // signedOut: the token is not valid any more, or the user does not want it to be.
@@ -225,6 +257,14 @@ function start(token) {
     invited(client, invitation, open);
   };
   client.onFrame('welcome', join);
+  const invite = () => import('./account/invite.mjs').catch(failedToLoad)
+    .then(({ invitePeople }) => invitePeople(token, client, open))
+    .catch((error) => notice(error.message));
+  client.onFrame('welcome', () => { // the first administrator starts by inviting the team
+    if (tab.get('invite')) invite();
+    tab.set('invite', null);
+  });
+  const account = async () => (await import('./account/settings.mjs').catch(failedToLoad)).openAccount(token);
 
   // follow opens what the address names, once that is known.
   let following = '';
@@ -259,6 +299,7 @@ function start(token) {
     onOpen: open,
     onGo: go,
     onNew: begin,
+    onInvite: hasAccounts && invite,
     onMe: () => {
       panel = me(client, async (everywhere) => {
         await unsubscribe(client);
@@ -275,7 +316,7 @@ function start(token) {
         archive.remove();
         tokens.tellSignOut(userOf(token));
         signedOut('');
-      });
+      }, hasAccounts && account);
     },
   });
   const conversation = new ConversationView(client, store, { onBack: back, onNew: begin, onGo: go, onThread: openThread, onSearch: () => find(client.open), onWrite: write, onMembers: () => { panel = members(client, client.get(client.open), { onLeft: close, onWrite: write }); } });
@@ -308,7 +349,7 @@ function start(token) {
   listen(window, 'offline', () => client.connection.network(false));
   listen(window, 'focus', changed);
   listen(window, 'popstate', () => {
-    if (/^#(token|join)=/.test(location.hash)) return;
+    if (LINK.test(location.hash)) return;
     const { conv, message, thread } = parseAddress(location.hash);
     if (conv && message) go(conv, message);
     else if (conv !== client.open) show(client.get(conv) ? conv : null);
@@ -359,7 +400,7 @@ function start(token) {
   };
 }
 
-window.addEventListener('hashchange', () => { if (/^#(token|join)=/.test(location.hash)) arrive(); });
+window.addEventListener('hashchange', () => { if (LINK.test(location.hash)) arrive(); });
 shieldComposition(window);
 settings.apply();
 arrive();

@@ -8,6 +8,14 @@ export function invitationIn(fragment) {
   return /^#join=([\w~.-]{1,500})$/.exec(fragment)?.[1] ?? null;
 }
 
+/**
+ * Returns the one-time link in a fragment, as "KIND=TOKEN", or null.
+ * @param {string} fragment
+ */
+export function oneTimeLinkIn(fragment) {
+  return /^#((?:setup|reset|email)=\S+)$/.exec(fragment)?.[1] ?? null;
+}
+
 // parse reads a fragment: {conv, message, thread}, each null if it is missing or has the wrong form. thread is the first message of the
 // thread in view.
 export function parse(fragment) {

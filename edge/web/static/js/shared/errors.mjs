@@ -137,6 +137,17 @@ export function explain({ code = '', message = '' }, request = {}, blocked = nul
 }
 
 /**
+ * Returns what to tell the user about a failed request for their account. Only the server knows its rules for names,
+ * passwords and links.
+ * @param {Failure} failure
+ * @returns {string}
+ */
+export function explainAccount({ code = '', message = '' }) {
+  if (isForUsers(message)) return message;
+  return (code !== 'not_found' && GENERAL[code]) || UNEXPECTED;
+}
+
+/**
  * Returns what to tell the user while there is no connection.
  * @param {{offline: boolean, code: string}} connection
  * @returns {string}

@@ -3,7 +3,9 @@
 import { copy } from '../shared/clipboard.mjs';
 import { h } from '../shared/dom.mjs';
 import { count, when } from '../shared/format.mjs';
+import { describeLink } from '../state/accounts.mjs';
 import { dialog, form, twice } from './view_dialog.mjs';
+import { hasAccounts } from './view_signin.mjs';
 
 // invitations returns the part of a room's dialog that makes, copies and withdraws links. A server without invitations has none.
 export function invitations(client, c) {
@@ -44,9 +46,20 @@ export function invitations(client, c) {
   return el;
 }
 
+/**
+ * Returns a sentence that names the inviter and the room. It has the username too, since anyone can pick any name.
+ * @param {{room?: string, inviter?: string, inviter_name?: string}} link
+ */
+export function invitedBy({ room, inviter, inviter_name: name }) {
+  if (!inviter) return 'You’ve been invited to a room.';
+  return `${name ? `${name} (${inviter})` : inviter} invited you to ${room || 'a room'}.`;
+}
+
 // invited asks whether to join the room of a link that was opened. joined is called with the room.
 export function invited(client, token, joined) {
-  const box = dialog('Join this room?', h('p', {}, 'You’ve been invited to a room. Its members will see that you joined.'), form('Join', async () => {
+  const intro = h('span', {}, invitedBy({}));
+  if (hasAccounts) describeLink(`join=${token}`).then((link) => { intro.textContent = invitedBy(link); }, () => {});
+  const box = dialog('Join this room?', h('p', {}, intro, ' Its members will see that you joined.'), form('Join', async () => {
     const { id } = client.directory.take(await client.request({ t: 'join', invitation: token }));
     box.close();
     joined(id);

@@ -14,7 +14,7 @@ const FEW = 5; // conversations above the messages that a search has found
 const HELD = 500; // ms that a finger rests on a conversation for its menu
 
 export class ListView {
-  constructor(client, { onOpen, onGo, onNew, onMe }) {
+  constructor(client, { onOpen, onGo, onNew, onInvite, onMe }) {
     this.client = client;
     this.headings = ['Favorites', 'Conversations'].map((name, i) => h('h2', { id: `list-${i}`, hidden: true }, name));
     this.lists = this.headings.map(({ id }) => h('ul', { 'aria-labelledby': id }));
@@ -43,7 +43,8 @@ export class ListView {
     this.offer = h('div', { class: 'offer', role: 'group', 'aria-label': 'Notifications' }, h('span', {}, 'Turn on notifications?'),
       h('button', { class: 'link', type: 'button', onclick: decide(() => allow(client)) }, 'Turn on'), h('button', { class: 'link', type: 'button', onclick: decide(async () => settings.set('notify', 'off')) }, 'No thanks'));
     this.el = h('nav', { class: 'side', 'aria-label': 'Conversations' },
-      h('header', {}, h('p', { class: 'brand', 'aria-hidden': 'true' }, 'Parley'), iconButton('plus', 'New conversation', onNew)),
+      h('header', {}, h('p', { class: 'brand', 'aria-hidden': 'true' }, 'Parley'),
+        onInvite && iconButton('invite', 'Invite people', onInvite), iconButton('plus', 'New conversation', onNew)),
       h('div', { class: 'search' }, this.search, this.found.within),
       h('div', { class: 'convs', onkeydown: (event) => this.#move(event) }, this.list, this.empty, this.more, this.found.el),
       this.outage,

@@ -6,7 +6,7 @@ import { h, Rows } from '../shared/dom.mjs';
 import { count, duration, hue } from '../shared/format.mjs';
 import * as settings from '../state/settings.mjs';
 import { unsubscribe } from '../state/push.mjs';
-import { dialog, toggle, twice } from './view_dialog.mjs';
+import { dialog, form, toggle, twice } from './view_dialog.mjs';
 import { shortcuts } from './view_keys.mjs';
 import { notifications } from './view_notify.mjs';
 import { profile } from './view_profile.mjs';
@@ -18,7 +18,8 @@ function describePlace({ name, unreachable, via }) {
 }
 
 // me returns the dialog, and what draws it anew. onSignOut(everywhere) signs out, or throws the reason why not.
-export function me(client, onSignOut) {
+// onAccount opens the account's dialog, if the server has built-in accounts.
+export function me(client, onSignOut, onAccount) {
   const { connection, outbox } = client;
   const facts = h('dl', { class: 'facts' });
   const rows = new Rows(facts, {
@@ -73,6 +74,7 @@ export function me(client, onSignOut) {
   const unsent = outbox.items.length > 0;
   const box = dialog('Settings',
     connection.state === 'online' && client.profiles.isSupported && profile(client),
+    onAccount && Object.assign(form('Password, passkeys and devices', onAccount), { className: 'account-button' }),
     notify,
     sound,
     problem,

@@ -10,22 +10,31 @@ import { dialog } from './view_dialog.mjs';
 const PAGE = document.querySelector('meta[name="sign-in"]').content;
 export const single = PAGE.startsWith('/');
 
+/** Whether the server has built-in accounts. Their screens are in ../account. */
+export const hasAccounts = document.querySelector('meta[name="accounts"]').content === 'on';
+
 export function signIn(message, store, onToken) {
   const problem = h('p', { class: 'problem', role: 'alert' }, message);
   const parts = PAGE ? led(problem, store) : pasted(problem, onToken);
   return h('main', { class: 'signin' }, h('form', parts.form, h('h1', { class: 'brand' }, 'Parley'), parts.fields));
 }
 
-// led: that page sends people back here with the token in the fragment. return tells it where
-// that is, and state comes back with the token.
 function led(problem, store) {
+  const link = pageLink(store, 'Sign in', 'primary');
+  link.autofocus = true;
+  return { form: {}, fields: [h('p', {}, 'Sign in with your account to continue.'), problem, link] };
+}
+
+// pageLink returns a link to the operator's page or to single sign-on, or false if there is neither. That page sends
+// people back here with the token in the fragment. return tells it where that is, and state comes back with the token.
+export function pageLink(store, label, className) {
+  if (!PAGE) return false;
   const to = new URL(PAGE, location.origin);
   if (!single) {
     to.searchParams.set('return', `${location.origin}/`);
     to.searchParams.set('state', begin(store));
   }
-  const link = h('a', { class: 'primary', href: to.href, autofocus: true, onclick: () => keepAddress(store) }, 'Sign in');
-  return { form: {}, fields: [h('p', {}, 'Sign in with your account to continue.'), problem, link] };
+  return h('a', { class: className, href: to.href, onclick: () => keepAddress(store) }, label);
 }
 
 // keepAddress saves the conversation or message that the address names, because the sign-in leads back to the start page.
@@ -39,6 +48,19 @@ export function restoreAddress(store) {
   const address = store.get('address');
   store.set('address', null);
   if (address && !location.hash) history.replaceState(history.state, '', location.pathname + address);
+}
+
+// tokenForm returns the form in which a token is pasted.
+export function tokenForm(onToken) {
+  const { form, fields } = pasted(h('p', { class: 'problem', role: 'alert' }), onToken);
+  return h('form', form, fields);
+}
+
+// loadFailure takes the place of screens that can't be downloaded, as after an upgrade or without a network.
+export function loadFailure() {
+  return h('main', { class: 'signin' }, h('div', {}, h('h1', { class: 'brand' }, 'Parley'),
+    h('p', { role: 'alert' }, 'Reload the page to sign in.'),
+    h('button', { class: 'primary', type: 'button', onclick: () => location.reload() }, 'Reload')));
 }
 
 function pasted(problem, onToken) {

@@ -1,0 +1,58 @@
+// The dialog that invites people: it creates a link to a room, and the room too if there is none yet.
+
+import { copy } from '../shared/clipboard.mjs';
+import { h } from '../shared/dom.mjs';
+import { count, when } from '../shared/format.mjs';
+import { uuid } from '../shared/random.mjs';
+import { call } from '../state/accounts.mjs';
+import { dialog, field, form, select } from '../views/view_dialog.mjs';
+import { button } from './forms.mjs';
+
+/** @import { Client } from '../state/client.mjs' */
+
+/**
+ * Opens the dialog, or rejects with a sentence for the user.
+ * @param {string} token
+ * @param {Client} client
+ * @param {(id: string) => void} onOpen opens a conversation
+ */
+export async function invitePeople(token, client, onOpen) {
+  const { can_invite: admitsNewcomers } = await call('GET', '/v1/account', { token });
+  if (document.querySelector('dialog')) return; // a double click
+  const rooms = client.list().filter((c) => c.member && !c.direct);
+  const room = select('Room', '', [...rooms.map((c) => [c.id, client.title(c)]), ['', 'New room…']]);
+  if (rooms.some(({ id }) => id === client.open)) room.input.value = client.open;
+  const name = field('Room name', '', {
+    value: rooms.length === 0 && 'General', dir: 'auto', autocapitalize: 'sentences', maxlength: 64, pattern: '.*\\S.*',
+    required: true,
+  });
+  const showName = () => { name.el.hidden = name.input.disabled = room.input.value !== ''; };
+  room.input.addEventListener('change', showName);
+  showName();
+
+  const key = uuid(); // so that a retry creates no second room
+  const choice = form('Create invite link', async () => {
+    const conv = room.input.value
+      || await client.create(/** @type {any} */ ({ kind: 'room', name: name.input.value.trim(), members: [], key }));
+    const invitation = await client.request({ t: 'invite', conv });
+    onOpen(conv);
+    choice.replaceWith(linkOf(invitation));
+    box.querySelector('.primary').focus();
+  }, rooms.length > 0 && room.el, name.el);
+  const box = dialog('Invite people', h('p', {}, admitsNewcomers
+    ? 'Anyone with the link can create an account and join the room.'
+    : 'Your link works only for people who have an account. To invite someone new, ask an administrator.'), choice);
+  (rooms.length > 0 ? room : name).input.focus();
+}
+
+/**
+ * @param {{url: string, uses: number, expires: number}} invitation
+ * @returns {HTMLElement}
+ */
+function linkOf({ url, uses, expires }) {
+  const hint = `${count(uses, 'use')} · Expires ${when(expires)}. You can revoke it in the room’s member list.`;
+  const link = field('Invite link', hint, { value: url, readonly: true, onfocus: () => link.input.select() });
+  const status = h('p', { class: 'hint', role: 'status' });
+  const copyLink = async () => { status.textContent = await copy(url, 'Link copied.'); };
+  return h('div', { class: 'invitations' }, link.el, status, button('Copy link', copyLink, 'primary'));
+}

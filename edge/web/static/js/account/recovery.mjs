@@ -1,0 +1,68 @@
+// The screens for getting back into an account: requesting a reset link, using it, and confirming the email address.
+
+import { h } from '../shared/dom.mjs';
+import { call } from '../state/accounts.mjs';
+import { accountForm, button, knownUsername, newCredential, usernameField } from './forms.mjs';
+import { backToSignIn, signIn, signInWithPassword } from './sign_in.mjs';
+
+/** @import { Screens } from './screens.mjs' */
+
+/**
+ * @param {Screens} screens
+ * @param {string} user what was typed on the sign-in screen
+ */
+export function forgotPassword(screens, user) {
+  const title = 'Reset your password';
+  if (!screens.methods.email) {
+    const advice = 'Ask an administrator for a reset link. It lets you choose a new password or passkey.';
+    screens.show(title, h('p', {}, advice), backToSignIn(screens));
+    return;
+  }
+  const username = usernameField('', { value: user, autofocus: true });
+  const form = accountForm('Send reset link', async () => {
+    await call('POST', '/v1/login/forgot', { body: { user: username.input.value.trim() } });
+    screens.show('Check your email',
+      h('p', {}, 'If this account has a recovery email address, a reset link is on its way.'),
+      h('p', { class: 'hint' }, 'No email? Check your spam folder, or ask an administrator for a reset link.'),
+      backToSignIn(screens));
+  }, username.el);
+  screens.show(title, h('p', {}, 'Enter your username to get a reset link by email.'), form, backToSignIn(screens));
+}
+
+/**
+ * @param {Screens} screens
+ * @param {string} link
+ * @param {string} user
+ */
+export function resetCredentials(screens, link, user) {
+  const credential = newCredential(screens.methods, 'New password');
+  const form = accountForm('Save and continue', async () => {
+    await credential.submit('/v1/login/reset', { link });
+    screens.app.tab.set('link', null);
+    const password = credential.password();
+    const token = password && await signInWithPassword(user, password).catch(() => '');
+    if (token) screens.app.onToken(token);
+    else signIn(screens, { user, intro: `Your new ${password ? 'password' : 'passkey'} is saved. Use it to sign in.` });
+  }, knownUsername(user), ...credential.fields);
+  screens.show('Recover your account',
+    h('p', {}, 'Choose how to sign in as ', h('strong', {}, user), '. ',
+      'This replaces your password and all your passkeys, and signs you out everywhere.'),
+    form, h('p', { class: 'footer' }, button('Cancel', () => screens.leave())));
+}
+
+/**
+ * Confirming takes a click, because mail scanners open links too.
+ * @param {Screens} screens
+ * @param {string} link
+ * @param {string} user
+ */
+export function confirmEmail(screens, link, user) {
+  const form = accountForm('Confirm email', async () => {
+    const { email } = await call('POST', '/v1/login/email', { body: { link } });
+    screens.app.tab.set('link', null);
+    screens.show('Email confirmed', h('p', {}, 'Reset links will go to ', h('strong', {}, email), '.'),
+      button('Continue to Parley', () => screens.leave(), 'primary'));
+  });
+  screens.show('Confirm your email', h('p', {}, 'Use this address to recover the account ', h('strong', {}, user), '?'),
+    form, h('p', { class: 'footer' }, button('Cancel', () => screens.leave())));
+}

@@ -1,0 +1,212 @@
+// The dialog for the user's account: password, passkeys, recovery email and devices.
+
+import { h } from '../shared/dom.mjs';
+import { when } from '../shared/format.mjs';
+import { call } from '../state/accounts.mjs';
+import { dialog, field, twice } from '../views/view_dialog.mjs';
+import { accountForm, button, knownUsername, newPasswordField, passwordField } from './forms.mjs';
+import { canUsePasskeys, createPasskey, discardPasskey } from './passkeys.mjs';
+import { Proof } from './proof.mjs';
+
+/** @import { Methods } from './forms.mjs' */
+
+/** @typedef {{id: string, name: string, created: number, current?: boolean}} Item a passkey or a device */
+
+/**
+ * @typedef {object} Account from GET /v1/account
+ * @property {string} user
+ * @property {boolean} built_in
+ * @property {boolean} password whether it has one
+ * @property {string} [email]
+ * @property {Item[]} passkeys
+ */
+
+/**
+ * Opens the dialog, or rejects with a sentence for the user.
+ * @param {string} token
+ */
+export async function openAccount(token) {
+  const [methods, account] = await Promise.all([call('GET', '/v1/login'), call('GET', '/v1/account', { token })]);
+  if (account.built_in) await new AccountDialog(token, methods).open(account);
+  else {
+    dialog('Account', h('p', {}, 'You’re signed in as ', h('strong', {}, account.user),
+      ' with single sign-on or a token, so Parley has no password or passkeys for you.'));
+  }
+}
+
+/** Section is a part of the dialog with its own status line and error. */
+class Section {
+  #heading;
+  #body = h('div', {});
+  #status = h('p', { class: 'hint', role: 'status' });
+  #problem = h('p', { class: 'problem', role: 'alert' });
+  #isBusy = false;
+
+  /** @param {string} title */
+  constructor(title) {
+    this.#heading = h('h3', { tabindex: -1 }, title);
+    this.el = h('section', { class: 'setting', 'aria-label': title },
+      this.#heading, this.#body, this.#status, this.#problem);
+  }
+
+  /** @param {...(Node | false)} content */
+  draw(...content) {
+    const hadFocus = this.#body.contains(document.activeElement);
+    this.#body.replaceChildren(...content.filter(Boolean));
+    if (hadFocus) this.#heading.focus();
+  }
+
+  /**
+   * Runs one action at a time, and shows the sentence that it returns or throws.
+   * @param {() => Promise<string>} action
+   */
+  async run(action) {
+    if (this.#isBusy) return;
+    this.#isBusy = true;
+    this.#status.textContent = this.#problem.textContent = '';
+    try {
+      this.#status.textContent = await action();
+    } catch (error) {
+      this.#problem.textContent = /** @type {Error} */ (error).message;
+    }
+    this.#isBusy = false;
+  }
+}
+
+class AccountDialog {
+  #password = new Section('Password');
+  #passkeys = new Section('Passkeys');
+  #email = new Section('Recovery email');
+  #devices = new Section('Devices');
+  #token;
+  #methods;
+  #proof;
+
+  /**
+   * @param {string} token
+   * @param {Methods} methods
+   */
+  constructor(token, methods) {
+    this.#token = token;
+    this.#methods = methods;
+    this.#proof = new Proof(token, methods);
+  }
+
+  /** @param {Account} account */
+  async open(account) {
+    await this.#draw(account);
+    dialog('Account', h('p', {}, 'Signed in as ', h('strong', {}, account.user)),
+      this.#password.el, this.#passkeys.el, (this.#methods.email || account.email) && this.#email.el, this.#devices.el);
+  }
+
+  async #reload() {
+    await this.#draw(await call('GET', '/v1/account', { token: this.#token }));
+  }
+
+  /** @param {Account} account */
+  async #draw(account) {
+    const { devices } = await call('GET', '/v1/account/devices', { token: this.#token });
+    this.#drawPassword(account);
+    this.#drawPasskeys(account);
+    this.#drawEmail(account);
+    this.#drawDevices(devices);
+  }
+
+  /** @param {Account} account */
+  #drawPassword(account) {
+    const title = account.password ? 'Change password' : 'Add a password';
+    const edit = () => {
+      const current = account.password && passwordField('Current password', { autofocus: true });
+      const next = newPasswordField('New password', this.#methods);
+      const box = dialog(title, accountForm('Save password', async () => {
+        if (current) {
+          // The server calls both fields "password", so only the one that is being sent answers to that.
+          current.input.dataset.field = 'password';
+          await this.#proof.obtain({ password: current.input.value });
+          delete current.input.dataset.field;
+        }
+        if (!await this.#proof.send(account, 'PUT', '/v1/account/password', { password: next.input.value })) return;
+        box.close();
+        await this.#password.run(async () => {
+          await this.#reload();
+          return 'Password saved. Your other devices were signed out.';
+        });
+      }, knownUsername(account.user), current && current.el, next.el));
+      (current || next).input.focus();
+    };
+    this.#password.draw(button(title, edit, 'secondary'));
+  }
+
+  /** @param {Account} account */
+  #drawPasskeys(account) {
+    const add = async () => {
+      if (!await this.#proof.require(account)) return '';
+      const passkey = await createPasskey('/v1/account/passkeys/creation-options', { token: this.#token, body: {} });
+      if (!await this.#proof.send(account, 'POST', '/v1/account/passkeys', { passkey })) return '';
+      await this.#reload();
+      return 'Passkey added.';
+    };
+    const remove = async (/** @type {Item} */ { id }) => {
+      if (!await this.#proof.send(account, 'DELETE', `/v1/account/passkeys/${encodeURIComponent(id)}`)) return '';
+      discardPasskey(this.#methods, id);
+      await this.#reload();
+      return 'Passkey removed.';
+    };
+    const isLast = !account.password && account.passkeys.length === 1;
+    this.#passkeys.draw(
+      list(account.passkeys, 'Added', (passkey) =>
+        !isLast && dangerous('Remove', passkey, () => this.#passkeys.run(() => remove(passkey)))),
+      canUsePasskeys(this.#methods)
+        ? button('Add a passkey', () => this.#passkeys.run(add), 'secondary')
+        : h('p', { class: 'hint' }, 'Passkeys aren’t available in this browser or at this address.'));
+  }
+
+  /** @param {Account} account */
+  #drawEmail(account) {
+    const address = field('Email address', 'Used only for reset links. Leave blank to remove it.', {
+      type: 'email', name: 'email', autocomplete: 'email', value: account.email,
+    });
+    this.#email.draw(accountForm('Save', () => this.#email.run(async () => {
+      const email = address.input.value.trim();
+      if (!await this.#proof.send(account, 'PUT', '/v1/account/email', { email })) return '';
+      return email ? `To confirm ${email}, open the link that was just sent there.` : 'Recovery email removed.';
+    }), address.el));
+  }
+
+  /** @param {Item[]} devices */
+  #drawDevices(devices) {
+    const signOut = async (/** @type {Item} */ { id, name }) => {
+      await call('DELETE', `/v1/account/devices/${encodeURIComponent(id)}`, { token: this.#token });
+      await this.#reload();
+      return `${name} was signed out.`;
+    };
+    this.#devices.draw(list(devices, 'Signed in', (device) => (device.current
+      ? h('span', { class: 'hint' }, 'This device')
+      : dangerous('Sign out', device, () => this.#devices.run(() => signOut(device))))));
+  }
+}
+
+/**
+ * @param {Item[]} items
+ * @param {string} verb what happened when an item was created
+ * @param {(item: Item) => Node | false} aside
+ * @returns {HTMLElement}
+ */
+function list(items, verb, aside) {
+  return h('ul', { class: 'links' }, items.map((item) => h('li', {},
+    h('span', { class: 'member' }, h('bdi', {}, item.name),
+      h('span', { class: 'meta' }, `${verb} ${when(item.created)}`)),
+    aside(item))));
+}
+
+/**
+ * Returns a button that acts on an item at the second click.
+ * @param {string} label
+ * @param {Item} item
+ * @param {() => unknown} action
+ * @returns {HTMLElement}
+ */
+function dangerous(label, { name }, action) {
+  const props = { class: 'link danger', type: 'button', 'aria-label': `${label} ${name}`, onclick: twice(action) };
+  return h('button', props, label);
+}
