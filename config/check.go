@@ -53,6 +53,7 @@ func (r *reader) check(c *Config) {
 	r.checkKeys(c.Auth.Keys)
 	r.checkSignIn(c.Auth.SignInURL)
 	r.checkOIDC(c)
+	r.checkAccounts(c)
 	if u, err := url.Parse(c.Store.URL); c.Store.URL != "" && (err != nil || u.Scheme != "postgres" && u.Scheme != "postgresql") {
 		r.fail("store.url", "want a URL such as postgres://parley@db.example.net/parley")
 	}

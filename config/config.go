@@ -223,8 +223,9 @@ type Auth struct {
 	// MaxLife is the maximum lifetime of a token; 0 means no limit.
 	MaxLife time.Duration `yaml:"max_life"`
 	// SignInURL is the operator's sign-in page, which issues tokens; "" if there is none.
-	SignInURL string `yaml:"sign_in_url"`
-	OIDC      OIDC   `yaml:"oidc"`
+	SignInURL string   `yaml:"sign_in_url"`
+	Accounts  Accounts `yaml:"accounts"`
+	OIDC      OIDC     `yaml:"oidc"`
 }
 
 // OIDC is the OpenID provider that signs users in. Without an issuer there is none.
@@ -304,6 +305,8 @@ func Defaults() *Config {
 		Auth: Auth{
 			Leeway: 30 * time.Second,
 			OIDC:   OIDC{Scopes: []string{"profile", "email"}, UserClaim: "preferred_username", GroupsClaim: "groups", SessionLife: 7 * 24 * time.Hour},
+
+			Accounts: Accounts{Inviters: "everyone", SessionLife: 30 * 24 * time.Hour, AttemptsPerAddress: 20},
 		},
 		Users:  Users{Directory: "contacts"},
 		Limits: Limits{FrameBytes: 256 << 10, SendsPerSecond: 50, SendBurst: 200, ConnectionsPerUser: 50, RequestsPerSecond: 500, RequestBurst: 20_000, ChangesPerSecond: 20, ChangeBurst: 1000, ReconnectsPerSecond: 1000, QueueDelay: 500 * time.Millisecond},

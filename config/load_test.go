@@ -36,15 +36,16 @@ func TestMinimalConfigurationHasDefaults(t *testing.T) {
 		Detours:      Detours{Enabled: true},
 		Probes:       Probes{Every: 10 * time.Second},
 
-		Edge:          Edge{Listen: "127.0.0.1:8080", Advertise: "http://127.0.0.1:8080"},
-		Admin:         Admin{Listen: "127.0.0.1:9080"},
-		Peer:          Peer{Listen: "127.0.0.1:7946", Advertise: "127.0.0.1:7946"},
-		Log:           Log{Voters: []string{"us-east-1"}, Shards: 4, ReplaceAfter: 30 * time.Minute, ElectionTimeout: 600 * time.Millisecond, Keep: 7 * 24 * time.Hour, PurgeWithin: 24 * time.Hour, FinalizeAfter: 24 * time.Hour, Format: "text", Level: "info"},
-		Store:         Store{UnflushedBytes: 10 << 30},
-		Backup:        Backup{Every: 24 * time.Hour, Keep: 30 * 24 * time.Hour},
-		Files:         Files{FileBytes: 100 << 20, UserBytes: 10 << 30, CopyBytes: 1 << 30},
-		Search:        true,
-		Auth:          Auth{Keys: []Key{{ID: "k1", Alg: "HS256", SecretFile: filepath.Join(dir, "secret")}}, Leeway: 30 * time.Second, OIDC: OIDC{Scopes: []string{"profile", "email"}, UserClaim: "preferred_username", GroupsClaim: "groups", SessionLife: 168 * time.Hour}},
+		Edge:   Edge{Listen: "127.0.0.1:8080", Advertise: "http://127.0.0.1:8080"},
+		Admin:  Admin{Listen: "127.0.0.1:9080"},
+		Peer:   Peer{Listen: "127.0.0.1:7946", Advertise: "127.0.0.1:7946"},
+		Log:    Log{Voters: []string{"us-east-1"}, Shards: 4, ReplaceAfter: 30 * time.Minute, ElectionTimeout: 600 * time.Millisecond, Keep: 7 * 24 * time.Hour, PurgeWithin: 24 * time.Hour, FinalizeAfter: 24 * time.Hour, Format: "text", Level: "info"},
+		Store:  Store{UnflushedBytes: 10 << 30},
+		Backup: Backup{Every: 24 * time.Hour, Keep: 30 * 24 * time.Hour},
+		Files:  Files{FileBytes: 100 << 20, UserBytes: 10 << 30, CopyBytes: 1 << 30},
+		Search: true,
+		Auth: Auth{Keys: []Key{{ID: "k1", Alg: "HS256", SecretFile: filepath.Join(dir, "secret")}}, Leeway: 30 * time.Second, OIDC: OIDC{Scopes: []string{"profile", "email"}, UserClaim: "preferred_username", GroupsClaim: "groups", SessionLife: 168 * time.Hour},
+			Accounts: Accounts{Inviters: "everyone", SessionLife: 720 * time.Hour, AttemptsPerAddress: 20}},
 		Notifications: Notifications{Content: true, SMTP: SMTP{After: 15 * time.Minute}},
 		Users:         Users{Directory: "contacts"},
 		Limits:        Limits{FrameBytes: 262144, SendsPerSecond: 50, SendBurst: 200, ConnectionsPerUser: 50, RequestsPerSecond: 500, RequestBurst: 20000, ChangesPerSecond: 20, ChangeBurst: 1000, ReconnectsPerSecond: 1000, QueueDelay: 500 * time.Millisecond},
@@ -77,7 +78,9 @@ probes: { every: 30s, ca_file: clients.pem }
 zones: { eu: [eu-west, eu-central] }
 notifications: { push_key_file: push.key, contact: ops@example.net, push_hosts: ["push.example.net:8443"], content: false, smtp: { url: "smtps://parley@mail.example.net", secret_file: mail, from: chat@example.net, after: 1h }, webhook: { url: "https://example.net/notify", secret_file: hook } }
 auth:   { keys: [ { id: k1, alg: HS256, secret_file: /secret } ], leeway: 1m, oidc: { issuer: "https://accounts.example.net", client_id: parley, secret_file: client, scopes: [email], user_claim: email, audiences: [chat], session_life: 24h,
-  subject_claim: oid, require_verified_email: true, domains: [example.net], groups: [staff], groups_claim: roles } }
+  subject_claim: oid, require_verified_email: true, domains: [example.net], groups: [staff], groups_claim: roles },
+  accounts: { enabled: true, sign_up: true, inviters: admins, passkey_domain: example.net, session_life: 48h,
+    attempts_per_address: 5 } }
 users:  { directory: all }
 limits: { frame_bytes: 300000, sends_per_second: 5, send_burst: 20, connections_per_user: 7, connections_per_address: 70 }
 `
@@ -119,6 +122,9 @@ func TestEveryKey(t *testing.T) {
 		Auth: Auth{Keys: []Key{{ID: "k1", Alg: "HS256", SecretFile: "/secret"}}, Leeway: time.Minute, OIDC: OIDC{
 			Issuer: "https://accounts.example.net", ClientID: "parley", SecretFile: at("client"), Scopes: []string{"email"}, UserClaim: "email", Audiences: []string{"chat"}, SessionLife: 24 * time.Hour,
 			SubjectClaim: "oid", RequireVerifiedEmail: true, Domains: []string{"example.net"}, Groups: []string{"staff"}, GroupsClaim: "roles",
+		}, Accounts: Accounts{
+			Enabled: true, SignUp: true, Inviters: "admins", PasskeyDomain: "example.net", SessionLife: 48 * time.Hour,
+			AttemptsPerAddress: 5,
 		}},
 		Users:  Users{Directory: "all"},
 		Limits: Limits{FrameBytes: 300000, SendsPerSecond: 5, SendBurst: 20, ConnectionsPerUser: 7, ConnectionsPerAddress: 70, RequestsPerSecond: 500, RequestBurst: 20000, ChangesPerSecond: 20, ChangeBurst: 1000, ReconnectsPerSecond: 1000, QueueDelay: 500 * time.Millisecond},
