@@ -43,10 +43,8 @@ func (n *Notifier) ChangeEmail(ctx context.Context, user, address string, issued
 			Message: "Email isn't set up on this server. Ask your administrator to configure notifications.smtp.",
 		}
 	}
-	for _, subject := range []string{"user " + user, "address " + canonicalAddress(address)} {
-		if err := n.countMail(ctx, subject); err != nil {
-			return err
-		}
+	if err := n.AdmitMail(ctx, "", user, address); err != nil {
+		return err
 	}
 	number, err := rand.Int(rand.Reader, big.NewInt(1_000_000))
 	if err != nil {
@@ -60,9 +58,14 @@ func (n *Notifier) ChangeEmail(ctx context.Context, user, address string, issued
 	if err := n.region.Accounts.ChangeNotifications(ctx, change); err != nil {
 		return err
 	}
-	err = n.cfg.Mail.send(ctx, address, "Your verification code is "+code, codeText(code, n.cfg.URL), rand.Text())
+	return n.SendMail(ctx, user, address, "Your verification code is "+code, codeText(code, n.cfg.URL))
+}
+
+// SendMail sends a plain text to a user, and returns when the mail server has it. It requires SendsMail.
+func (n *Notifier) SendMail(ctx context.Context, user, address, subject, text string) error {
+	err := n.cfg.Mail.send(ctx, address, subject, text, rand.Text())
 	if errors.Is(err, errRefused) {
-		n.cfg.Logger.Info("the mail server rejected a verification email", "user", user, "err", err)
+		n.cfg.Logger.Info("the mail server rejected a recipient", "user", user, "err", err)
 		return &state.Refusal{
 			Code:    state.BadRequest,
 			Message: "We couldn't send email to this address. Check it and try again.",
@@ -72,6 +75,17 @@ func (n *Notifier) ChangeEmail(ctx context.Context, user, address string, issued
 	if err != nil {
 		n.cfg.Logger.Warn("cannot send an email", "user", user, "err", err)
 		return fmt.Errorf("%w: %w", shard.ErrUnavailable, err)
+	}
+	return nil
+}
+
+// AdmitMail counts an e-mail, and returns a Refusal if the user or the address has had too many today. Each purpose
+// has its own count, so requests for one cannot use up another. That of verification codes is "".
+func (n *Notifier) AdmitMail(ctx context.Context, purpose, user, address string) error {
+	for _, subject := range []string{"user " + user, "address " + canonicalAddress(address)} {
+		if err := n.countMail(ctx, purpose+subject); err != nil {
+			return err
+		}
 	}
 	return nil
 }
