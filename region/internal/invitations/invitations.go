@@ -178,10 +178,8 @@ func (in *Invitations) findInvitation(ctx context.Context, id invitationID) (hol
 		return "", []string{in.name}
 	}
 	for name, invitations := range all {
-		for _, x := range invitations {
-			if x.GetSecret() == id.secret && x.GetMovedTo() == "" {
-				return name, nil
-			}
+		if heldIn(invitations, id.secret) != nil {
+			return name, nil
 		}
 	}
 	return "", unreachable
