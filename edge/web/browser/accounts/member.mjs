@@ -1,4 +1,5 @@
 // Member: a person with a built-in account, in a browser of their own that has Chromium's virtual authenticator.
+// The authenticator accepts every offer of a passkey, so one who has a passkey is signed in by autofill at once.
 
 import { Person } from '../person.mjs';
 
@@ -32,14 +33,6 @@ export class Member extends Person {
   /** Returns the passkeys in the authenticator. */
   async passkeys() {
     return (await this.cdp.send('WebAuthn.getCredentials', { authenticatorId: this.authenticatorId })).credentials;
-  }
-
-  /**
-   * Sets whether the person accepts every offer of a passkey, also that of autofill. At first they do.
-   * @param {boolean} enabled
-   */
-  async acceptsPasskeys(enabled) {
-    await this.cdp.send('WebAuthn.setAutomaticPresenceSimulation', { authenticatorId: this.authenticatorId, enabled });
   }
 
   /** @param {string} name */

@@ -32,11 +32,11 @@ const RESPONSES = {
   'POST /v1/passkeys/request-options': refusal(503, 'unavailable', '', 'log: no leader'),
   'GET /v1/account': {
     user: 'alice', built_in: true, can_invite: true, password: true, email: 'alice@example.net',
-    passkeys: [{ id: 'AQ', name: 'Safari on iOS', created: CREATED }],
+    passkeys: [{ id: 'AQ', name: 'Safari on iOS', created: CREATED, last_used: CREATED }],
   },
   'GET /v1/account/devices': {
     devices: [
-      { id: 'a', name: 'Chrome on macOS', created: CREATED, current: true },
+      { id: 'a', name: 'Chrome on macOS', created: CREATED, address: '192.0.2.7', current: true },
       { id: 'b', name: 'parley chat on build-1', created: CREATED },
     ],
   },
@@ -134,6 +134,9 @@ for (const [where, options] of Object.entries({ desk: DESK, phone: PHONE })) {
     await alice.button('Change password').click();
     await judge('Change password');
     await page.keyboard.press('Escape');
+    await alice.button('Rename Safari on iOS').click();
+    await judge('Rename passkey');
+    await page.keyboard.press('Escape');
     await alice.button('Add a passkey').click();
     await judge('Confirm it’s you');
     await alice.leave();
@@ -203,7 +206,8 @@ test('a change asks for confirmation again once the proof has expired, and not b
   let valid = '1';
   const alice = await arrive('', {
     'POST /v1/account/proof': () => ({ proof: String(++proofs) }),
-    'PUT /v1/account/email': (_, headers) => (headers['parley-proof'] === valid ? {} : refusal(403, 'forbidden', 'proof')),
+    'PUT /v1/account/email': (_, headers) =>
+      (headers['parley-proof'] === valid ? {} : refusal(403, 'forbidden', 'proof')),
   });
   await signInWithToken(alice);
   await alice.openAccount();
@@ -214,7 +218,7 @@ test('a change asks for confirmation again once the proof has expired, and not b
       await alice.input('Password').fill(PASSWORD);
       await alice.button('Confirm').click();
     }
-    await alice.sees(`To confirm ${email}`);
+    await alice.sees(`A confirmation link was sent to ${email}.`);
   };
   await save('one@example.net', { confirms: true });
   await save('two@example.net', { confirms: false });

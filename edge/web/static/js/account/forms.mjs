@@ -17,7 +17,7 @@ import { canUsePasskeys, createPasskey, discardPasskey } from './passkeys.mjs';
 /** @typedef {{input: HTMLInputElement, el: HTMLElement}} Field */
 
 /**
- * Returns a form that marks and focuses the field that the server rejects.
+ * Returns a form that focuses the field that the server rejects, and shows the reason below it.
  * @param {string} label of the submit button
  * @param {() => Promise<void>} submit
  * @param {...(Node | false)} fields
@@ -26,17 +26,20 @@ import { canUsePasskeys, createPasskey, discardPasskey } from './passkeys.mjs';
 export function accountForm(label, submit, ...fields) {
   const el = form(label, async () => {
     for (const input of el.querySelectorAll('[aria-invalid]')) input.removeAttribute('aria-invalid');
+    el.lastElementChild.before(problem);
     try {
       await submit();
     } catch (error) {
       const rejected = error instanceof AccountError && el.querySelector(`[data-field="${CSS.escape(error.field)}"]`);
       if (rejected) {
         rejected.setAttribute('aria-invalid', 'true');
+        rejected.closest('.field').append(problem);
         rejected.focus();
       }
       throw error;
     }
   }, ...fields);
+  const problem = el.querySelector('.problem');
   el.method = 'post';
   return el;
 }
@@ -50,12 +53,13 @@ export function accountForm(label, submit, ...fields) {
 export const button = (label, onclick, style = 'link') => h('button', { class: style, type: 'button', onclick }, label);
 
 /**
- * @param {string} hint
+ * @param {string} label
  * @param {object} [props]
+ * @param {string} [hint]
  * @returns {Field}
  */
-export function usernameField(hint, props = {}) {
-  return field('Username', hint, {
+export function usernameField(label, props = {}, hint = '') {
+  return field(label, hint, {
     name: 'username', autocomplete: 'username', autocorrect: 'off', required: true, 'data-field': 'user', ...props,
   });
 }

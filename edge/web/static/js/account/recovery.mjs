@@ -18,7 +18,7 @@ export function forgotPassword(screens, user) {
     screens.show(title, h('p', {}, advice), backToSignIn(screens));
     return;
   }
-  const username = usernameField('', { value: user, autofocus: true });
+  const username = usernameField('Username or email', { value: user, autofocus: true });
   const form = accountForm('Send reset link', async () => {
     await call('POST', '/v1/login/forgot', { body: { user: username.input.value.trim() } });
     screens.show('Check your email',
@@ -26,7 +26,7 @@ export function forgotPassword(screens, user) {
       h('p', { class: 'hint' }, 'No email? Check your spam folder, or ask an administrator for a reset link.'),
       backToSignIn(screens));
   }, username.el);
-  screens.show(title, h('p', {}, 'Enter your username to get a reset link by email.'), form, backToSignIn(screens));
+  screens.show(title, h('p', {}, 'Get a reset link at your recovery email address.'), form, backToSignIn(screens));
 }
 
 /**
@@ -46,7 +46,7 @@ export function resetCredentials(screens, link, user) {
   }, knownUsername(user), ...credential.fields);
   screens.show('Recover your account',
     h('p', {}, 'Choose how to sign in as ', h('strong', {}, user), '. ',
-      'This replaces your password and all your passkeys, and signs you out everywhere.'),
+      'Your old password will stop working, and you’ll be signed out everywhere.'),
     form, h('p', { class: 'footer' }, button('Cancel', () => screens.leave())));
 }
 

@@ -23,7 +23,8 @@ export function register(screens, link, about) {
   const name = field('Full name', 'Optional. Shown next to your messages.', {
     name: 'name', autocomplete: 'name', autocapitalize: 'words', dir: 'auto', maxlength: 64, autofocus: true,
   });
-  const username = usernameField('Letters, numbers, periods, hyphens and underscores. You can’t change it later.');
+  const username = usernameField('Username', {},
+    'Letters, numbers, periods, hyphens and underscores. You can’t change it later.');
   const credential = newCredential(screens.methods, 'Password');
   const form = accountForm('Create account', async () => {
     const session = await credential.submit('/v1/login/register', { user: username.input.value.trim(), link });

@@ -10,7 +10,15 @@ import { Proof } from './proof.mjs';
 
 /** @import { Methods } from './forms.mjs' */
 
-/** @typedef {{id: string, name: string, created: number, current?: boolean}} Item a passkey or a device */
+/**
+ * @typedef {object} Item a passkey or a device
+ * @property {string} id
+ * @property {string} name
+ * @property {number} created
+ * @property {number} [last_used]
+ * @property {string} [address] from which a device signed in
+ * @property {boolean} [current]
+ */
 
 /**
  * @typedef {object} Account from GET /v1/account
@@ -18,6 +26,7 @@ import { Proof } from './proof.mjs';
  * @property {boolean} built_in
  * @property {boolean} password whether it has one
  * @property {string} [email]
+ * @property {string} [pending_email] an address that hasn't been confirmed
  * @property {Item[]} passkeys
  */
 
@@ -116,13 +125,15 @@ class AccountDialog {
   #drawPassword(account) {
     const title = account.password ? 'Change password' : 'Add a password';
     const edit = () => {
-      const current = account.password && passwordField('Current password', { autofocus: true });
+      const hasPasskey = account.passkeys.length > 0 && canUsePasskeys(this.#methods);
+      const current = account.password && passwordField('Current password', { required: !hasPasskey },
+        hasPasskey ? 'Leave blank to confirm with a passkey.' : '');
       const next = newPasswordField('New password', this.#methods);
       const box = dialog(title, accountForm('Save password', async () => {
         if (current) {
-          // The server calls both fields "password", so only the one that is being sent answers to that.
+          // The server calls both fields "password". The first one with that name gets the error.
           current.input.dataset.field = 'password';
-          await this.#proof.obtain({ password: current.input.value });
+          if (current.input.value) await this.#proof.obtain({ password: current.input.value });
           delete current.input.dataset.field;
         }
         if (!await this.#proof.send(account, 'PUT', '/v1/account/password', { password: next.input.value })) return;
@@ -147,30 +158,45 @@ class AccountDialog {
       return 'Passkey added.';
     };
     const remove = async (/** @type {Item} */ { id }) => {
-      if (!await this.#proof.send(account, 'DELETE', `/v1/account/passkeys/${encodeURIComponent(id)}`)) return '';
+      if (!await this.#proof.send(account, 'DELETE', passkeyPath(id))) return '';
       discardPasskey(this.#methods, id);
       await this.#reload();
       return 'Passkey removed.';
     };
     const isLast = !account.password && account.passkeys.length === 1;
     this.#passkeys.draw(
-      list(account.passkeys, 'Added', (passkey) =>
-        !isLast && dangerous('Remove', passkey, () => this.#passkeys.run(() => remove(passkey)))),
+      list(account.passkeys, 'Added', (passkey) => [
+        Object.assign(button('Rename', () => this.#rename(passkey)), { ariaLabel: `Rename ${passkey.name}` }),
+        !isLast && dangerous('Remove', passkey, () => this.#passkeys.run(() => remove(passkey))),
+      ]),
       canUsePasskeys(this.#methods)
         ? button('Add a passkey', () => this.#passkeys.run(add), 'secondary')
         : h('p', { class: 'hint' }, 'Passkeys aren’t available in this browser or at this address.'));
   }
 
+  /** @param {Item} passkey */
+  #rename({ id, name }) {
+    const { input, el } = field('Name', '', { value: name, required: true, maxlength: 50, autofocus: true });
+    const box = dialog('Rename passkey', accountForm('Save', async () => {
+      await call('PATCH', passkeyPath(id), { token: this.#token, body: { name: input.value.trim() } });
+      box.close();
+      await this.#passkeys.run(() => this.#reload().then(() => 'Passkey renamed.'));
+    }, el));
+    input.select();
+  }
+
   /** @param {Account} account */
   #drawEmail(account) {
-    const address = field('Email address', 'Used only for reset links. Leave blank to remove it.', {
+    const address = field('Email address', 'For reset links and security notices. Leave blank to remove it.', {
       type: 'email', name: 'email', autocomplete: 'email', value: account.email,
     });
+    const pending = account.pending_email;
     this.#email.draw(accountForm('Save', () => this.#email.run(async () => {
       const email = address.input.value.trim();
       if (!await this.#proof.send(account, 'PUT', '/v1/account/email', { email })) return '';
-      return email ? `To confirm ${email}, open the link that was just sent there.` : 'Recovery email removed.';
-    }), address.el));
+      await this.#reload();
+      return email ? `A confirmation link was sent to ${email}.` : 'Recovery email removed.';
+    }), address.el), Boolean(pending) && h('p', { class: 'hint' }, `${pending} isn’t confirmed yet.`));
   }
 
   /** @param {Item[]} devices */
@@ -186,16 +212,20 @@ class AccountDialog {
   }
 }
 
+/** @param {string} id */
+const passkeyPath = (id) => `/v1/account/passkeys/${encodeURIComponent(id)}`;
+
 /**
  * @param {Item[]} items
  * @param {string} verb what happened when an item was created
- * @param {(item: Item) => Node | false} aside
+ * @param {(item: Item) => Node | (Node | false)[]} aside
  * @returns {HTMLElement}
  */
 function list(items, verb, aside) {
+  const details = (/** @type {Item} */ { created, last_used: used, address }) =>
+    [`${verb} ${when(created)}`, used && `Last used ${when(used)}`, address].filter(Boolean).join(' · ');
   return h('ul', { class: 'links' }, items.map((item) => h('li', {},
-    h('span', { class: 'member' }, h('bdi', {}, item.name),
-      h('span', { class: 'meta' }, `${verb} ${when(item.created)}`)),
+    h('span', { class: 'member' }, h('bdi', {}, item.name), h('span', { class: 'meta' }, details(item))),
     aside(item))));
 }
 
