@@ -40,6 +40,7 @@ type Region struct {
 
 	Accounts  *accounts.Accounts  // deactivation, revocations, bots and notification settings
 	Bindings  *accounts.Bindings  // which account a person signs in to
+	Logins    *accounts.Logins    // built-in accounts and administrators
 	Directory *accounts.Directory // profiles and contacts
 	Eraser    *accounts.Eraser    // erases a user's content
 
@@ -70,6 +71,7 @@ func New(name string, clients []shard.Shard, others OtherRegions) *Region {
 	r.Accounts, r.Bindings, r.Directory, r.Eraser = accounts.New(name, shards, r.Peers, r.History, others)
 	r.Homes, r.Moves, r.Standby, r.Failovers = homes.New(name, shards, r.Peers, r.Zones, r.Invitations, others)
 	r.Recipients = accounts.NewRecipients(name, r.Accounts, r.Homes, others)
+	r.Logins = accounts.NewLogins(name, r.Accounts, r.Peers, r.Homes, others)
 	r.Remover = removal.New(removal.Config{
 		Region:      name,
 		Shards:      shards,
@@ -117,6 +119,7 @@ func (r *Region) Run(ctx context.Context, b Background) {
 	running.Go(func() { r.Failovers.Decide(ctx, b.StandbyAfter, b.Leadership, b.Logger) })
 	running.Go(func() { r.Standby.Prepare(ctx, b.Leadership, b.Logger) })
 	running.Go(func() { r.Moves.EndInterrupted(ctx, b.Leadership, b.Logger) })
+	running.Go(func() { r.Logins.SettleReservations(ctx, b.Leadership, b.Logger) })
 	running.Go(func() { r.History.Backfill(ctx, b.Leadership, b.Logger) })
 	running.Go(func() { r.Compactor.Run(ctx, b.Leadership, b.StoredUpTo, b.Logger) })
 	running.Wait()

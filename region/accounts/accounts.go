@@ -16,6 +16,8 @@ type Remote interface {
 	Bindings(ctx context.Context, region string, q *logpb.BindingsQuery) ([]*logpb.Binding, error)
 	// Erase asks a region to run Eraser.EraseLocal.
 	Erase(ctx context.Context, region, user string, onlyCount bool) (events int, err error)
+	// ServeLogin asks a region to run Logins.ServeLocal.
+	ServeLogin(ctx context.Context, region string, q *logpb.LoginRequest) (*logpb.LoginReply, error)
 	// ServeRecipient asks a region to run Recipients.ServeLocal.
 	ServeRecipient(ctx context.Context, region string, q *querypb.RecipientRequest) (*querypb.RecipientReply, error)
 }

@@ -28,7 +28,7 @@ const (
 )
 
 // ErrNameTaken means that the account with a person's name belongs to someone else, or that several accounts could be
-// theirs. An operator resolves both with Bind.
+// theirs. For single sign-on, an operator resolves both with Bind.
 var ErrNameTaken = errors.New("the username is taken")
 
 // Person is someone whom an OpenID provider has authenticated.
@@ -125,6 +125,9 @@ func (bs *Bindings) accountNamed(ctx context.Context, name string) (Account, err
 		return Account{}, err
 	}
 	b, err := selectByName(name, false, known)
+	if err == nil {
+		err = bs.checkNotClaimed(ctx, name)
+	}
 	return Account{User: b.GetUser()}, err
 }
 
@@ -143,11 +146,23 @@ func (bs *Bindings) searchAccount(ctx context.Context, p Person) (Account, error
 		return Account{User: b.GetUser()}, nil
 	}
 	b, err := selectByName(p.Name, !p.IsCaseSensitive, known)
+	if err == nil {
+		err = bs.checkNotClaimed(ctx, b.GetUser())
+	}
 	if err != nil {
 		return Account{}, err
 	}
 	claim := &logpb.Binding{User: b.GetUser(), Issuer: p.Issuer, Subject: q.GetSubject(), Changed: b.GetChanged()}
 	return Account{User: b.GetUser(), Claim: claim}, nil
+}
+
+// checkNotClaimed returns an error that wraps ErrNameTaken if a built-in account has a user's name.
+func (bs *Bindings) checkNotClaimed(ctx context.Context, user string) error {
+	x, err := bs.shards.OfUser(user).Revocation(ctx, &logpb.Revocation{User: user})
+	if x.GetClaimed() {
+		return fmt.Errorf("%w: %s belongs to a built-in account", ErrNameTaken, user)
+	}
+	return err
 }
 
 // bindingOf returns the binding of the account that a subject signs in to, or nil. A subject has several accounts if an
@@ -255,7 +270,7 @@ func (bs *Bindings) ClaimAccount(ctx context.Context, claim *logpb.Binding) erro
 	if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) && refusal.Code == state.Conflict {
 		return fmt.Errorf("%w: %s belongs to another person", ErrNameTaken, claim.GetUser())
 	}
-	return err
+	return shard.RetryIfReserved(err)
 }
 
 // Bind gives an account to a person in all regions, whatever their name at the issuer is. If the account was bound to
@@ -280,7 +295,7 @@ func (bs *Bindings) Bind(ctx context.Context, user, issuer, subject string) erro
 	}
 	b.Changed = bindingOf(b.GetSubject(), known).GetChanged()
 	_, err = bs.shards.OfUser(user).Execute(ctx, &logpb.Command{SetBinding: b})
-	return err
+	return shard.RetryIfReserved(err)
 }
 
 // Unbind removes the binding of an account in all regions. The next person who signs in with its name gets it.

@@ -49,9 +49,9 @@ type Eraser struct {
 func (er *Eraser) SetUploads(u Uploads) { er.uploads = u }
 
 // Erase deletes the content of a user and of their bots in all regions: messages, those that others have forwarded from
-// them, topics, unsent uploads, profiles and settings for notifications. If onlyCount is true, it only counts the
-// messages. Erased events keep their IDs and places. Erase continues after a failure, and may be called again: it does
-// not count messages that are already deleted.
+// them, topics, unsent uploads, profiles, credentials and settings for notifications. If onlyCount is true, it only
+// counts the messages. Erased events keep their IDs and places. Erase continues after a failure, and may be called
+// again: it does not count messages that are already deleted.
 func (er *Eraser) Erase(ctx context.Context, user string, onlyCount bool) (events int, err error) {
 	others := er.peers.Names()
 	errs := make([]error, 1+len(others)) // the first error of each region
@@ -82,6 +82,7 @@ func (er *Eraser) EraseLocal(ctx context.Context, user string, onlyCount bool) (
 	if !onlyCount {
 		er.catchUp(ctx)
 		x.note(errors.Join(er.directory.eraseProfile(ctx, user), er.accounts.eraseNotifications(ctx, user)))
+		x.note(eraseLogin(ctx, er.shards.OfUser(user), user))
 	}
 	for _, sh := range er.shards {
 		x.note(x.eraseJoined(ctx, sh))

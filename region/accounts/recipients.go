@@ -15,6 +15,10 @@ import (
 type Homes interface {
 	// ServingRegion returns "" for an unknown user.
 	ServingRegion(ctx context.Context, user string) (string, error)
+	// SignIn is ServingRegion, but gives an unknown user a home, which is tokenHome if that takes new users.
+	SignIn(ctx context.Context, user, tokenHome string) (string, error)
+	// NewUsersHome returns the home of the users who register in this region.
+	NewUsersHome(ctx context.Context) (string, error)
 }
 
 // Recipients handles what the recipients of notifications request without a token. Each request has a secret instead,

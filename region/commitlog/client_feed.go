@@ -108,7 +108,7 @@ func (c *clientFilter) isNeededLocked(r *state.Row) bool {
 		return ok
 	case *state.TokensRevoked:
 		return !state.IsForInvitation(change.Revocation)
-	case *state.BindingChanged: // for other regions
+	case *state.BindingChanged, *state.LoginChanged: // for other regions
 		return false
 	case *state.UserHomeChanged:
 		return change.UserHome.GetMoves() > 0

@@ -149,7 +149,7 @@ func (h *Homes) RegisterForAll(ctx context.Context, u *logpb.UserHome) (home str
 	for i := range h.shards {
 		result, err := h.shards[(first+i)%len(h.shards)].Execute(ctx, &logpb.Command{RegisterUser: u})
 		if err != nil {
-			return "", fmt.Errorf("record the home of %s: %w", u.GetUser(), err)
+			return "", fmt.Errorf("record the home of %s: %w", u.GetUser(), shard.RetryIfReserved(err))
 		}
 		if i == 0 && result.Home != u.GetHome() {
 			return result.Home, nil // registered meanwhile
@@ -172,9 +172,9 @@ func (h *Homes) AssignHome(ctx context.Context, user, home string) (string, erro
 // RegisterAt records a user's home in this region only, and returns their home. A registered user keeps their home.
 func (h *Homes) RegisterAt(ctx context.Context, user, home string) (string, error) {
 	u := &logpb.UserHome{User: user, Home: home}
-	result, err := h.shards.OfUser(user).AppendSync(ctx, &logpb.Command{RegisterUser: u})
+	result, err := h.shards.OfUser(user).Execute(ctx, &logpb.Command{RegisterUser: u})
 	if err != nil {
-		return "", fmt.Errorf("record the home of %s: %w", user, err)
+		return "", fmt.Errorf("record the home of %s: %w", user, shard.RetryIfReserved(err))
 	}
 	return result.Home, nil
 }

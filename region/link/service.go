@@ -131,6 +131,8 @@ func (s *Service) Read(q *linkpb.ReadRequest, stream grpc.ServerStreamingServer[
 				rows.Items = append(rows.Items, state.ProfileItem(c.Profile))
 			case *state.BindingChanged:
 				rows.Items = append(rows.Items, state.BindingItem(c.Binding))
+			case *state.LoginChanged:
+				rows.Items = append(rows.Items, state.LoginItem(c.Login))
 			case *state.NotificationsChanged:
 				rows.Items = append(rows.Items, state.NotificationsItem(c.Settings))
 			case *state.NoticesChanged:

@@ -162,6 +162,7 @@ type AskRequest struct {
 	//	*AskRequest_DeletedFiles
 	//	*AskRequest_Profiles
 	//	*AskRequest_Bindings
+	//	*AskRequest_Logins
 	//	*AskRequest_Invitations
 	//	*AskRequest_ExportPosition
 	//	*AskRequest_Notifications
@@ -483,6 +484,15 @@ func (x *AskRequest) GetBindings() *logpb.BindingsQuery {
 	return nil
 }
 
+func (x *AskRequest) GetLogins() *logpb.LoginsQuery {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_Logins); ok {
+			return x.Logins
+		}
+	}
+	return nil
+}
+
 func (x *AskRequest) GetInvitations() []byte {
 	if x != nil {
 		if x, ok := x.Of.(*AskRequest_Invitations); ok {
@@ -700,6 +710,10 @@ type AskRequest_Bindings struct {
 	Bindings *logpb.BindingsQuery `protobuf:"bytes,870,opt,name=bindings,proto3,oneof"`
 }
 
+type AskRequest_Logins struct {
+	Logins *logpb.LoginsQuery `protobuf:"bytes,1300,opt,name=logins,proto3,oneof"`
+}
+
 type AskRequest_Invitations struct {
 	Invitations []byte `protobuf:"bytes,384,opt,name=invitations,proto3,oneof"` // to a conversation
 }
@@ -797,6 +811,8 @@ func (*AskRequest_DeletedFiles) isAskRequest_Of() {}
 func (*AskRequest_Profiles) isAskRequest_Of() {}
 
 func (*AskRequest_Bindings) isAskRequest_Of() {}
+
+func (*AskRequest_Logins) isAskRequest_Of() {}
 
 func (*AskRequest_Invitations) isAskRequest_Of() {}
 
@@ -2310,6 +2326,7 @@ type AskReply struct {
 	FileUses             []*logpb.FileUse              `protobuf:"bytes,370,rep,name=file_uses,json=fileUses,proto3" json:"file_uses,omitempty"`
 	Profiles             []*logpb.Profile              `protobuf:"bytes,383,rep,name=profiles,proto3" json:"profiles,omitempty"`
 	Bindings             []*logpb.Binding              `protobuf:"bytes,870,rep,name=bindings,proto3" json:"bindings,omitempty"`
+	Logins               *logpb.Logins                 `protobuf:"bytes,1300,opt,name=logins,proto3" json:"logins,omitempty"`
 	Invitations          []*logpb.Invitation           `protobuf:"bytes,384,rep,name=invitations,proto3" json:"invitations,omitempty"`
 	ExportPosition       *logpb.ExportPosition         `protobuf:"bytes,430,opt,name=export_position,json=exportPosition,proto3" json:"export_position,omitempty"`
 	Notifications        []*logpb.NotificationSettings `protobuf:"bytes,520,rep,name=notifications,proto3" json:"notifications,omitempty"`
@@ -2541,6 +2558,13 @@ func (x *AskReply) GetProfiles() []*logpb.Profile {
 func (x *AskReply) GetBindings() []*logpb.Binding {
 	if x != nil {
 		return x.Bindings
+	}
+	return nil
+}
+
+func (x *AskReply) GetLogins() *logpb.Logins {
+	if x != nil {
+		return x.Logins
 	}
 	return nil
 }
@@ -3189,7 +3213,7 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a&region/commitlog/logpb/placement.proto\x1a!region/commitlog/logpb/zone.proto\"\xcb\x0f\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a!region/commitlog/logpb/zone.proto\"\x82\x10\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -3226,7 +3250,9 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x05files\x18\xf2\x02 \x01(\v2\x1b.parley.query.v1.FilesQueryH\x00R\x05files\x12&\n" +
 	"\rdeleted_files\x18\xf3\x02 \x01(\rH\x00R\fdeletedFiles\x12=\n" +
 	"\bprofiles\x18\xff\x02 \x01(\v2\x1e.parley.query.v1.ProfilesQueryH\x00R\bprofiles\x12;\n" +
-	"\bbindings\x18\xe6\x06 \x01(\v2\x1c.parley.log.v1.BindingsQueryH\x00R\bbindings\x12#\n" +
+	"\bbindings\x18\xe6\x06 \x01(\v2\x1c.parley.log.v1.BindingsQueryH\x00R\bbindings\x125\n" +
+	"\x06logins\x18\x94\n" +
+	" \x01(\v2\x1a.parley.log.v1.LoginsQueryH\x00R\x06logins\x12#\n" +
 	"\vinvitations\x18\x80\x03 \x01(\fH\x00R\vinvitations\x12*\n" +
 	"\x0fexport_position\x18\xae\x03 \x01(\tH\x00R\x0eexportPosition\x12L\n" +
 	"\rnotifications\x18\x88\x04 \x01(\v2#.parley.query.v1.NotificationsQueryH\x00R\rnotifications\x127\n" +
@@ -3359,7 +3385,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\rthread_origin\x18\xfc\x02 \x01(\tR\fthreadOrigin\x12\x1e\n" +
 	"\n" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
-	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\x82\x0e\n" +
+	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\xb2\x0e\n" +
 	"\bAskReply\x126\n" +
 	"\tfailovers\x18\x98\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x19\n" +
 	"\blast_row\x18\x01 \x01(\x04R\alastRow\x126\n" +
@@ -3392,7 +3418,9 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\aaccount\x18\xb4\x06 \x01(\v2\x16.parley.log.v1.AccountR\aaccount\x124\n" +
 	"\tfile_uses\x18\xf2\x02 \x03(\v2\x16.parley.log.v1.FileUseR\bfileUses\x123\n" +
 	"\bprofiles\x18\xff\x02 \x03(\v2\x16.parley.log.v1.ProfileR\bprofiles\x123\n" +
-	"\bbindings\x18\xe6\x06 \x03(\v2\x16.parley.log.v1.BindingR\bbindings\x12<\n" +
+	"\bbindings\x18\xe6\x06 \x03(\v2\x16.parley.log.v1.BindingR\bbindings\x12.\n" +
+	"\x06logins\x18\x94\n" +
+	" \x01(\v2\x15.parley.log.v1.LoginsR\x06logins\x12<\n" +
 	"\vinvitations\x18\x80\x03 \x03(\v2\x19.parley.log.v1.InvitationR\vinvitations\x12G\n" +
 	"\x0fexport_position\x18\xae\x03 \x01(\v2\x1d.parley.log.v1.ExportPositionR\x0eexportPosition\x12J\n" +
 	"\rnotifications\x18\x88\x04 \x03(\v2#.parley.log.v1.NotificationSettingsR\rnotifications\x120\n" +
@@ -3509,26 +3537,28 @@ var file_region_querypb_query_proto_goTypes = []any{
 	(*Unread)(nil),                     // 31: parley.query.v1.Unread
 	(*logpb.Revocation)(nil),           // 32: parley.log.v1.Revocation
 	(*logpb.BindingsQuery)(nil),        // 33: parley.log.v1.BindingsQuery
-	(*logpb.Invitation)(nil),           // 34: parley.log.v1.Invitation
-	(*logpb.UserHome)(nil),             // 35: parley.log.v1.UserHome
-	(*logpb.Zone)(nil),                 // 36: parley.log.v1.Zone
-	(*logpb.Pos)(nil),                  // 37: parley.log.v1.Pos
-	(*logpb.Failover)(nil),             // 38: parley.log.v1.Failover
-	(*logpb.Bootstrap)(nil),            // 39: parley.log.v1.Bootstrap
-	(*logpb.LinkPosition)(nil),         // 40: parley.log.v1.LinkPosition
-	(*logpb.Event)(nil),                // 41: parley.log.v1.Event
-	(*logpb.Member)(nil),               // 42: parley.log.v1.Member
-	(*logpb.ConversationSnapshot)(nil), // 43: parley.log.v1.ConversationSnapshot
-	(*logpb.ReplicationItem)(nil),      // 44: parley.log.v1.ReplicationItem
-	(*logpb.Bot)(nil),                  // 45: parley.log.v1.Bot
-	(*logpb.Account)(nil),              // 46: parley.log.v1.Account
-	(*logpb.FileUse)(nil),              // 47: parley.log.v1.FileUse
-	(*logpb.Profile)(nil),              // 48: parley.log.v1.Profile
-	(*logpb.Binding)(nil),              // 49: parley.log.v1.Binding
-	(*logpb.ExportPosition)(nil),       // 50: parley.log.v1.ExportPosition
-	(*logpb.NotificationSettings)(nil), // 51: parley.log.v1.NotificationSettings
-	(*logpb.Notice)(nil),               // 52: parley.log.v1.Notice
-	(*logpb.Placement)(nil),            // 53: parley.log.v1.Placement
+	(*logpb.LoginsQuery)(nil),          // 34: parley.log.v1.LoginsQuery
+	(*logpb.Invitation)(nil),           // 35: parley.log.v1.Invitation
+	(*logpb.UserHome)(nil),             // 36: parley.log.v1.UserHome
+	(*logpb.Zone)(nil),                 // 37: parley.log.v1.Zone
+	(*logpb.Pos)(nil),                  // 38: parley.log.v1.Pos
+	(*logpb.Failover)(nil),             // 39: parley.log.v1.Failover
+	(*logpb.Bootstrap)(nil),            // 40: parley.log.v1.Bootstrap
+	(*logpb.LinkPosition)(nil),         // 41: parley.log.v1.LinkPosition
+	(*logpb.Event)(nil),                // 42: parley.log.v1.Event
+	(*logpb.Member)(nil),               // 43: parley.log.v1.Member
+	(*logpb.ConversationSnapshot)(nil), // 44: parley.log.v1.ConversationSnapshot
+	(*logpb.ReplicationItem)(nil),      // 45: parley.log.v1.ReplicationItem
+	(*logpb.Bot)(nil),                  // 46: parley.log.v1.Bot
+	(*logpb.Account)(nil),              // 47: parley.log.v1.Account
+	(*logpb.FileUse)(nil),              // 48: parley.log.v1.FileUse
+	(*logpb.Profile)(nil),              // 49: parley.log.v1.Profile
+	(*logpb.Binding)(nil),              // 50: parley.log.v1.Binding
+	(*logpb.Logins)(nil),               // 51: parley.log.v1.Logins
+	(*logpb.ExportPosition)(nil),       // 52: parley.log.v1.ExportPosition
+	(*logpb.NotificationSettings)(nil), // 53: parley.log.v1.NotificationSettings
+	(*logpb.Notice)(nil),               // 54: parley.log.v1.Notice
+	(*logpb.Placement)(nil),            // 55: parley.log.v1.Placement
 }
 var file_region_querypb_query_proto_depIdxs = []int32{
 	21, // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
@@ -3546,65 +3576,67 @@ var file_region_querypb_query_proto_depIdxs = []int32{
 	11, // 12: parley.query.v1.AskRequest.files:type_name -> parley.query.v1.FilesQuery
 	13, // 13: parley.query.v1.AskRequest.profiles:type_name -> parley.query.v1.ProfilesQuery
 	33, // 14: parley.query.v1.AskRequest.bindings:type_name -> parley.log.v1.BindingsQuery
-	12, // 15: parley.query.v1.AskRequest.notifications:type_name -> parley.query.v1.NotificationsQuery
-	3,  // 16: parley.query.v1.AskRequest.search:type_name -> parley.query.v1.SearchQuery
-	20, // 17: parley.query.v1.AskRequest.messages:type_name -> parley.query.v1.MessagesQuery
-	10, // 18: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
-	0,  // 19: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
-	30, // 20: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
-	6,  // 21: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
-	34, // 22: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
-	35, // 23: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
-	7,  // 24: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
-	36, // 25: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
-	1,  // 26: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
-	4,  // 27: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
-	5,  // 28: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
-	37, // 29: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
-	37, // 30: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
-	37, // 31: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
-	38, // 32: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
-	39, // 33: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
-	40, // 34: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
-	41, // 35: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
-	30, // 36: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
-	42, // 37: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
-	43, // 38: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	44, // 39: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
-	37, // 40: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
-	35, // 41: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
-	32, // 42: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
-	5,  // 43: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
-	29, // 44: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
-	45, // 45: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
-	46, // 46: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
-	47, // 47: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
-	48, // 48: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
-	49, // 49: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
-	34, // 50: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
-	50, // 51: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
-	51, // 52: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
-	52, // 53: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
-	26, // 54: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
-	37, // 55: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
-	36, // 56: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
-	53, // 57: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
-	28, // 58: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
-	27, // 59: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
-	41, // 60: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
-	41, // 61: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
-	42, // 62: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
-	37, // 63: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
-	37, // 64: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
-	41, // 65: parley.query.v1.View.last:type_name -> parley.log.v1.Event
-	37, // 66: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
-	31, // 67: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	36, // 68: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
-	69, // [69:69] is the sub-list for method output_type
-	69, // [69:69] is the sub-list for method input_type
-	69, // [69:69] is the sub-list for extension type_name
-	69, // [69:69] is the sub-list for extension extendee
-	0,  // [0:69] is the sub-list for field type_name
+	34, // 15: parley.query.v1.AskRequest.logins:type_name -> parley.log.v1.LoginsQuery
+	12, // 16: parley.query.v1.AskRequest.notifications:type_name -> parley.query.v1.NotificationsQuery
+	3,  // 17: parley.query.v1.AskRequest.search:type_name -> parley.query.v1.SearchQuery
+	20, // 18: parley.query.v1.AskRequest.messages:type_name -> parley.query.v1.MessagesQuery
+	10, // 19: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
+	0,  // 20: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
+	30, // 21: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
+	6,  // 22: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
+	35, // 23: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
+	36, // 24: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
+	7,  // 25: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
+	37, // 26: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
+	1,  // 27: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
+	4,  // 28: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
+	5,  // 29: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
+	38, // 30: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
+	38, // 31: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
+	38, // 32: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
+	39, // 33: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
+	40, // 34: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
+	41, // 35: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
+	42, // 36: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
+	30, // 37: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
+	43, // 38: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
+	44, // 39: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	45, // 40: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
+	38, // 41: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
+	36, // 42: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
+	32, // 43: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
+	5,  // 44: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
+	29, // 45: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
+	46, // 46: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
+	47, // 47: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
+	48, // 48: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
+	49, // 49: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
+	50, // 50: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
+	51, // 51: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
+	35, // 52: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
+	52, // 53: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
+	53, // 54: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
+	54, // 55: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
+	26, // 56: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
+	38, // 57: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
+	37, // 58: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
+	55, // 59: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
+	28, // 60: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
+	27, // 61: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
+	42, // 62: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
+	42, // 63: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
+	43, // 64: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
+	38, // 65: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
+	38, // 66: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
+	42, // 67: parley.query.v1.View.last:type_name -> parley.log.v1.Event
+	38, // 68: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
+	31, // 69: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
+	37, // 70: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	71, // [71:71] is the sub-list for method output_type
+	71, // [71:71] is the sub-list for method input_type
+	71, // [71:71] is the sub-list for extension type_name
+	71, // [71:71] is the sub-list for extension extendee
+	0,  // [0:71] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }
@@ -3642,6 +3674,7 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_DeletedFiles)(nil),
 		(*AskRequest_Profiles)(nil),
 		(*AskRequest_Bindings)(nil),
+		(*AskRequest_Logins)(nil),
 		(*AskRequest_Invitations)(nil),
 		(*AskRequest_ExportPosition)(nil),
 		(*AskRequest_Notifications)(nil),

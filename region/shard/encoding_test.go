@@ -51,6 +51,7 @@ func examples(f *fixture) []example {
 		call(shard.Shard.Revocation, &logpb.Revocation{TokenId: "stolen"}),
 		call(shard.Shard.Bots, "ann"),
 		call(shard.Shard.Bindings, &logpb.BindingsQuery{Name: "ann"}),
+		call(shard.Shard.Logins, &logpb.LoginsQuery{Name: "ann"}),
 		call(shard.Shard.Profiles, &querypb.ProfilesQuery{Users: []string{"ann"}, Pictures: true}),
 		call(shard.Shard.Profiles, &querypb.ProfilesQuery{Words: []string{"sm"}, Limit: 5}),
 		call(shard.Shard.Contacts, "ben", []string{"ann"}),

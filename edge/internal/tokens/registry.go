@@ -14,8 +14,10 @@ import (
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 // Validity tracks the valid tokens of one connected client, and ends the connection when the last one becomes
@@ -52,6 +54,9 @@ var ErrRevoked = errors.New("token was revoked")
 // errDeactivated is ErrRevoked for a user whom an operator has deactivated.
 var errDeactivated = fmt.Errorf("%w: %w", ErrRevoked, signin.ErrDeactivated)
 
+// errClaimed is ErrRevoked for a token that did not come from a sign-in to the built-in account with its user's name.
+var errClaimed = fmt.Errorf("%w: the username belongs to a built-in account: use its password or passkey", ErrRevoked)
+
 // The reasons for which the connection of a client without a valid token is closed.
 var (
 	closeExpired = &connection.CloseError{Code: wire.CloseNoHello, Reason: "the token has expired"}
@@ -66,7 +71,8 @@ func isRevokedBy(x *logpb.Revocation, user string, t Lifetime) bool {
 	if state.IsDeactivation(x) && state.IsBot(user) && x.GetUser() == state.BotCreator(user) {
 		return true // the shard that lists the creator's bots may be lost
 	}
-	return x.GetUser() == user && t.Issued <= x.GetUpto()
+	isOutside := x.GetClaimed() && !accounts.IsDeviceID(t.ID)
+	return x.GetUser() == user && (isOutside || x.GetUpto() > 0 && t.Issued <= x.GetUpto())
 }
 
 // Registry has the tokens of all clients that are connected to this node, including roaming clients.
@@ -107,6 +113,10 @@ func (v *Validity) Renew(ctx context.Context, identity auth.Identity) error {
 	}
 	r.mu.Unlock()
 	revocations, err := r.region.Accounts.Revocations(ctx, identity.User, identity.TokenID)
+	isDevice := accounts.IsDeviceID(identity.TokenID)
+	if !isDevice && slices.ContainsFunc(revocations, (*logpb.Revocation).GetReserved) {
+		err = shard.ErrNameReserved
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, x := range revocations {
@@ -115,6 +125,8 @@ func (v *Validity) Renew(ctx context.Context, identity auth.Identity) error {
 	switch {
 	case slices.ContainsFunc(revocations, state.IsDeactivation):
 		return errDeactivated
+	case !isDevice && slices.ContainsFunc(revocations, (*logpb.Revocation).GetClaimed):
+		return errClaimed
 	case !slices.Contains(v.tokens, t):
 		return ErrRevoked
 	case err == nil:

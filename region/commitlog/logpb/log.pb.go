@@ -1484,6 +1484,10 @@ type Command struct {
 	RevokeTokens        *Revocation            `protobuf:"bytes,90,opt,name=revoke_tokens,json=revokeTokens,proto3" json:"revoke_tokens,omitempty"`                       // from version 3 on
 	ClaimAccount        *Binding               `protobuf:"bytes,870,opt,name=claim_account,json=claimAccount,proto3" json:"claim_account,omitempty"`                      // from version 4 on: a sign-in binds an account that is not bound
 	SetBinding          *Binding               `protobuf:"bytes,871,opt,name=set_binding,json=setBinding,proto3" json:"set_binding,omitempty"`                            // from version 4 on: an operator binds an account, or unbinds it
+	ReserveName         *Reservation           `protobuf:"bytes,1300,opt,name=reserve_name,json=reserveName,proto3" json:"reserve_name,omitempty"`                        // from version 4 on
+	ReleaseName         *Reservation           `protobuf:"bytes,1301,opt,name=release_name,json=releaseName,proto3" json:"release_name,omitempty"`                        // from version 4 on
+	ChangeLogin         *LoginChange           `protobuf:"bytes,1302,opt,name=change_login,json=changeLogin,proto3" json:"change_login,omitempty"`                        // from version 4 on
+	MergeLogin          *Login                 `protobuf:"bytes,1303,opt,name=merge_login,json=mergeLogin,proto3" json:"merge_login,omitempty"`                           // from version 4 on: a copy from another shard or region
 	Upgrade             bool                   `protobuf:"varint,31,opt,name=upgrade,proto3" json:"upgrade,omitempty"`                                                    // raises only the version of entries: earlier programs cannot read the log any more
 	ReadMarks           []*ReadMark            `protobuf:"bytes,50,rep,name=read_marks,json=readMarks,proto3" json:"read_marks,omitempty"`                                // from version 3 on: marks of several users, each accepted or refused on its own
 	ChangeRoom          *ConversationChange    `protobuf:"bytes,61,opt,name=change_room,json=changeRoom,proto3" json:"change_room,omitempty"`                             // from version 3 on: a change of the name, the topic, the role of members or a pinned message, by its kind
@@ -1659,6 +1663,34 @@ func (x *Command) GetClaimAccount() *Binding {
 func (x *Command) GetSetBinding() *Binding {
 	if x != nil {
 		return x.SetBinding
+	}
+	return nil
+}
+
+func (x *Command) GetReserveName() *Reservation {
+	if x != nil {
+		return x.ReserveName
+	}
+	return nil
+}
+
+func (x *Command) GetReleaseName() *Reservation {
+	if x != nil {
+		return x.ReleaseName
+	}
+	return nil
+}
+
+func (x *Command) GetChangeLogin() *LoginChange {
+	if x != nil {
+		return x.ChangeLogin
+	}
+	return nil
+}
+
+func (x *Command) GetMergeLogin() *Login {
+	if x != nil {
+		return x.MergeLogin
 	}
 	return nil
 }
@@ -1853,6 +1885,8 @@ type Revocation struct {
 	TokenId       string                 `protobuf:"bytes,2,opt,name=token_id,json=tokenId,proto3" json:"token_id,omitempty"` // instead of user and upto
 	Upto          int64                  `protobuf:"varint,3,opt,name=upto,proto3" json:"upto,omitempty"`                     // Unix seconds
 	Expires       int64                  `protobuf:"varint,4,opt,name=expires,proto3" json:"expires,omitempty"`               // when all of these tokens have expired, Unix milliseconds; 0 for never
+	Claimed       bool                   `protobuf:"varint,1300,opt,name=claimed,proto3" json:"claimed,omitempty"`            // never stored: a built-in account has the name, so only the tokens of its devices are valid
+	Reserved      bool                   `protobuf:"varint,1301,opt,name=reserved,proto3" json:"reserved,omitempty"`          // never stored: the name is being registered
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1913,6 +1947,20 @@ func (x *Revocation) GetExpires() int64 {
 		return x.Expires
 	}
 	return 0
+}
+
+func (x *Revocation) GetClaimed() bool {
+	if x != nil {
+		return x.Claimed
+	}
+	return false
+}
+
+func (x *Revocation) GetReserved() bool {
+	if x != nil {
+		return x.Reserved
+	}
+	return false
 }
 
 // Bot is an account that a user has created for a program, and its token. All regions have it, in the shard of that user.
@@ -3026,6 +3074,7 @@ type UserHome struct {
 	Revocation    *Revocation           `protobuf:"bytes,90,opt,name=revocation,proto3" json:"revocation,omitempty"`
 	Profile       *Profile              `protobuf:"bytes,380,opt,name=profile,proto3" json:"profile,omitempty"`             // likewise
 	Binding       *Binding              `protobuf:"bytes,870,opt,name=binding,proto3" json:"binding,omitempty"`             // likewise
+	Login         *Login                `protobuf:"bytes,1300,opt,name=login,proto3" json:"login,omitempty"`                // likewise
 	Notifications *NotificationSettings `protobuf:"bytes,520,opt,name=notifications,proto3" json:"notifications,omitempty"` // likewise
 	Bot           *Bot                  `protobuf:"bytes,560,opt,name=bot,proto3" json:"bot,omitempty"`                     // likewise
 	Account       *Account              `protobuf:"bytes,820,opt,name=account,proto3" json:"account,omitempty"`             // likewise
@@ -3109,6 +3158,13 @@ func (x *UserHome) GetProfile() *Profile {
 func (x *UserHome) GetBinding() *Binding {
 	if x != nil {
 		return x.Binding
+	}
+	return nil
+}
+
+func (x *UserHome) GetLogin() *Login {
+	if x != nil {
+		return x.Login
 	}
 	return nil
 }
@@ -5675,7 +5731,7 @@ var File_region_commitlog_logpb_log_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
-	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a$region/commitlog/logpb/binding.proto\x1a#region/commitlog/logpb/fields.proto\x1a)region/commitlog/logpb/measurements.proto\x1a&region/commitlog/logpb/placement.proto\x1a!region/commitlog/logpb/zone.proto\"\xc3\x04\n" +
+	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a$region/commitlog/logpb/binding.proto\x1a#region/commitlog/logpb/fields.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a&region/commitlog/logpb/placement.proto\x1a!region/commitlog/logpb/zone.proto\"\xc3\x04\n" +
 	"\x05Event\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -5814,7 +5870,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\aversion\x18\x05 \x01(\rR\aversion\x12\x15\n" +
 	"\x06in_use\x18Z \x01(\rR\x05inUse\x12%\n" +
 	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12F\n" +
-	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\xbd\x13\n" +
+	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\xb5\x15\n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
@@ -5836,7 +5892,16 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\rrevoke_tokens\x18Z \x01(\v2\x19.parley.log.v1.RevocationR\frevokeTokens\x12<\n" +
 	"\rclaim_account\x18\xe6\x06 \x01(\v2\x16.parley.log.v1.BindingR\fclaimAccount\x128\n" +
 	"\vset_binding\x18\xe7\x06 \x01(\v2\x16.parley.log.v1.BindingR\n" +
-	"setBinding\x12\x18\n" +
+	"setBinding\x12>\n" +
+	"\freserve_name\x18\x94\n" +
+	" \x01(\v2\x1a.parley.log.v1.ReservationR\vreserveName\x12>\n" +
+	"\frelease_name\x18\x95\n" +
+	" \x01(\v2\x1a.parley.log.v1.ReservationR\vreleaseName\x12>\n" +
+	"\fchange_login\x18\x96\n" +
+	" \x01(\v2\x1a.parley.log.v1.LoginChangeR\vchangeLogin\x126\n" +
+	"\vmerge_login\x18\x97\n" +
+	" \x01(\v2\x14.parley.log.v1.LoginR\n" +
+	"mergeLogin\x12\x18\n" +
 	"\aupgrade\x18\x1f \x01(\bR\aupgrade\x126\n" +
 	"\n" +
 	"read_marks\x182 \x03(\v2\x17.parley.log.v1.ReadMarkR\treadMarks\x12B\n" +
@@ -5871,13 +5936,17 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\vaccepted_by\x18  \x01(\tR\n" +
 	"acceptedBy\x12\x1d\n" +
 	"\n" +
-	"request_id\x18< \x01(\fR\trequestId\"i\n" +
+	"request_id\x18< \x01(\fR\trequestId\"\xa1\x01\n" +
 	"\n" +
 	"Revocation\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x19\n" +
 	"\btoken_id\x18\x02 \x01(\tR\atokenId\x12\x12\n" +
 	"\x04upto\x18\x03 \x01(\x03R\x04upto\x12\x18\n" +
-	"\aexpires\x18\x04 \x01(\x03R\aexpires\"\xc2\x01\n" +
+	"\aexpires\x18\x04 \x01(\x03R\aexpires\x12\x19\n" +
+	"\aclaimed\x18\x94\n" +
+	" \x01(\bR\aclaimed\x12\x1b\n" +
+	"\breserved\x18\x95\n" +
+	" \x01(\bR\breserved\"\xc2\x01\n" +
 	"\x03Bot\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04hash\x18\x02 \x01(\fR\x04hash\x12\x14\n" +
@@ -5969,7 +6038,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\amembers\x18\x05 \x03(\v2\x15.parley.log.v1.MemberR\amembers\x12\x15\n" +
 	"\x05topic\x18\xbe\x06 \x01(\tR\x05topic\x12)\n" +
 	"\x05event\x18\xbf\x06 \x01(\v2\x12.parley.log.v1.PosR\x05event\x12(\n" +
-	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\xdf\x03\n" +
+	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\x8c\x04\n" +
 	"\bUserHome\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x12\x1b\n" +
@@ -5979,7 +6048,9 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"revocation\x18Z \x01(\v2\x19.parley.log.v1.RevocationR\n" +
 	"revocation\x121\n" +
 	"\aprofile\x18\xfc\x02 \x01(\v2\x16.parley.log.v1.ProfileR\aprofile\x121\n" +
-	"\abinding\x18\xe6\x06 \x01(\v2\x16.parley.log.v1.BindingR\abinding\x12J\n" +
+	"\abinding\x18\xe6\x06 \x01(\v2\x16.parley.log.v1.BindingR\abinding\x12+\n" +
+	"\x05login\x18\x94\n" +
+	" \x01(\v2\x14.parley.log.v1.LoginR\x05login\x12J\n" +
 	"\rnotifications\x18\x88\x04 \x01(\v2#.parley.log.v1.NotificationSettingsR\rnotifications\x12%\n" +
 	"\x03bot\x18\xb0\x04 \x01(\v2\x12.parley.log.v1.BotR\x03bot\x121\n" +
 	"\aaccount\x18\xb4\x06 \x01(\v2\x16.parley.log.v1.AccountR\aaccount\x121\n" +
@@ -6309,9 +6380,12 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*FieldStamps)(nil),          // 60: parley.log.v1.FieldStamps
 	(*Measurements)(nil),         // 61: parley.log.v1.Measurements
 	(*Binding)(nil),              // 62: parley.log.v1.Binding
-	(*Account)(nil),              // 63: parley.log.v1.Account
-	(*Placement)(nil),            // 64: parley.log.v1.Placement
-	(*DeliveryTrace)(nil),        // 65: parley.log.v1.DeliveryTrace
+	(*Reservation)(nil),          // 63: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 64: parley.log.v1.LoginChange
+	(*Login)(nil),                // 65: parley.log.v1.Login
+	(*Account)(nil),              // 66: parley.log.v1.Account
+	(*Placement)(nil),            // 67: parley.log.v1.Placement
+	(*DeliveryTrace)(nil),        // 68: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	3,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
@@ -6351,97 +6425,102 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	16,  // 34: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
 	62,  // 35: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
 	62,  // 36: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	11,  // 37: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
-	31,  // 38: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	20,  // 39: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	25,  // 40: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
-	21,  // 41: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
-	22,  // 42: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
-	23,  // 43: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	63,  // 44: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
-	17,  // 45: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
-	26,  // 46: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	33,  // 47: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	45,  // 48: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	39,  // 49: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	41,  // 50: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	32,  // 51: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	24,  // 52: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	43,  // 53: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	36,  // 54: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	44,  // 55: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	64,  // 56: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
-	32,  // 57: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	32,  // 58: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	4,   // 59: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	8,   // 60: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	4,   // 61: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	0,   // 62: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	4,   // 63: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	3,   // 64: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	4,   // 65: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	59,  // 66: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	16,  // 67: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	33,  // 68: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	62,  // 69: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	34,  // 70: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	17,  // 71: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	63,  // 72: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	41,  // 73: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	60,  // 74: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	37,  // 75: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	38,  // 76: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	35,  // 77: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	60,  // 78: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	37,  // 79: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	38,  // 80: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	35,  // 81: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	4,   // 82: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	4,   // 83: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	4,   // 84: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	40,  // 85: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	40,  // 86: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	40,  // 87: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	40,  // 88: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	42,  // 89: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 90: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	42,  // 91: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 92: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	48,  // 93: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	47,  // 94: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 95: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	6,   // 96: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	49,  // 97: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	11,  // 98: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	65,  // 99: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	32,  // 100: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	4,   // 101: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	4,   // 102: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	4,   // 103: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	53,  // 104: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	52,  // 105: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	10,  // 106: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	8,   // 107: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	59,  // 108: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	4,   // 109: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	14,  // 110: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	19,  // 111: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	24,  // 112: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	58,  // 113: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	6,   // 114: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	11,  // 115: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	65,  // 116: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	32,  // 117: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	11,  // 118: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	4,   // 119: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	3,   // 120: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	11,  // 121: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	59,  // 122: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	123, // [123:123] is the sub-list for method output_type
-	123, // [123:123] is the sub-list for method input_type
-	123, // [123:123] is the sub-list for extension type_name
-	123, // [123:123] is the sub-list for extension extendee
-	0,   // [0:123] is the sub-list for field type_name
+	63,  // 37: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	63,  // 38: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	64,  // 39: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	65,  // 40: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	11,  // 41: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
+	31,  // 42: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	20,  // 43: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
+	25,  // 44: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	21,  // 45: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
+	22,  // 46: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
+	23,  // 47: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
+	66,  // 48: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	17,  // 49: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
+	26,  // 50: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	33,  // 51: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	45,  // 52: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	39,  // 53: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	41,  // 54: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	32,  // 55: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	24,  // 56: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
+	43,  // 57: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	36,  // 58: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	44,  // 59: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	67,  // 60: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	32,  // 61: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	32,  // 62: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	4,   // 63: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	8,   // 64: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	4,   // 65: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	0,   // 66: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	4,   // 67: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	3,   // 68: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	4,   // 69: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	59,  // 70: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	16,  // 71: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	33,  // 72: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	62,  // 73: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	65,  // 74: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
+	34,  // 75: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	17,  // 76: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	66,  // 77: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	41,  // 78: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	60,  // 79: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	37,  // 80: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	38,  // 81: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	35,  // 82: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	60,  // 83: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	37,  // 84: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	38,  // 85: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	35,  // 86: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	4,   // 87: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	4,   // 88: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	4,   // 89: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	40,  // 90: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	40,  // 91: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	40,  // 92: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	40,  // 93: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	42,  // 94: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 95: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	42,  // 96: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 97: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	48,  // 98: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	47,  // 99: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 100: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	6,   // 101: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	49,  // 102: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	11,  // 103: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	68,  // 104: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	32,  // 105: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	4,   // 106: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	4,   // 107: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	4,   // 108: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	53,  // 109: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	52,  // 110: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	10,  // 111: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	8,   // 112: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	59,  // 113: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	4,   // 114: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	14,  // 115: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	19,  // 116: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	24,  // 117: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	58,  // 118: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	6,   // 119: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	11,  // 120: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	68,  // 121: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	32,  // 122: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	11,  // 123: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	4,   // 124: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	3,   // 125: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	11,  // 126: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	59,  // 127: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	128, // [128:128] is the sub-list for method output_type
+	128, // [128:128] is the sub-list for method input_type
+	128, // [128:128] is the sub-list for extension type_name
+	128, // [128:128] is the sub-list for extension extendee
+	0,   // [0:128] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -6452,6 +6531,7 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_access_proto_init()
 	file_region_commitlog_logpb_binding_proto_init()
 	file_region_commitlog_logpb_fields_proto_init()
+	file_region_commitlog_logpb_login_proto_init()
 	file_region_commitlog_logpb_measurements_proto_init()
 	file_region_commitlog_logpb_placement_proto_init()
 	file_region_commitlog_logpb_zone_proto_init()

@@ -66,12 +66,14 @@ func (r Reader) isDeactivated(user string) (bool, error) {
 	return found[user], err
 }
 
-// RevocationInForce is Revocation, except that it covers all tokens of a user while the user is deactivated.
+// RevocationInForce is Revocation, except that it covers all tokens of a user while the user is deactivated, and says
+// whether a built-in account has the user's name.
 func (r Reader) RevocationInForce(x *logpb.Revocation) (*logpb.Revocation, error) {
 	if x.GetTokenId() == "" {
 		if isDeactivated, err := r.isDeactivated(x.GetUser()); err != nil || isDeactivated {
 			return &logpb.Revocation{User: x.GetUser(), Upto: everyToken}, err
 		}
+		return r.revocationWithClaim(x)
 	}
 	return r.Revocation(x)
 }

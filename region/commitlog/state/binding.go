@@ -188,6 +188,9 @@ func (t *txn) claimAccount(x *logpb.Binding) (Result, error) {
 	case IsBound(old):
 		return refuse(Conflict, "user %s belongs to another person", x.GetUser()), nil
 	}
+	if result, err := t.refuseIfClaimed(x.GetUser()); result.Refusal != nil || err != nil {
+		return result, err
+	}
 	return Result{}, t.addBinding(&logpb.Binding{
 		User: x.GetUser(), Issuer: x.GetIssuer(), Subject: x.GetSubject(),
 		Changed: max(x.GetChanged(), old.GetChanged()), Claimed: t.now,
@@ -211,6 +214,9 @@ func (t *txn) setBinding(x *logpb.Binding) (Result, error) {
 		}
 		old.Superseded = true
 		return Result{}, t.addBinding(old)
+	}
+	if result, err := t.refuseIfClaimed(x.GetUser()); IsBound(x) && result.Refusal != nil || err != nil {
+		return result, err
 	}
 	return Result{}, t.addBinding(&logpb.Binding{
 		User: x.GetUser(), Issuer: x.GetIssuer(), Subject: x.GetSubject(),

@@ -46,6 +46,10 @@ var commands = []command{
 	field(VersionRemoval, (*logpb.Command).GetMoveInvitation, (*txn).moveInvitation),
 	field(VersionBindings, (*logpb.Command).GetClaimAccount, (*txn).claimAccount),
 	field(VersionBindings, (*logpb.Command).GetSetBinding, (*txn).setBinding),
+	field(VersionLogins, (*logpb.Command).GetReserveName, (*txn).reserveName),
+	field(VersionLogins, (*logpb.Command).GetReleaseName, (*txn).releaseName),
+	field(VersionLogins, (*logpb.Command).GetChangeLogin, (*txn).changeLogin),
+	field(VersionLogins, (*logpb.Command).GetMergeLogin, (*txn).mergeLoginCopy),
 	field(VersionPlacement, (*logpb.Command).GetSetPlacement, (*txn).setPlacement),
 }
 

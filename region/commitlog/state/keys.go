@@ -56,6 +56,10 @@ const (
 	tableBinding = 'O' // user -> Binding
 	tableSubject = 'W' // hash of a subject, user -> nothing: the accounts that are bound to a person
 
+	tableLogin       = '@' // user -> Login
+	tableLoginTerm   = '#' // hash of a term, user -> nothing: the logins with a handle, an e-mail address or a role
+	tableReservation = '%' // user -> Reservation
+
 	tableNotifications = 'S' // user -> NotificationSettings
 	tableNotice        = 'n' // user, 0, conversation or nothing -> Notice
 	tableNoticeDue     = 'D' // home, 0, whether it is held, time, user, 0, conversation or nothing -> nothing: when a notice is due

@@ -55,6 +55,9 @@ func removeContent(x *logpb.Row) {
 	if n := x.GetUserHome().GetNotifications(); n != nil {
 		x.UserHome, x.LacksContent = NotificationsItem(&logpb.NotificationSettings{User: n.GetUser()}).GetUserHome(), true
 	}
+	if l := x.GetUserHome().GetLogin(); l != nil {
+		x.UserHome, x.LacksContent = LoginItem(&logpb.Login{User: l.GetUser()}).GetUserHome(), true
+	}
 	if x.GetInfo().GetTopic() != "" {
 		x.Info.Topic, x.LacksContent = "", true
 	}
@@ -76,6 +79,10 @@ func (r Reader) addContent(x *logpb.Row) error {
 	}
 	if n := x.GetUserHome().GetNotifications(); n != nil {
 		_, err := r.get(notificationsKey(n.GetUser()), n)
+		return err
+	}
+	if l := x.GetUserHome().GetLogin(); l != nil {
+		_, err := r.get(loginKey(l.GetUser()), l)
 		return err
 	}
 	conv := x.GetConv()

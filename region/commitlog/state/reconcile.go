@@ -27,8 +27,8 @@ const (
 // beginning if start is nil. next is the key at which to continue, or nil at the end.
 //
 // For a conversation of which the region no longer needs a replica, it returns only that region's memberships, the
-// leaves and the deletions. It returns all users who have moved, all revocations, bindings, profiles, bots and accounts,
-// and the settings for notifications and the notices of the users whom the region may serve.
+// leaves and the deletions. It returns all users who have moved, all revocations, bindings, logins, profiles, bots and
+// accounts, and the settings for notifications and the notices of the users whom the region may serve.
 func (r Reader) Reconcile(region string, start []byte) (items []*logpb.ReplicationItem, next []byte, err error) {
 	keys, size := 0, 0
 	add := func(item *logpb.ReplicationItem) {
@@ -97,6 +97,7 @@ func (r Reader) reconciledTables(region string, add func(*logpb.ReplicationItem)
 			return nil
 		}},
 		{tableBinding, bindingsFor(add)},
+		{tableLogin, loginsFor(add)},
 		{tableProfile, func(_, value []byte) error {
 			x := &logpb.Profile{}
 			if err := x.UnmarshalVT(value); err != nil {

@@ -8,10 +8,10 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Records are what the state has beside events and must not lose in a recovery: revocations, bindings, bots, accounts,
-// profiles, and the settings for notifications and direct conversations. The database keeps a copy of each, as the item
-// in which another region would send it. A recovered log merges these items like those of a reconciliation, so an old
-// copy never undoes a later change.
+// Records are what the state has beside events and must not lose in a recovery: revocations, bindings, logins, bots,
+// accounts, profiles, and the settings for notifications and direct conversations. The database keeps a copy of each,
+// as the item in which another region would send it. A recovered log merges these items like those of a reconciliation,
+// so an old copy never undoes a later change.
 
 // VersionRecords is the first version of entries whose records the database keeps. A program that does not know
 // records, and would leave erased ones in the database, cannot lead such a log.
@@ -32,7 +32,8 @@ func RecordPrefixes(version uint32) (early, late [][]byte) {
 		late = [][]byte{{tableNotifications}, {tableProfile}}
 	}
 	if version >= 4 {
-		early, late = append(early, []byte{tableBinding}), slices.Insert(late, 0, []byte{tableAccount})
+		early = append(early, []byte{tableBinding}, []byte{tableLogin})
+		late = slices.Insert(late, 0, []byte{tableAccount})
 	}
 	return early, late
 }
@@ -44,7 +45,7 @@ func DirectRecordsPrefix(conv event.Conv) []byte { return readMarkKey(conv, "") 
 // UserRecordKeys returns the keys of the records that are named after a user.
 func UserRecordKeys(user string) [][]byte {
 	return [][]byte{
-		profileKey(user), notificationsKey(user), bindingKey(user), accountKey(user), botKey(user),
+		profileKey(user), notificationsKey(user), bindingKey(user), loginKey(user), accountKey(user), botKey(user),
 		revocationKey(&logpb.Revocation{User: user}),
 	}
 }
@@ -56,6 +57,8 @@ func RecordSource(row *Row) []byte {
 		return revocationKey(c.Revocation)
 	case *BindingChanged:
 		return bindingKey(c.Binding.GetUser())
+	case *LoginChanged:
+		return loginKey(c.Login.GetUser())
 	case *BotChanged:
 		return botKey(c.Bot.GetUser())
 	case *AccountChanged:
@@ -92,7 +95,9 @@ func (r Reader) Records(source []byte) (records []Record, err error) {
 }
 
 // recordTables are the tables in which AllRecords finds records, in ascending order.
-var recordTables = []byte{tableBot, tableAccount, tableBinding, tableProfile, tableNotifications, tableConv, tableRevocation}
+var recordTables = []byte{
+	tableLogin, tableBot, tableAccount, tableBinding, tableProfile, tableNotifications, tableConv, tableRevocation,
+}
 
 // AllRecords returns a page of all records. start is nil for the first call, and then next from the call before. next is
 // nil at the end.

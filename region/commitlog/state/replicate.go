@@ -87,6 +87,8 @@ func (p *itemPlan) planItems(items []*logpb.ReplicationItem) (*Refusal, error) {
 			refusal = p.planProfile(item.GetUserHome().GetProfile())
 		case item.GetUserHome().GetBinding() != nil && p.t.version >= VersionBindings:
 			refusal = p.planBinding(item.GetUserHome().GetBinding())
+		case item.GetUserHome().GetLogin() != nil && p.t.version >= VersionLogins:
+			refusal = p.planLogin(item.GetUserHome().GetLogin())
 		case item.GetUserHome().GetNotifications() != nil && p.t.version >= 3:
 			refusal = p.planNotifications(item.GetUserHome().GetNotifications())
 		case item.GetUserHome().GetNotices() != nil && p.t.version >= 3:

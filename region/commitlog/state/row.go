@@ -63,6 +63,9 @@ type ProfileChanged struct{ Profile *logpb.Profile }
 // BindingChanged has the new binding of an account.
 type BindingChanged struct{ Binding *logpb.Binding }
 
+// LoginChanged has a user's new login.
+type LoginChanged struct{ Login *logpb.Login }
+
 // NotificationsChanged has a user's new settings for notifications, for the user's clients and for another region that may
 // serve the user.
 type NotificationsChanged struct {
@@ -94,6 +97,7 @@ func (*UserHomeChanged) isChange()         {}
 func (*TokensRevoked) isChange()           {}
 func (*ProfileChanged) isChange()          {}
 func (*BindingChanged) isChange()          {}
+func (*LoginChanged) isChange()            {}
 func (*NotificationsChanged) isChange()    {}
 func (*NoticesChanged) isChange()          {}
 func (*BotChanged) isChange()              {}
@@ -136,7 +140,7 @@ func (r *Row) IsFor(region string) bool {
 	switch c := r.Change.(type) {
 	case *UserHomeChanged:
 		isForAll = c.UserHome.GetMoves() > 0 && len(r.Destinations) == 0
-	case *TokensRevoked, *ProfileChanged, *BotChanged, *BindingChanged, *AccountChanged:
+	case *TokensRevoked, *ProfileChanged, *BotChanged, *BindingChanged, *LoginChanged, *AccountChanged:
 		isForAll = len(r.Destinations) == 0
 	case *ReconciliationRequested:
 		isForAll = true
@@ -172,6 +176,8 @@ func newRow(n uint64, change Change, destinations []string) *Row {
 		r.size = c.Profile.SizeVT()
 	case *BindingChanged:
 		r.size = c.Binding.SizeVT()
+	case *LoginChanged:
+		r.size = c.Login.SizeVT()
 	case *NotificationsChanged:
 		r.size = c.Settings.SizeVT()
 	case *NoticesChanged:
@@ -213,6 +219,8 @@ func (r *Row) Encode() *logpb.Row {
 		x.UserHome = ProfileItem(c.Profile).GetUserHome()
 	case *BindingChanged:
 		x.UserHome = BindingItem(c.Binding).GetUserHome()
+	case *LoginChanged:
+		x.UserHome = LoginItem(c.Login).GetUserHome()
 	case *NotificationsChanged:
 		x.UserHome = NotificationsItem(c.Settings).GetUserHome()
 	case *NoticesChanged:
@@ -266,6 +274,8 @@ func decodeChange(x *logpb.Row, e *event.Event) Change {
 		return &ProfileChanged{x.GetUserHome().GetProfile()}
 	case x.GetUserHome().GetBinding() != nil:
 		return &BindingChanged{x.GetUserHome().GetBinding()}
+	case x.GetUserHome().GetLogin() != nil:
+		return &LoginChanged{x.GetUserHome().GetLogin()}
 	case x.GetUserHome().GetNotifications() != nil:
 		return &NotificationsChanged{x.GetUserHome().GetNotifications()}
 	case x.GetUserHome().GetNotices() != nil:

@@ -1784,7 +1784,7 @@ var File_region_link_linkpb_link_proto protoreflect.FileDescriptor
 
 const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\n" +
-	"\x1dregion/link/linkpb/link.proto\x12\x0eparley.link.v1\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\x1aregion/querypb/query.proto\x1a\x1eregion/querypb/recipient.proto\"h\n" +
+	"\x1dregion/link/linkpb/link.proto\x12\x0eparley.link.v1\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a\x1aregion/querypb/query.proto\x1a\x1eregion/querypb/recipient.proto\"h\n" +
 	"\fHeardRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
@@ -1925,14 +1925,17 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"EntryPoint\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x12\n" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x19\n" +
-	"\anearest\x18\xe8\x02 \x01(\tR\anearest2\xbc\t\n" +
+	"\anearest\x18\xe8\x02 \x01(\tR\anearest2\x82\n" +
+	"\n" +
 	"\x06Region\x12;\n" +
 	"\x04Read\x12\x1b.parley.link.v1.ReadRequest\x1a\x14.parley.link.v1.Rows0\x01\x12G\n" +
 	"\aReached\x12\x1e.parley.link.v1.ReachedRequest\x1a\x1c.parley.link.v1.ReachedReply\x12K\n" +
 	"\aCompare\x12\x1e.parley.link.v1.CompareRequest\x1a\x1e.parley.link.v1.ReconcileBatch0\x01\x12A\n" +
 	"\x05Greet\x12\x1c.parley.link.v1.GreetRequest\x1a\x1a.parley.link.v1.GreetReply\x12>\n" +
 	"\x04Home\x12\x1b.parley.link.v1.HomeRequest\x1a\x19.parley.link.v1.HomeReply\x12E\n" +
-	"\fFindBindings\x12\x1c.parley.log.v1.BindingsQuery\x1a\x17.parley.log.v1.Bindings\x12>\n" +
+	"\fFindBindings\x12\x1c.parley.log.v1.BindingsQuery\x1a\x17.parley.log.v1.Bindings\x12D\n" +
+	"\n" +
+	"ServeLogin\x12\x1b.parley.log.v1.LoginRequest\x1a\x19.parley.log.v1.LoginReply\x12>\n" +
 	"\x04Page\x12\x1b.parley.link.v1.PageRequest\x1a\x19.parley.link.v1.PageReply\x12R\n" +
 	"\tIntroduce\x12 .parley.link.v1.IntroduceRequest\x1a#.parley.log.v1.ConversationSnapshot\x12G\n" +
 	"\aArrived\x12\x1e.parley.link.v1.ArrivedRequest\x1a\x1c.parley.link.v1.ArrivedReply\x12A\n" +
@@ -1992,15 +1995,17 @@ var file_region_link_linkpb_link_proto_goTypes = []any{
 	(*logpb.Event)(nil),                // 30: parley.log.v1.Event
 	(*logpb.UserHome)(nil),             // 31: parley.log.v1.UserHome
 	(*logpb.BindingsQuery)(nil),        // 32: parley.log.v1.BindingsQuery
-	(*querypb.RemovalRequest)(nil),     // 33: parley.query.v1.RemovalRequest
-	(*querypb.SearchQuery)(nil),        // 34: parley.query.v1.SearchQuery
-	(*querypb.RecipientRequest)(nil),   // 35: parley.query.v1.RecipientRequest
-	(*logpb.Bindings)(nil),             // 36: parley.log.v1.Bindings
-	(*logpb.ConversationSnapshot)(nil), // 37: parley.log.v1.ConversationSnapshot
-	(*logpb.LinkPosition)(nil),         // 38: parley.log.v1.LinkPosition
-	(*querypb.RemovalReply)(nil),       // 39: parley.query.v1.RemovalReply
-	(*querypb.Found)(nil),              // 40: parley.query.v1.Found
-	(*querypb.RecipientReply)(nil),     // 41: parley.query.v1.RecipientReply
+	(*logpb.LoginRequest)(nil),         // 33: parley.log.v1.LoginRequest
+	(*querypb.RemovalRequest)(nil),     // 34: parley.query.v1.RemovalRequest
+	(*querypb.SearchQuery)(nil),        // 35: parley.query.v1.SearchQuery
+	(*querypb.RecipientRequest)(nil),   // 36: parley.query.v1.RecipientRequest
+	(*logpb.Bindings)(nil),             // 37: parley.log.v1.Bindings
+	(*logpb.LoginReply)(nil),           // 38: parley.log.v1.LoginReply
+	(*logpb.ConversationSnapshot)(nil), // 39: parley.log.v1.ConversationSnapshot
+	(*logpb.LinkPosition)(nil),         // 40: parley.log.v1.LinkPosition
+	(*querypb.RemovalReply)(nil),       // 41: parley.query.v1.RemovalReply
+	(*querypb.Found)(nil),              // 42: parley.query.v1.Found
+	(*querypb.RecipientReply)(nil),     // 43: parley.query.v1.RecipientReply
 }
 var file_region_link_linkpb_link_proto_depIdxs = []int32{
 	25, // 0: parley.link.v1.InviteRequest.change:type_name -> parley.log.v1.InvitationChange
@@ -2026,36 +2031,38 @@ var file_region_link_linkpb_link_proto_depIdxs = []int32{
 	10, // 20: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
 	13, // 21: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
 	32, // 22: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
-	15, // 23: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
-	17, // 24: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
-	20, // 25: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
-	18, // 26: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
-	1,  // 27: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
-	0,  // 28: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
-	33, // 29: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
-	26, // 30: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
-	34, // 31: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
-	35, // 32: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
-	23, // 33: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
-	4,  // 34: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
-	7,  // 35: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
-	9,  // 36: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
-	11, // 37: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
-	14, // 38: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
-	36, // 39: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
-	16, // 40: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
-	37, // 41: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
-	21, // 42: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
-	19, // 43: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
-	2,  // 44: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
-	38, // 45: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
-	39, // 46: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
-	2,  // 47: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
-	40, // 48: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
-	41, // 49: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
-	23, // 50: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
-	34, // [34:51] is the sub-list for method output_type
-	17, // [17:34] is the sub-list for method input_type
+	33, // 23: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
+	15, // 24: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
+	17, // 25: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
+	20, // 26: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
+	18, // 27: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
+	1,  // 28: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
+	0,  // 29: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
+	34, // 30: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
+	26, // 31: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
+	35, // 32: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
+	36, // 33: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
+	23, // 34: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
+	4,  // 35: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
+	7,  // 36: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
+	9,  // 37: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
+	11, // 38: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
+	14, // 39: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
+	37, // 40: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
+	38, // 41: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
+	16, // 42: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
+	39, // 43: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
+	21, // 44: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
+	19, // 45: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
+	2,  // 46: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
+	40, // 47: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
+	41, // 48: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
+	2,  // 49: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
+	42, // 50: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
+	43, // 51: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
+	23, // 52: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
+	35, // [35:53] is the sub-list for method output_type
+	17, // [17:35] is the sub-list for method input_type
 	17, // [17:17] is the sub-list for extension type_name
 	17, // [17:17] is the sub-list for extension extendee
 	0,  // [0:17] is the sub-list for field type_name

@@ -29,6 +29,7 @@ const (
 	Region_Greet_FullMethodName          = "/parley.link.v1.Region/Greet"
 	Region_Home_FullMethodName           = "/parley.link.v1.Region/Home"
 	Region_FindBindings_FullMethodName   = "/parley.link.v1.Region/FindBindings"
+	Region_ServeLogin_FullMethodName     = "/parley.link.v1.Region/ServeLogin"
 	Region_Page_FullMethodName           = "/parley.link.v1.Region/Page"
 	Region_Introduce_FullMethodName      = "/parley.link.v1.Region/Introduce"
 	Region_Arrived_FullMethodName        = "/parley.link.v1.Region/Arrived"
@@ -59,6 +60,8 @@ type RegionClient interface {
 	Home(ctx context.Context, in *HomeRequest, opts ...grpc.CallOption) (*HomeReply, error)
 	// FindBindings returns the bindings of a person and of the accounts with their name.
 	FindBindings(ctx context.Context, in *logpb.BindingsQuery, opts ...grpc.CallOption) (*logpb.Bindings, error)
+	// ServeLogin reads or changes a built-in account, or takes a step of a registration.
+	ServeLogin(ctx context.Context, in *logpb.LoginRequest, opts ...grpc.CallOption) (*logpb.LoginReply, error)
 	// Page reads events of a conversation.
 	Page(ctx context.Context, in *PageRequest, opts ...grpc.CallOption) (*PageReply, error)
 	// Introduce returns the snapshot of a conversation.
@@ -163,6 +166,16 @@ func (c *regionClient) FindBindings(ctx context.Context, in *logpb.BindingsQuery
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(logpb.Bindings)
 	err := c.cc.Invoke(ctx, Region_FindBindings_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *regionClient) ServeLogin(ctx context.Context, in *logpb.LoginRequest, opts ...grpc.CallOption) (*logpb.LoginReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(logpb.LoginReply)
+	err := c.cc.Invoke(ctx, Region_ServeLogin_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -299,6 +312,8 @@ type RegionServer interface {
 	Home(context.Context, *HomeRequest) (*HomeReply, error)
 	// FindBindings returns the bindings of a person and of the accounts with their name.
 	FindBindings(context.Context, *logpb.BindingsQuery) (*logpb.Bindings, error)
+	// ServeLogin reads or changes a built-in account, or takes a step of a registration.
+	ServeLogin(context.Context, *logpb.LoginRequest) (*logpb.LoginReply, error)
 	// Page reads events of a conversation.
 	Page(context.Context, *PageRequest) (*PageReply, error)
 	// Introduce returns the snapshot of a conversation.
@@ -348,6 +363,9 @@ func (UnimplementedRegionServer) Home(context.Context, *HomeRequest) (*HomeReply
 }
 func (UnimplementedRegionServer) FindBindings(context.Context, *logpb.BindingsQuery) (*logpb.Bindings, error) {
 	return nil, status.Error(codes.Unimplemented, "method FindBindings not implemented")
+}
+func (UnimplementedRegionServer) ServeLogin(context.Context, *logpb.LoginRequest) (*logpb.LoginReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method ServeLogin not implemented")
 }
 func (UnimplementedRegionServer) Page(context.Context, *PageRequest) (*PageReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method Page not implemented")
@@ -493,6 +511,24 @@ func _Region_FindBindings_Handler(srv interface{}, ctx context.Context, dec func
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(RegionServer).FindBindings(ctx, req.(*logpb.BindingsQuery))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Region_ServeLogin_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(logpb.LoginRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RegionServer).ServeLogin(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Region_ServeLogin_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RegionServer).ServeLogin(ctx, req.(*logpb.LoginRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -706,6 +742,10 @@ var Region_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "FindBindings",
 			Handler:    _Region_FindBindings_Handler,
+		},
+		{
+			MethodName: "ServeLogin",
+			Handler:    _Region_ServeLogin_Handler,
 		},
 		{
 			MethodName: "Page",

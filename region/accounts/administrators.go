@@ -1,0 +1,104 @@
+package accounts
+
+import (
+	"cmp"
+	"context"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+)
+
+// setupUser is the name of the record that has the links for the first administrator. No account can have it.
+const setupUser = "_setup"
+
+// IsAdministrator reports whether a user is an administrator, as far as this region knows.
+func (ls *Logins) IsAdministrator(ctx context.Context, user string) (bool, error) {
+	record, err := readLogin(ctx, ls.shards.OfUser(user), user)
+	return state.LoginField(record, state.FieldAdministrator) != nil, err
+}
+
+// SetAdministrator grants or ends the role of a user in all regions, however the user signs in. The latest change counts.
+// A deactivation or an erasure ends the role too. From then on, nobody can register the user's name.
+func (ls *Logins) SetAdministrator(ctx context.Context, user string, isAdministrator bool) error {
+	if err := ls.checkVersions(); err != nil {
+		return err
+	}
+	role := &logpb.LoginField{Name: state.FieldAdministrator, Removed: !isAdministrator}
+	_, err := ls.changeIn(ctx, ls.name, &logpb.LoginChange{User: user, Set: []*logpb.LoginField{role}})
+	return err
+}
+
+// Administrators returns the names of all administrators, sorted.
+func (ls *Logins) Administrators(ctx context.Context) (users []string, err error) {
+	found, err := ls.find(ctx, state.TermAdministrator, func() {})
+	for _, record := range found {
+		users = append(users, record.GetUser())
+	}
+	return users, err
+}
+
+// CreateSetupLink issues a link with which one person can register as the first administrator. It replaces the last
+// link of the same issuer, such as a node, in this region.
+func (ls *Logins) CreateSetupLink(ctx context.Context, issuer string) (Link, error) {
+	if err := ls.checkVersions(); err != nil {
+		return Link{}, err
+	}
+	if err := ls.checkNoAdministrator(ctx, ErrHasAdministrator); err != nil {
+		return Link{}, err
+	}
+	link, f := newLink(ls.name, setupUser, setUp, "")
+	f.Name += " " + ls.name + " " + issuer
+	if _, err := ls.changeIn(ctx, ls.name, &logpb.LoginChange{User: setupUser, Set: []*logpb.LoginField{f}}); err != nil {
+		return Link{}, err
+	}
+	link.User = ""
+	return link, nil
+}
+
+// checkNoAdministrator returns otherwise if there is an administrator.
+func (ls *Logins) checkNoAdministrator(ctx context.Context, otherwise error) error {
+	for _, sh := range ls.shards { // a new region doesn't know the administrators yet
+		if err := ls.waitReconciled(ctx, sh, true); err != nil {
+			return err
+		}
+	}
+	users, err := ls.Administrators(ctx)
+	if len(users) > 0 {
+		return otherwise
+	}
+	return err
+}
+
+// CheckSetupLink returns ErrLinkInvalid unless a secret from CreateSetupLink can be used.
+func (ls *Logins) CheckSetupLink(ctx context.Context, secret string) error {
+	_, err := ls.openSetupLink(ctx, secret)
+	return err
+}
+
+func (ls *Logins) openSetupLink(ctx context.Context, secret string) (openLink, error) {
+	o, err := ls.open(ctx, secret)
+	if err != nil || !o.is(setUp) {
+		return o, cmp.Or(err, ErrLinkInvalid)
+	}
+	return o, ls.checkNoAdministrator(ctx, ErrLinkInvalid)
+}
+
+// takeSetupLink ties a link to the name that is being registered, and ends the other links. If the registration fails,
+// the link still works for that name, which only one person can get.
+func (ls *Logins) takeSetupLink(ctx context.Context, secret, user string) error {
+	o, err := ls.openSetupLink(ctx, secret)
+	if err != nil || cmp.Or(o.field.GetLabel(), user) != user {
+		return cmp.Or(err, ErrLinkInvalid)
+	}
+	taken := proto.CloneOf(o.field)
+	taken.Label = user
+	_, err = ls.redeem(ctx, o, &logpb.LoginChange{Remove: []string{setUp.field()}, Set: []*logpb.LoginField{taken}})
+	return err
+}
+
+// endSetupLinks removes the links for the first administrator. They are invalid anyway while there is one.
+func (ls *Logins) endSetupLinks(ctx context.Context) {
+	_, _ = ls.changeIn(ctx, ls.name, &logpb.LoginChange{User: setupUser, Remove: []string{setUp.field()}})
+}

@@ -1,0 +1,133 @@
+package accounts
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/region/shard"
+)
+
+// Device is a browser or another client that is signed in to a built-in account.
+type Device struct {
+	// ID is the ID (jti) that its tokens must have.
+	ID      string
+	Name    string
+	Address string
+	// Its tokens must not be valid after Expires.
+	Created, Expires time.Time
+}
+
+// SignIn describes a sign-in whose credential the caller has verified.
+type SignIn struct {
+	// Name, Address and Expires are those of the new Device.
+	Name, Address string
+	Expires       time.Time
+	// Passkey is the one that was used, with its new SignCount, or nil.
+	Passkey *Passkey
+}
+
+// IsDeviceID reports whether a token ID is that of a Device. Only such tokens are valid for a built-in account.
+func IsDeviceID(tokenID string) bool { return state.IsDeviceID(tokenID) }
+
+func devicesOf(record *logpb.Login) (all []Device) {
+	for _, f := range slices.Backward(state.LoginFields(record, state.FieldDevice)) {
+		if !hasExpired(f) {
+			all = append(all, Device{
+				ID:      f.GetName(),
+				Name:    f.GetLabel(),
+				Address: f.GetAddress(),
+				Created: time.UnixMilli(f.GetCreated()),
+				Expires: time.UnixMilli(f.GetExpires()),
+			})
+		}
+	}
+	return all
+}
+
+func (l *Login) findDevice(id string) (Device, bool) {
+	if i := slices.IndexFunc(l.Devices, func(d Device) bool { return d.ID == id }); i >= 0 {
+		return l.Devices[i], true
+	}
+	return Device{}, false
+}
+
+// newDeviceID returns a token ID whose revocation belongs to a user's shard. So the entry that changes a password can
+// revoke the devices too.
+func (ls *Logins) newDeviceID(user string) string {
+	for {
+		id := state.FieldDevice + rand.Text()
+		if event.UserShard(id, len(ls.shards)) == event.UserShard(user, len(ls.shards)) {
+			return id
+		}
+	}
+}
+
+// AddDevice records a sign-in in the region that serves the user, which may be their standby. It returns ErrStale if the
+// credential that the caller has verified against l is no longer valid.
+func (ls *Logins) AddDevice(ctx context.Context, l *Login, s SignIn) (Device, error) {
+	for range 2 {
+		id, now := ls.newDeviceID(l.User), time.Now()
+		c := &logpb.LoginChange{Expect: expect(l.record, state.FieldPassword), Set: []*logpb.LoginField{
+			{Name: id, Label: s.Name, Address: s.Address, Created: now.UnixMilli(), Expires: s.Expires.UnixMilli()},
+		}}
+		if s.Passkey != nil {
+			name := passkeyFieldName(s.Passkey.ID)
+			if state.LoginField(l.record, name) == nil {
+				return Device{}, ErrStale
+			}
+			use := &logpb.LoginField{Name: state.FieldPasskeyUse + name, Count: s.Passkey.SignCount, Created: now.UnixMilli()}
+			c.Expect, c.Set = expect(l.record, name), append(c.Set, use)
+		}
+		changed, err := ls.change(ctx, l, c)
+		if err != nil {
+			return Device{}, err
+		}
+		if d, ok := changed.findDevice(id); ok {
+			return d, nil
+		}
+		// The user's tokens are revoked up to the end of this second.
+		retry.Sleep(ctx, time.Until(now.Truncate(time.Second).Add(time.Second)))
+	}
+	return Device{}, fmt.Errorf("%w: new tokens of %s are revoked or expired", shard.ErrUnavailable, l.User)
+}
+
+// SignOut revokes the tokens of one of a user's devices.
+func (ls *Logins) SignOut(ctx context.Context, user, deviceID string) error {
+	l, err := toLogin(readLogin(ctx, ls.shards.OfUser(user), user))
+	if err != nil {
+		return err
+	}
+	if _, ok := l.findDevice(deviceID); !ok {
+		if l, err = ls.Latest(ctx, user); err != nil {
+			return err
+		}
+	}
+	d, ok := l.findDevice(deviceID)
+	if !ok {
+		return ErrNotFound
+	}
+	if err := ls.accounts.RevokeTokenOf(ctx, user, state.DeviceRevocation(d.ID, d.Expires.UnixMilli())); err != nil {
+		return err
+	}
+	// The link carries the revocation too. This is for the caller's next Latest, and for sessions to end sooner.
+	ctx, cancel := context.WithTimeout(ctx, finishTimeout)
+	defer cancel()
+	_, _ = ls.change(ctx, l, &logpb.LoginChange{Remove: []string{d.ID}})
+	return nil
+}
+
+// SignOutOthers signs out all of a user's devices but one, including those that only an unreachable region knows.
+func (ls *Logins) SignOutOthers(ctx context.Context, user, keepDeviceID string) error {
+	l, err := toLogin(readLogin(ctx, ls.shards.OfUser(user), user))
+	if err == nil {
+		_, err = ls.change(ctx, l, &logpb.LoginChange{SignsOut: true, KeepsDevice: keepDeviceID})
+	}
+	return err
+}

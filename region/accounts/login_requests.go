@@ -1,0 +1,164 @@
+package accounts
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/region/shard"
+)
+
+// reconcileTimeout is how long a request waits for a shard to reconcile with the other regions.
+const reconcileTimeout = 3 * time.Second
+
+// ask sends a request to a region, which may be this one, and converts a refusal to an error of this package.
+func (ls *Logins) ask(ctx context.Context, region string, q *logpb.LoginRequest) (_ *logpb.Login, err error) {
+	var reply *logpb.LoginReply
+	if region == ls.name {
+		reply, err = ls.ServeLocal(ctx, q)
+	} else {
+		reply, err = ls.remote.ServeLogin(ctx, region, q)
+	}
+	code := state.Code(reply.GetCode())
+	switch {
+	case code == state.Unsupported || errors.Is(err, shard.ErrUnsupported):
+		return nil, fmt.Errorf("%s: %w", region, peers.ErrEarlierVersion)
+	case err != nil || code == "":
+		return reply.GetLogin(), err
+	case code == state.Conflict && q.GetChange() == nil:
+		return nil, ErrNameTaken
+	case refusalErrors[code] != nil:
+		return nil, refusalErrors[code]
+	}
+	return nil, &state.Refusal{Code: code, Message: reply.GetMessage()}
+}
+
+var refusalErrors = map[state.Code]error{
+	state.Conflict:     ErrStale,
+	state.Forbidden:    ErrDeactivated,
+	state.Moved:        ErrReadOnly,
+	state.NameReserved: shard.ErrNameReserved,
+	state.NotFound:     ErrNoAccount,
+}
+
+// askAll sends a request to regions in parallel. If one of them says that a name is taken, that is the error.
+func (ls *Logins) askAll(ctx context.Context, regions []string, q *logpb.LoginRequest) ([]*logpb.Login, error) {
+	records, errs := make([]*logpb.Login, len(regions)), make([]error, len(regions))
+	var asking errgroup.Group
+	for i, region := range regions {
+		asking.Go(func() error {
+			records[i], errs[i] = ls.ask(ctx, region, q)
+			return errs[i]
+		})
+	}
+	err := asking.Wait()
+	if errors.Is(errors.Join(errs...), ErrNameTaken) {
+		err = ErrNameTaken
+	}
+	return records, err
+}
+
+// ServeLocal handles a request from any region in this one.
+func (ls *Logins) ServeLocal(ctx context.Context, q *logpb.LoginRequest) (*logpb.LoginReply, error) {
+	var record *logpb.Login
+	var err error
+	switch {
+	case q.GetRead() != "":
+		record, err = ls.executeAndRead(ctx, q.GetRead(), nil, false)
+	case q.GetChange() != nil:
+		c := q.GetChange()
+		record, err = ls.executeAndRead(ctx, c.GetUser(), &logpb.Command{ChangeLogin: c}, c.GetAtHome())
+	case q.GetSettle() != nil:
+		record, err = ls.executeAndRead(ctx, q.GetSettle().GetUser(), &logpb.Command{ReleaseName: q.GetSettle()}, true)
+	case q.GetCheck() != "":
+		err = ls.inAllShards(q.GetCheck(), func(sh shard.Shard) error { return ls.checkFree(ctx, sh, q.GetCheck()) })
+	case q.GetReserve() != nil:
+		err = ls.reserveLocal(ctx, q.GetReserve())
+	case q.GetRelease() != nil:
+		err = ls.inAllShards(q.GetRelease().GetUser(), execute(ctx, &logpb.Command{ReleaseName: q.GetRelease()}))
+	case q.GetClaim() != nil:
+		err = ls.claimLocal(ctx, q.GetClaim())
+	default:
+		err = shard.ErrUnsupported
+	}
+	if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) {
+		return &logpb.LoginReply{Code: string(refusal.Code), Message: refusal.Message}, nil
+	}
+	return &logpb.LoginReply{Login: record}, err
+}
+
+// executeAndRead executes a command, unless it is nil, in a user's shard, and returns their record. isIrreversible is as
+// in waitReconciled.
+func (ls *Logins) executeAndRead(
+	ctx context.Context, user string, cmd *logpb.Command, isIrreversible bool,
+) (*logpb.Login, error) {
+	sh := ls.shards.OfUser(user)
+	err := ls.waitReconciled(ctx, sh, isIrreversible)
+	if err == nil && cmd != nil {
+		_, err = sh.Execute(ctx, cmd)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return readLogin(ctx, sh, user)
+}
+
+// waitReconciled waits until a shard has what the other regions know, so that a backup does not revive an old password
+// or a spent link.
+//
+// It does without a silent region, unless the shard was recovered and the request is irreversible. A sign-in is not: its
+// device ends when a later password arrives.
+func (ls *Logins) waitReconciled(ctx context.Context, sh shard.Shard, isIrreversible bool) error {
+	ctx, cancel := context.WithTimeout(ctx, reconcileTimeout)
+	defer cancel()
+	for _, region := range ls.peers.Names() {
+		err := retry.Until(ctx, func() (bool, error) {
+			at, err := sh.LinkPosition(ctx, region)
+			if err != nil || at.GetOrigin() != "" && !at.GetReconcile() {
+				return err == nil, err
+			}
+			if ls.peers.Info(region).SilentSince.IsZero() {
+				return false, nil
+			}
+			bootstrap, err := sh.Bootstrap(ctx)
+			isRecovered := bootstrap.GetFirstOrigin() != "" && at.GetReconcile()
+			return err == nil && (!isRecovered || !isIrreversible), err
+		})
+		if err != nil {
+			return fmt.Errorf("%w: %s has not caught up with %s: %w", shard.ErrUnavailable, ls.name, region, err)
+		}
+	}
+	return nil
+}
+
+// inAllShards calls do for a user's shard and, if that succeeds, for the others in parallel.
+func (ls *Logins) inAllShards(user string, do func(shard.Shard) error) error {
+	if err := do(ls.shards.OfUser(user)); err != nil {
+		return err
+	}
+	return ls.accounts.inOtherShards(user, do)
+}
+
+// execute returns a function that executes a command in a shard.
+func execute(ctx context.Context, cmd *logpb.Command) func(shard.Shard) error {
+	return func(sh shard.Shard) error {
+		_, err := sh.Execute(ctx, proto.CloneOf(cmd)) // each append gets its own request ID
+		return err
+	}
+}
+
+// checkVersions returns an error that wraps peers.ErrEarlierVersion while a region is known to ignore logins.
+func (ls *Logins) checkVersions() error {
+	if err := ls.peers.CheckVersions(state.VersionLogins); err != nil {
+		return fmt.Errorf("another region: %w: %w", peers.ErrEarlierVersion, err)
+	}
+	return nil
+}

@@ -1,0 +1,172 @@
+package accounts
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// Purpose is what a one-time link does.
+type Purpose string
+
+// The purposes of links. A user has at most one link for each.
+const (
+	ResetByEmail         Purpose = "reset-by-email"
+	ResetByAdministrator Purpose = "reset-by-administrator"
+	ConfirmEmail         Purpose = "confirm-email"
+
+	setUp Purpose = "setup"
+)
+
+// linkLives has how long the links of each purpose are valid.
+var linkLives = map[Purpose]time.Duration{
+	ResetByEmail: time.Hour, ResetByAdministrator: 24 * time.Hour, ConfirmEmail: 24 * time.Hour, setUp: 24 * time.Hour,
+}
+
+func (p Purpose) field() string { return state.FieldLink + string(p) }
+
+// Link is a one-time link.
+type Link struct {
+	// Secret is safe in URLs. It names the user and the region that redeems it. Only its hash is stored.
+	Secret  string
+	User    string
+	Purpose Purpose
+	// Email is the address to which the link is to be sent, or "".
+	Email   string
+	Expires time.Time
+}
+
+// newLink returns a link that a region redeems, and its field.
+func newLink(region, user string, p Purpose, email string) (Link, *logpb.LoginField) {
+	secret := base64.RawURLEncoding.EncodeToString([]byte(region+" "+user)) + "." + rand.Text()
+	link := Link{Secret: secret, User: user, Purpose: p, Email: email, Expires: time.Now().Add(linkLives[p])}
+	return link, &logpb.LoginField{
+		Name: p.field(), Data: HashSecret(secret), Address: email, Expires: link.Expires.UnixMilli(),
+	}
+}
+
+// CreateLink issues a link in the user's home region, which replaces their last one for that purpose. email is the
+// address to confirm, and is ignored for other purposes. ResetByEmail returns ErrNotFound if the user has no address.
+func (ls *Logins) CreateLink(ctx context.Context, user string, p Purpose, email string) (Link, error) {
+	l, err := ls.Latest(ctx, user)
+	if err != nil {
+		return Link{}, err
+	}
+	c := &logpb.LoginChange{User: user, Claim: l.record.GetClaim(), AtHome: true}
+	switch {
+	case p == ResetByAdministrator:
+		email = ""
+	case p == ResetByEmail && l.Email == "":
+		return Link{}, fmt.Errorf("%s has no e-mail address: %w", user, ErrNotFound)
+	case p == ResetByEmail:
+		email, c.Expect = l.Email, expect(l.record, state.FieldEmail)
+	case p != ConfirmEmail || email == "":
+		return Link{}, fmt.Errorf("purpose %q: want a reset, or %s with an address", p, ConfirmEmail)
+	}
+	region, err := ls.servingRegion(ctx, l)
+	if err != nil {
+		return Link{}, err
+	}
+	link, f := newLink(region, user, p, email)
+	c.Set = []*logpb.LoginField{f}
+	if _, err := ls.changeIn(ctx, region, c); err != nil {
+		return Link{}, err
+	}
+	return link, nil
+}
+
+// openLink is a link that its issuer has found valid.
+type openLink struct {
+	region string
+	record *logpb.Login
+	field  *logpb.LoginField
+}
+
+func (o openLink) is(p Purpose) bool { return strings.HasPrefix(o.field.GetName(), p.field()) }
+
+// open asks the region that a secret names for its link. It does so whether or not the user exists.
+func (ls *Logins) open(ctx context.Context, secret string) (openLink, error) {
+	head, _, _ := strings.Cut(secret, ".")
+	decoded, err := base64.RawURLEncoding.DecodeString(head)
+	region, user, _ := strings.Cut(string(decoded), " ")
+	if err != nil || !ls.isLinked(region) || event.CheckUser(user) != nil {
+		return openLink{}, ErrLinkInvalid
+	}
+	record, err := ls.ask(ctx, region, &logpb.LoginRequest{Read: user})
+	if err != nil {
+		return openLink{}, err
+	}
+	hasMoved := state.IsClaimed(record) && cmp.Or(record.GetHome(), region) != region
+	for _, f := range state.LoginFields(record, state.FieldLink) {
+		if isSameSecret(f.GetData(), HashSecret(secret)) && !hasExpired(f) && !hasMoved {
+			return openLink{region: region, record: record, field: f}, nil
+		}
+	}
+	return openLink{}, ErrLinkInvalid
+}
+
+// redeem applies a change in the region that has issued a link, provided that the link is still open.
+func (ls *Logins) redeem(ctx context.Context, o openLink, c *logpb.LoginChange) (*logpb.Login, error) {
+	c.User, c.Claim, c.Expect = o.record.GetUser(), o.record.GetClaim(), expect(o.record, o.field.GetName())
+	c.AtHome = state.IsClaimed(o.record)
+	record, err := ls.changeIn(ctx, o.region, c)
+	if errors.Is(err, ErrStale) || errors.Is(err, ErrReadOnly) {
+		return nil, ErrLinkInvalid
+	}
+	return record, err
+}
+
+// CheckLink returns the link with a secret from CreateLink, without spending it.
+func (ls *Logins) CheckLink(ctx context.Context, secret string) (Link, error) {
+	o, err := ls.open(ctx, secret)
+	if err != nil || o.is(setUp) {
+		return Link{}, cmp.Or(err, ErrLinkInvalid)
+	}
+	return Link{
+		Secret:  secret,
+		User:    o.record.GetUser(),
+		Purpose: Purpose(strings.TrimPrefix(o.field.GetName(), state.FieldLink)),
+		Email:   o.field.GetAddress(),
+		Expires: time.UnixMilli(o.field.GetExpires()),
+	}, nil
+}
+
+// ResetPassword spends a reset link. It replaces the user's password with a hash, which may be "", and adds a passkey,
+// which may be nil. It also ends their other links, and signs out all devices. An administrator's link removes the
+// former passkeys too, since the user may have lost them.
+func (ls *Logins) ResetPassword(ctx context.Context, secret, hash string, p *Passkey) (*Login, error) {
+	fields, err := credentialFields(hash, p)
+	if err != nil {
+		return nil, err
+	}
+	o, err := ls.open(ctx, secret)
+	if err != nil || !o.is(ResetByEmail) && !o.is(ResetByAdministrator) {
+		return nil, cmp.Or(err, ErrLinkInvalid)
+	}
+	c := &logpb.LoginChange{Remove: []string{state.FieldLink}, Set: fields, SignsOut: true}
+	if o.is(ResetByAdministrator) {
+		c.Remove = append(c.Remove, state.FieldPasskey)
+	}
+	return toLogin(ls.redeem(ctx, o, c))
+}
+
+// ConfirmEmail spends a link that confirms an address. A reset link that was sent to the former address ends.
+func (ls *Logins) ConfirmEmail(ctx context.Context, secret string) (*Login, error) {
+	o, err := ls.open(ctx, secret)
+	if err != nil || !o.is(ConfirmEmail) {
+		return nil, cmp.Or(err, ErrLinkInvalid)
+	}
+	return toLogin(ls.redeem(ctx, o, &logpb.LoginChange{
+		Remove: []string{ConfirmEmail.field(), ResetByEmail.field()},
+		Set:    []*logpb.LoginField{{Name: state.FieldEmail, Address: o.field.GetAddress()}},
+	}))
+}

@@ -1,0 +1,272 @@
+package accounts
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"log/slog"
+	"strings"
+	"time"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/region/shard"
+)
+
+// This file runs the two-phase commit that state/claims.go describes.
+
+const (
+	// reserveAttempts is how often a registration tries to reserve a name that another one has reserved.
+	reserveAttempts = 7
+	// finishTimeout is how long a registration tries to end its reservations. SettleReservations ends the rest.
+	finishTimeout = 2 * time.Second
+	// settleAfter is the age from which a reservation counts as abandoned, and settleInterval how often a shard looks.
+	settleAfter, settleInterval = 30 * time.Second, 15 * time.Second
+	// probePrefix begins the names of the users of parley probe, who sign in with tokens.
+	probePrefix = "parley-probe."
+)
+
+// Registration describes a new built-in account. It needs a password or a passkey.
+type Registration struct {
+	Name string
+	// Handle is from NewHandle, or nil for a new one.
+	Handle       []byte
+	PasswordHash string
+	Passkey      *Passkey
+	// SetupLink is the secret from CreateSetupLink that makes the user an administrator, or "".
+	SetupLink string
+	// Admit may be nil. It is called when the name is reserved in all regions, as the last step before the account
+	// exists. If it fails, so does the registration.
+	Admit func(ctx context.Context, user, home string) error
+}
+
+// NormalizeName returns the name that a built-in account gets for what a person has typed. The error wraps ErrBadName.
+func NormalizeName(name string) (string, error) {
+	name = strings.TrimSpace(name)
+	if err := event.CheckUser(name); err != nil { // first, because ToLower maps some other letters to ASCII
+		return "", fmt.Errorf("%w: %w", ErrBadName, err)
+	}
+	switch name = strings.ToLower(name); {
+	case strings.ContainsAny(name[:1], "._@-") || strings.Contains(name, ":"):
+		return "", fmt.Errorf("%w: user %q: want a letter or digit first, and no colon", ErrBadName, name)
+	case strings.HasPrefix(name, probePrefix):
+		return "", fmt.Errorf("%w: user %q: want a name that doesn't start with %q", ErrBadName, name, probePrefix)
+	}
+	return name, nil
+}
+
+// NewHandle returns a WebAuthn user handle for a new account.
+func NewHandle() []byte {
+	handle := make([]byte, 32)
+	_, _ = rand.Read(handle) // never fails
+	return handle
+}
+
+// CheckName returns ErrNameTaken if a user of any region has a name, in any case. It changes nothing.
+func (ls *Logins) CheckName(ctx context.Context, name string) error {
+	name, err := NormalizeName(name)
+	if err != nil {
+		return err
+	}
+	if err := ls.checkVersions(); err != nil {
+		return err
+	}
+	_, err = ls.askAll(ctx, ls.regions(), &logpb.LoginRequest{Check: name})
+	return err
+}
+
+// checkFree returns a refusal if a shard knows a user with a name.
+func (ls *Logins) checkFree(ctx context.Context, sh shard.Shard, name string) error {
+	if err := ls.waitReconciled(ctx, sh, true); err != nil {
+		return err
+	}
+	found, err := sh.Logins(ctx, &logpb.LoginsQuery{Name: name})
+	if found.GetTaken() {
+		return &state.Refusal{Code: state.Conflict, Message: "user " + name + " exists"}
+	}
+	return err
+}
+
+// Register creates a built-in account, and gives its user a home. It needs all linked regions. After an error that wraps
+// shard.ErrUnavailable, the account may exist nevertheless.
+func (ls *Logins) Register(ctx context.Context, r Registration) (*Login, error) {
+	user, err := NormalizeName(r.Name)
+	if err != nil {
+		return nil, err
+	}
+	c := &logpb.LoginChange{User: user, Handle: r.Handle}
+	if c.Set, err = credentialFields(r.PasswordHash, r.Passkey); err != nil {
+		return nil, err
+	}
+	if len(c.GetHandle()) == 0 {
+		c.Handle = NewHandle()
+	}
+	if r.SetupLink != "" {
+		if err := ls.CheckSetupLink(ctx, r.SetupLink); err != nil { // before it can tell which names exist
+			return nil, err
+		}
+		c.Set = append(c.Set, &logpb.LoginField{Name: state.FieldAdministrator})
+	}
+	x, err := ls.reserve(ctx, user)
+	if err != nil {
+		return nil, err
+	}
+	if err := ls.admit(ctx, user, r); err != nil {
+		ls.finish(ctx, &logpb.LoginRequest{Release: x})
+		return nil, err
+	}
+	c.Claim = x.GetClaim()
+	l, err := toLogin(ls.changeIn(ctx, ls.name, c))
+	if err != nil {
+		ls.abandon(ctx, x)
+		return nil, err
+	}
+	ls.finish(ctx, &logpb.LoginRequest{Claim: l.record})
+	if r.SetupLink != "" {
+		ls.endSetupLinks(ctx)
+	}
+	_, _ = ls.servingRegion(ctx, l) // otherwise the first sign-in assigns the home
+	return l, nil
+}
+
+// admit uses up what entitles a person to register.
+func (ls *Logins) admit(ctx context.Context, user string, r Registration) error {
+	if r.SetupLink != "" {
+		if err := ls.takeSetupLink(ctx, r.SetupLink, user); err != nil {
+			return err
+		}
+	}
+	if r.Admit == nil {
+		return nil
+	}
+	home, err := ls.homes.NewUsersHome(ctx)
+	if err != nil {
+		return err
+	}
+	return r.Admit(ctx, user, home)
+}
+
+// reserve reserves a name in all regions. Two registrations may each get some of them, so both back off and try again.
+func (ls *Logins) reserve(ctx context.Context, user string) (*logpb.Reservation, error) {
+	delays := retry.New(50*time.Millisecond, time.Second)
+	delays.RandomizationFactor = 1
+	for attempt := 1; ; attempt++ {
+		// The check keeps reservations, which hold up sign-ins, away from the names of users, and out of partitions.
+		if err := ls.CheckName(ctx, user); err != nil {
+			return nil, err
+		}
+		x := &logpb.Reservation{User: user, Claim: []byte(rand.Text()), Region: ls.name}
+		// This region is first. So if it lacks a reservation that another one has, the registration is decided.
+		_, err := ls.ask(ctx, ls.name, &logpb.LoginRequest{Reserve: x})
+		if err == nil {
+			_, err = ls.askAll(ctx, ls.peers.Names(), &logpb.LoginRequest{Reserve: x})
+		}
+		if err == nil {
+			return x, nil
+		}
+		ls.finish(ctx, &logpb.LoginRequest{Release: x})
+		if !errors.Is(err, shard.ErrNameReserved) || attempt == reserveAttempts || !delays.Wait(ctx) {
+			return nil, err
+		}
+	}
+}
+
+// reserveLocal reserves a name in this region.
+func (ls *Logins) reserveLocal(ctx context.Context, x *logpb.Reservation) error {
+	if !ls.isLinked(x.GetRegion()) { // settle would take it for a removed region
+		return fmt.Errorf("%w: %s has no link to %s", shard.ErrUnavailable, ls.name, x.GetRegion())
+	}
+	return ls.inAllShards(x.GetUser(), execute(ctx, &logpb.Command{ReserveName: x}))
+}
+
+// claimLocal stores a new account in this region.
+func (ls *Logins) claimLocal(ctx context.Context, record *logpb.Login) error {
+	user := record.GetUser()
+	return errors.Join(
+		execute(ctx, &logpb.Command{MergeLogin: record})(ls.shards.OfUser(user)),
+		ls.accounts.inOtherShards(user, execute(ctx, &logpb.Command{MergeLogin: state.ClaimOf(record)})),
+	)
+}
+
+// finish tells all regions that answer how a registration has ended, even if its client has left.
+func (ls *Logins) finish(ctx context.Context, q *logpb.LoginRequest) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), finishTimeout)
+	defer cancel()
+	_, _ = ls.askAll(ctx, ls.regions(), q)
+}
+
+// abandon finishes a registration whose deciding command has failed, and may or may not have been applied.
+func (ls *Logins) abandon(ctx context.Context, x *logpb.Reservation) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), finishTimeout)
+	defer cancel()
+	switch record, err := ls.outcome(ctx, x); {
+	case err != nil:
+	case state.IsClaimed(record):
+		ls.finish(ctx, &logpb.LoginRequest{Claim: record})
+	default:
+		ls.finish(ctx, &logpb.LoginRequest{Release: x})
+	}
+}
+
+// outcome makes a registration fail unless it has succeeded, and returns the account that has its name, or nil. If the
+// registering region was removed, the registration has succeeded if any remaining region knows the account.
+func (ls *Logins) outcome(ctx context.Context, x *logpb.Reservation) (*logpb.Login, error) {
+	regions, q := []string{x.GetRegion()}, &logpb.LoginRequest{Settle: x}
+	if !ls.isLinked(x.GetRegion()) {
+		regions, q = ls.regions(), &logpb.LoginRequest{Read: x.GetUser()}
+	}
+	records, err := ls.askAll(ctx, regions, q)
+	for _, record := range records {
+		if state.IsClaimed(record) {
+			return record, nil
+		}
+	}
+	return nil, err
+}
+
+// SettleReservations ends the reservations that interrupted registrations have left. It works on the shards that this
+// node leads, until ctx is done.
+func (ls *Logins) SettleReservations(ctx context.Context, leadership shard.LeadershipFunc, log *slog.Logger) {
+	leadership.RunPerShard(ctx, len(ls.shards), func(ctx context.Context, number int) {
+		for retry.Sleep(ctx, settleInterval) {
+			if err := ls.SettleBefore(ctx, number, time.Now().Add(-settleAfter)); err != nil && ctx.Err() == nil {
+				log.Warn("cannot resolve interrupted registrations: retrying",
+					"shard", number, "err", err, "retry", settleInterval)
+			}
+		}
+	})
+}
+
+// SettleBefore ends the reservations that a shard granted before a time, as their registrations have ended.
+func (ls *Logins) SettleBefore(ctx context.Context, number int, before time.Time) error {
+	found, err := ls.shards[number].Logins(ctx, &logpb.LoginsQuery{Reservations: true})
+	errs := []error{err}
+	hasFailed := make(map[string]bool) // by region
+	for _, x := range found.GetReservations() {
+		if x.GetSince() >= before.UnixMilli() || hasFailed[x.GetRegion()] {
+			continue
+		}
+		if err := ls.settle(ctx, number, x); err != nil {
+			errs, hasFailed[x.GetRegion()] = append(errs, fmt.Errorf("user %s: %w", x.GetUser(), err)), true
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// settle ends one reservation in a shard.
+func (ls *Logins) settle(ctx context.Context, number int, x *logpb.Reservation) error {
+	ctx, cancel := context.WithTimeout(ctx, settleInterval)
+	defer cancel()
+	record, err := ls.outcome(ctx, x)
+	switch {
+	case err != nil:
+		return err
+	case record != nil:
+		return ls.claimLocal(ctx, record)
+	}
+	_, err = ls.shards[number].Execute(ctx, &logpb.Command{ReleaseName: x})
+	return err
+}

@@ -1,0 +1,258 @@
+package state
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// A login has the credentials, one-time links, devices and role of a user. Every region stores all logins, so they do
+// not depend on a user's home, and a recovered region gets back the changes that it has lost.
+
+// VersionLogins is the first version of entries that can hold logins and reservations.
+const VersionLogins = 4
+
+// TermAdministrator finds the logins of administrators.
+const TermAdministrator = "administrator"
+
+// HandleTerm returns the term that finds the login with a handle.
+func HandleTerm(handle []byte) string { return fmt.Sprintf("handle:%x", handle) }
+
+// EmailTerm returns the term that finds the logins with an e-mail address in any case.
+func EmailTerm(address string) string { return "email:" + strings.ToLower(address) }
+
+func loginKey(user string) []byte { return append([]byte{tableLogin}, user...) }
+
+func loginTermKey(term, user string) []byte {
+	hash := sha256.Sum256([]byte(term))
+	return slices.Concat([]byte{tableLoginTerm}, hash[:], []byte(user))
+}
+
+// loginTerms returns the terms that find a login.
+func loginTerms(l *logpb.Login) (terms []string) {
+	if len(l.GetHandle()) > 0 {
+		terms = append(terms, HandleTerm(l.GetHandle()))
+	}
+	if f := LoginField(l, FieldEmail); f != nil {
+		terms = append(terms, EmailTerm(f.GetAddress()))
+	}
+	if LoginField(l, FieldAdministrator) != nil {
+		terms = append(terms, TermAdministrator)
+	}
+	return terms
+}
+
+func checkLogin(l *logpb.Login) error {
+	switch {
+	case len(l.GetHandle()) > maxClaim:
+		return fmt.Errorf("handle: want up to %d bytes", maxClaim)
+	case IsBot(l.GetUser()):
+		return fmt.Errorf("user %.80q: want a person, not a bot", l.GetUser())
+	case IsClaimed(l):
+		return cmp.Or(checkClaim(l.GetUser(), l.GetClaim(), l.GetRegion()), checkLoginFields(l.GetFields()))
+	}
+	return cmp.Or(event.CheckUser(l.GetUser()), checkLoginFields(l.GetFields()))
+}
+
+// storedLogin returns a user's login as it is stored. If there is none, only User is set.
+func (r Reader) storedLogin(user string) (*logpb.Login, error) {
+	l := &logpb.Login{User: user}
+	_, err := r.get(loginKey(user), l)
+	return l, err
+}
+
+// currentLogin returns a user's login without the fields that have ended, apart from those that have only expired.
+func (r Reader) currentLogin(user string) (*logpb.Login, error) {
+	l, err := r.storedLogin(user)
+	if err != nil {
+		return nil, err
+	}
+	account, err := r.Account(user)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := r.dropEndedFields(l, account); err != nil {
+		return nil, err
+	}
+	l.Deactivated = IsDeactivated(account)
+	l.Home, err = r.Home(user)
+	return l, err
+}
+
+// Logins answers a query. For a user without a login, it returns one without a claim and fields.
+func (r Reader) Logins(q *logpb.LoginsQuery) (found *logpb.Logins, err error) {
+	found = &logpb.Logins{}
+	var users []string
+	switch {
+	case q.GetReservations():
+		found.Reservations, err = r.reservations()
+	case q.GetName() != "":
+		found.Taken, err = r.isNameTaken(q.GetName())
+	case q.GetTerm() != "":
+		prefix := loginTermKey(q.GetTerm(), "")
+		err = r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
+			users = append(users, string(key[len(prefix):]))
+			return true, nil
+		})
+	default:
+		users = []string{q.GetUser()}
+	}
+	for _, user := range users {
+		l, err := r.currentLogin(user)
+		if err != nil {
+			return nil, err
+		}
+		if q.GetTerm() == "" || slices.Contains(loginTerms(l), q.GetTerm()) {
+			found.Logins = append(found.Logins, l)
+		}
+	}
+	return found, err
+}
+
+// changeLogin creates or changes a login at the request of this region.
+func (t *txn) changeLogin(c *logpb.LoginChange) (Result, error) {
+	if err := checkLogin(&logpb.Login{User: c.GetUser(), Handle: c.GetHandle(), Fields: c.GetSet()}); err != nil {
+		return refuse(BadRequest, "%v", err), nil
+	}
+	l, err := t.currentLogin(c.GetUser())
+	if err != nil {
+		return Result{}, err
+	}
+	if len(c.GetHandle()) > 0 && !IsClaimed(l) {
+		x, err := t.reservation(c.GetUser())
+		if x.GetRegion() != t.s.region || x.GetUser() != c.GetUser() || !bytes.Equal(x.GetClaim(), c.GetClaim()) {
+			return refuse(NameReserved, "the reservation of %s has ended", c.GetUser()), err
+		}
+		l.Claim, l.Created, l.Region, l.Handle = c.GetClaim(), t.now, t.s.region, c.GetHandle()
+	}
+	if result := t.refuseLoginChange(l, c); result.Refusal != nil {
+		return result, nil
+	}
+	account, err := t.Account(c.GetUser())
+	if err != nil {
+		return Result{}, err
+	}
+	applyLoginChange(l, c, max(t.now, latestLoginStamp(l)+1, account.GetDeactivated()+1))
+	if len(l.GetFields()) > maxLoginFields {
+		return refuse(BadRequest, "login: want up to %d fields", maxLoginFields), nil
+	}
+	return Result{}, t.mergeLogin(l)
+}
+
+// refuseLoginChange returns a refusal unless the conditions of a change hold.
+func (t *txn) refuseLoginChange(l *logpb.Login, c *logpb.LoginChange) Result {
+	switch {
+	case len(c.GetClaim()) > 0 && !bytes.Equal(c.GetClaim(), l.GetClaim()):
+		return refuse(NotFound, "user %s has no built-in account", c.GetUser())
+	case c.GetAtHome() && cmp.Or(l.GetHome(), l.GetRegion()) != t.s.region:
+		return refuse(Moved, "only the home region of %s changes their credentials", c.GetUser())
+	}
+	for _, f := range c.GetExpect() {
+		if LoginField(l, f.GetName()).GetStamp() != f.GetStamp() {
+			return refuse(Conflict, "the login of %s has changed", c.GetUser())
+		}
+	}
+	if l.GetDeactivated() && slices.ContainsFunc(c.GetSet(), func(f *logpb.LoginField) bool { return !f.GetRemoved() }) {
+		return refuseDeactivated(c.GetUser())
+	}
+	return Result{}
+}
+
+// mergeLoginCopy merges a login that a node has read in another shard or region.
+func (t *txn) mergeLoginCopy(l *logpb.Login) (Result, error) {
+	if err := checkLogin(l); err != nil {
+		return refuse(BadRequest, "%v", err), nil
+	}
+	return Result{}, t.mergeLogin(l)
+}
+
+// planLogin plans to apply a login from another region.
+func (p *itemPlan) planLogin(l *logpb.Login) *Refusal {
+	if err := checkLogin(l); err != nil {
+		return refuse(BadRequest, "%v", err).Refusal
+	}
+	p.add(func() error { return p.t.mergeLogin(l, p.destinations()...) })
+	return nil
+}
+
+// mergeLogin merges a login into the stored one, and revokes the tokens of the devices that end. If that changes
+// something, it writes a row for the destinations, or for all regions if there are none.
+func (t *txn) mergeLogin(x *logpb.Login, destinations ...string) error {
+	old, err := t.storedLogin(x.GetUser())
+	if err != nil {
+		return err
+	}
+	account, err := t.Account(x.GetUser())
+	if err != nil {
+		return err
+	}
+	l, lost := mergeLogins(old, x)
+	l.Fields = slices.DeleteFunc(l.Fields, func(f *logpb.LoginField) bool {
+		return f.GetExpires() > 0 && f.GetExpires() <= t.now
+	})
+	ended, err := t.dropEndedFields(l, account)
+	for _, f := range slices.Concat(lost, ended) {
+		if IsDeviceID(f.GetName()) {
+			err = errors.Join(err, t.addRevocation(DeviceRevocation(f.GetName(), f.GetExpires())))
+		}
+	}
+	if hasLostSecrets(old, l) || hasLostSecrets(x, l) {
+		t.recordDeletion()
+	}
+	if err != nil || proto.Equal(l, old) {
+		return err
+	}
+	for _, term := range loginTerms(old) {
+		err = errors.Join(err, t.delete(loginTermKey(term, l.GetUser())))
+	}
+	for _, term := range loginTerms(l) {
+		err = errors.Join(err, t.set(loginTermKey(term, l.GetUser()), nil))
+	}
+	if IsClaimed(l) && !IsClaimed(old) {
+		err = errors.Join(err, t.enforceClaim(l.GetUser()))
+	}
+	return errors.Join(err, t.put(loginKey(l.GetUser()), l), t.addRow(&LoginChanged{l}, destinations...))
+}
+
+// mergeLogins returns the union of two copies of a login. Regions that were not linked may have given a name to two
+// people. The earlier registration then stands alone, and lost has the fields of the other.
+func mergeLogins(a, b *logpb.Login) (merged *logpb.Login, lost []*logpb.LoginField) {
+	isEarlier := cmp.Or(cmp.Compare(b.GetCreated(), a.GetCreated()), bytes.Compare(b.GetClaim(), a.GetClaim())) < 0
+	if IsClaimed(b) && (!IsClaimed(a) || isEarlier) {
+		a, b = b, a
+	}
+	if IsClaimed(b) && !bytes.Equal(a.GetClaim(), b.GetClaim()) {
+		lost, b = b.GetFields(), nil
+	}
+	merged = ClaimOf(a)
+	merged.Handle = slices.MaxFunc([][]byte{a.GetHandle(), b.GetHandle()}, bytes.Compare) // a bare claim has none
+	merged.Erased = max(a.GetErased(), b.GetErased())
+	merged.Fields = latestLoginFields(slices.Concat(a.GetFields(), b.GetFields()))
+	return merged, lost
+}
+
+// LoginItem returns a login in the form in which rows and links carry it: see RevocationItem.
+func LoginItem(l *logpb.Login) *logpb.ReplicationItem {
+	return &logpb.ReplicationItem{UserHome: &logpb.UserHome{User: "_logins", Home: "none", Login: l}}
+}
+
+// loginsFor returns the function for the keys of tableLogin in a reconciliation.
+func loginsFor(add func(*logpb.ReplicationItem)) func(key, value []byte) error {
+	return func(_, value []byte) error {
+		l := &logpb.Login{}
+		if err := l.UnmarshalVT(value); err != nil {
+			return err
+		}
+		add(LoginItem(l))
+		return nil
+	}
+}
