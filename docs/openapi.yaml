@@ -18,6 +18,7 @@ tags:
   - { name: messages }
   - { name: members }
   - { name: users }
+  - { name: accounts, description: Built-in accounts. These requests map to no frame and are refused from pages of other origins }
   - { name: bots }
   - { name: files }
   - { name: stream }
@@ -525,6 +526,313 @@ paths:
       responses:
         '200': { description: The matching messages, content: { application/json: { schema: { $ref: '#/components/schemas/server.found' } } } }
         default: { $ref: '#/components/responses/problem' }
+  /v1/login:
+    get:
+      operationId: getSignInMethods
+      summary: Get the ways to sign in with a built-in account
+      tags: [accounts]
+      security: []
+      responses:
+        '200':
+          description: The other fields are present only if accounts are on
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [accounts]
+                properties:
+                  accounts: { type: boolean }
+                  sign_up: { type: boolean, description: Anyone can register }
+                  email: { type: boolean, description: Reset links can be sent by email }
+                  min_password: { type: integer }
+                  passkey_domain: { type: string }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/login/password:
+    post:
+      operationId: signInWithPassword
+      summary: Sign in with a password
+      description: An unknown username and a wrong password both return 401. After five failures in a row, attempts return 429 for 15 seconds, which doubles up to an hour.
+      tags: [accounts]
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [user, password]
+              properties:
+                user: { type: string, description: In any case }
+                password: { type: string, format: password }
+                token: { $ref: '#/components/schemas/wantsToken' }
+                device: { $ref: '#/components/schemas/deviceName' }
+      responses:
+        '200': { $ref: '#/components/responses/session' }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/login/passkey:
+    post:
+      operationId: signInWithPasskey
+      summary: Sign in with a passkey
+      tags: [accounts]
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [passkey]
+              properties:
+                passkey: { $ref: '#/components/schemas/passkeyResponse' }
+                token: { $ref: '#/components/schemas/wantsToken' }
+                device: { $ref: '#/components/schemas/deviceName' }
+      responses:
+        '200': { $ref: '#/components/responses/session' }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/login/link:
+    post:
+      operationId: previewLink
+      summary: Describe a link without using it
+      tags: [accounts]
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [link]
+              properties:
+                link: { $ref: '#/components/schemas/accountLink' }
+      responses:
+        '200':
+          description: What the link does
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [kind]
+                properties:
+                  kind: { type: string, enum: [join, setup, reset, email] }
+                  url: { type: string, description: Open the link at this URL instead. This region does not have the room }
+                  user: { type: string, description: The account that a reset or email link belongs to }
+                  room: { type: string }
+                  inviter: { type: string }
+                  inviter_name: { type: string }
+                  newcomers: { type: boolean, description: The invitation admits people without an account }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/login/register:
+    post:
+      operationId: register
+      summary: Create an account and sign in
+      description: Send a password or a passkey. A `setup` link creates the first administrator, and a `join` link adds the user to its room. Without a link, sign-up must be open. Returns 503 unless all regions are reachable.
+      tags: [accounts]
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [user]
+              properties:
+                user: { type: string, pattern: '^[A-Za-z0-9][A-Za-z0-9._-]{1,31}$', description: Stored in lower case }
+                password: { $ref: '#/components/schemas/newPassword' }
+                passkey: { $ref: '#/components/schemas/passkeyResponse' }
+                link: { $ref: '#/components/schemas/accountLink' }
+                token: { $ref: '#/components/schemas/wantsToken' }
+                device: { $ref: '#/components/schemas/deviceName' }
+      responses:
+        '200': { $ref: '#/components/responses/session' }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/login/forgot:
+    post:
+      operationId: requestReset
+      summary: Request a reset link by email
+      tags: [accounts]
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [user]
+              properties:
+                user: { type: string, description: A username or a confirmed email address }
+      responses:
+        '202': { description: The same response whether or not the account exists }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/login/reset:
+    post:
+      operationId: resetAccount
+      summary: Set a password or passkey with a reset link
+      description: Signs out all devices, and doesn't sign in. A link from an administrator also removes the existing passkeys.
+      tags: [accounts]
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [link]
+              properties:
+                link: { $ref: '#/components/schemas/accountLink' }
+                password: { $ref: '#/components/schemas/newPassword' }
+                passkey: { $ref: '#/components/schemas/passkeyResponse' }
+      responses:
+        '200':
+          description: The account was reset
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [user]
+                properties:
+                  user: { type: string }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/login/email:
+    post:
+      operationId: confirmEmail
+      summary: Confirm an email address with its link
+      tags: [accounts]
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [link]
+              properties:
+                link: { $ref: '#/components/schemas/accountLink' }
+      responses:
+        '200':
+          description: The address is confirmed
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [user, email]
+                properties:
+                  user: { type: string }
+                  email: { type: string }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/account:
+    get:
+      operationId: getAccount
+      summary: Get your account
+      tags: [accounts]
+      responses:
+        '200':
+          description: The account
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [user, admin, built_in, can_invite, password, email, passkeys]
+                properties:
+                  user: { type: string }
+                  admin: { type: boolean }
+                  built_in: { type: boolean, description: False if you sign in with a token or single sign-on }
+                  can_invite: { type: boolean, description: Your invite links admit people without an account }
+                  password: { type: boolean, description: You have a password }
+                  email: { type: string, description: The confirmed address for reset links }
+                  pending_email: { type: string, description: An address that awaits confirmation }
+                  passkeys: { type: array, items: { $ref: '#/components/schemas/passkeyInfo' } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/account/proof:
+    post:
+      operationId: createProof
+      summary: Confirm your password or passkey
+      tags: [accounts]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                password: { type: string, format: password }
+                passkey: { $ref: '#/components/schemas/passkeyResponse' }
+      responses:
+        '200':
+          description: A proof for this session that is valid for 10 minutes
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [proof, expires]
+                properties:
+                  proof: { type: string }
+                  expires: { type: integer, description: Unix milliseconds }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/account/password:
+    put:
+      operationId: setPassword
+      summary: Set your password
+      tags: [accounts]
+      parameters:
+        - { $ref: '#/components/parameters/proof' }
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [password]
+              properties:
+                password: { $ref: '#/components/schemas/newPassword' }
+      responses:
+        '204': { description: The password is set and your other devices are signed out }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/account/email:
+    put:
+      operationId: setAccountEmail
+      summary: Set or remove the email address for reset links
+      tags: [accounts]
+      parameters:
+        - { $ref: '#/components/parameters/proof' }
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [email]
+              properties:
+                email: { type: string, description: Empty to remove it }
+      responses:
+        '202': { description: A confirmation link was sent }
+        '204': { description: The address was removed }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/account/devices:
+    get:
+      operationId: listDevices
+      summary: List your signed-in devices
+      tags: [accounts]
+      responses:
+        '200':
+          description: The devices with the newest first
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [devices]
+                properties:
+                  devices: { type: array, items: { $ref: '#/components/schemas/device' } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/account/devices/{id}:
+    parameters:
+      - { name: id, in: path, required: true, description: The device ID, schema: { type: string } }
+    delete:
+      operationId: signOutDevice
+      summary: Sign out a device
+      tags: [accounts]
+      responses:
+        '204': { description: The device is signed out in all regions }
+        default: { $ref: '#/components/responses/problem' }
   /v1/session:
     delete:
       operationId: endSession
@@ -740,6 +1048,7 @@ components:
     origin: { name: origin, in: path, required: true, description: The part of an event's ID before the slash, schema: { $ref: '#/components/schemas/origin' } }
     seq: { name: seq, in: path, required: true, description: The part of an event's ID after the slash, schema: { type: integer, minimum: 1 } }
     file: { name: id, in: path, required: true, description: The file ID, schema: { $ref: '#/components/schemas/fileId' } }
+    proof: { name: Parley-Proof, in: header, required: true, description: From POST /v1/account/proof, schema: { type: string } }
     limit: { name: limit, in: query, schema: { $ref: '#/components/schemas/limit' } }
     key:
       name: Idempotency-Key
@@ -747,6 +1056,18 @@ components:
       description: Makes the request idempotent, so you can safely retry it with the same key.
       schema: { $ref: '#/components/schemas/key' }
   responses:
+    session:
+      description: You are signed in. The response sets the session cookie unless you asked for a token
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [user, expires]
+            properties:
+              user: { type: string }
+              expires: { type: string, format: date-time }
+              token: { type: string }
+              conv: { type: string, description: The room that a new user joined }
     sent: { description: The event was stored, content: { application/json: { schema: { $ref: '#/components/schemas/server.sent' } } } }
     problem:
       description: An error
@@ -755,6 +1076,34 @@ components:
       content:
         application/problem+json: { schema: { $ref: '#/components/schemas/problem' } }
   schemas:
+    accountLink: { type: string, pattern: '^(join|setup|reset|email)=', description: The fragment of the link's URL }
+    newPassword: { type: string, format: password, minLength: 15, maxLength: 256, description: Passwords that are easy to guess are rejected }
+    wantsToken: { type: boolean, description: Return a token instead of setting the session cookie }
+    deviceName: { type: string, description: The name in the list of devices. Defaults to one based on User-Agent }
+    passkeyResponse:
+      type: object
+      required: [ceremony, credential]
+      properties:
+        ceremony: { type: string, description: As returned with the options }
+        credential: { type: object, description: The result of PublicKeyCredential.toJSON() }
+    passkeyInfo:
+      type: object
+      required: [id, name, created]
+      properties:
+        id: { type: string, description: The credential ID in base64url }
+        name: { type: string }
+        created: { type: integer, description: Unix milliseconds }
+        last_used: { type: integer, description: Unix milliseconds }
+    device:
+      type: object
+      required: [id, name, address, created, expires, current]
+      properties:
+        id: { type: string }
+        name: { type: string }
+        address: { type: string, description: The IP address at sign-in }
+        created: { type: integer, description: Unix milliseconds }
+        expires: { type: integer, description: Unix milliseconds }
+        current: { type: boolean }
     problem:
       type: object
       required: [title, status, detail, code]
@@ -763,4 +1112,5 @@ components:
         status: { type: integer }
         detail: { type: string, description: 'Which field is invalid, and why' }
         code: { type: string, description: A client protocol error code }
+        field: { type: string, description: The form field that an error about an account belongs to }
         retry_ms: { $ref: '#/components/schemas/ms' }

@@ -76,7 +76,9 @@ type Rules struct {
 	ProbeKeys []auth.Key
 	// Issuer signs people in and verifies its own tokens; nil for none.
 	Issuer *signin.Issuer
-	Limits Limits
+	// Accounts are the settings of built-in accounts; nil if they are off.
+	Accounts *Accounts
+	Limits   Limits
 	// Origins are the origins of web pages that may connect, besides the regions' own: "https://app.example.net", or
 	// "https://*.example.net" for all hosts below that name.
 	Origins []string

@@ -32,6 +32,7 @@ func (s *Server) Handler(page http.Handler) http.Handler {
 		{Pattern: "GET /readyz", Policy: policy.Public, Serve: s.serveReadiness},
 	}, signin.NewHandler(signInNode{s}, s.cfg.Metrics, s.log).Routes()...)
 	routes = append(routes, recipients.Routes(s.region.Recipients, s.cfg.Notifier, s.log)...)
+	routes = append(routes, s.login.Routes()...)
 	if page != nil {
 		routes = append(routes, api.Route{Pattern: "/", Policy: policy.Public, Serve: page.ServeHTTP})
 	}

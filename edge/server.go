@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/connection"
 	"github.com/parley-chat/parley/edge/internal/hub"
 	"github.com/parley-chat/parley/edge/internal/limits"
+	"github.com/parley-chat/parley/edge/internal/login"
 	"github.com/parley-chat/parley/edge/internal/nearest"
 	"github.com/parley-chat/parley/edge/internal/request"
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
@@ -40,6 +41,7 @@ type Server struct {
 	tokens     *tokens.Registry
 	verifier   *tokens.Verifier
 	requests   *request.Node
+	login      *login.Handler
 	hub        *hub.Hub
 	queues     *sendqueue.Group
 	overload   *limits.Overload
@@ -76,6 +78,7 @@ func New(cfg Config) *Server {
 	for i := range cfg.Region.Shards() {
 		s.background.Go(func() { s.hub.Run(s.ctx, i) })
 	}
+	s.background.Go(func() { s.login.Run(s.ctx) })
 	s.background.Go(s.heartbeat)
 	s.background.Go(s.followFailovers)
 	s.background.Go(s.watchLeaders)
@@ -113,6 +116,7 @@ func (s *Server) connectParts() {
 		OnRowsMissed: s.reconnectAll,
 		Logger:       s.log,
 	})
+	s.login = login.New(signInNode{s}, s.region, cfg.Notifier, cfg.Metrics, s.log)
 	s.requests = &request.Node{
 		Region:     s.region,
 		Hub:        s.hub,

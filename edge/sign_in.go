@@ -41,11 +41,19 @@ func resolveCookie(cookie string, hello *wire.Hello, msg []byte) []byte {
 	return wire.AppendClient(nil, hello)
 }
 
-// signInNode is the server as package signin sees it.
+// signInNode is the server as packages signin and login see it.
 type signInNode struct{ *Server }
 
 // Issuer implements signin.Node.
 func (n signInNode) Issuer() *signin.Issuer { return n.rules.Load().Issuer }
+
+// AccountSealer implements signin.Node.
+func (n signInNode) AccountSealer() signin.Sealer {
+	if a := n.Accounts(); a != nil {
+		return a.Sealer
+	}
+	return nil
+}
 
 // Region implements signin.Node.
 func (n signInNode) Region() string { return n.region.Name() }

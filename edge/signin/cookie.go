@@ -38,6 +38,11 @@ func (s session) set(w http.ResponseWriter, life time.Duration) {
 	setCookie(w, sessionCookie, value, life, http.SameSiteStrictMode)
 }
 
+// SetSession signs a browser in with a token.
+func SetSession(w http.ResponseWriter, token string, life time.Duration) {
+	session{Token: token}.set(w, life)
+}
+
 func removeSession(w http.ResponseWriter) {
 	setCookie(w, sessionCookie, "", 0, http.SameSiteStrictMode)
 }

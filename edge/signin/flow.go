@@ -82,7 +82,7 @@ func (h *Handler) finish(w http.ResponseWriter, r *http.Request) {
 		h.fail(w, h.accountFailure(person, err))
 		return
 	}
-	session{Token: token}.set(w, life)
+	SetSession(w, token, life)
 	h.signIns.WithLabelValues("ok").Inc()
 	h.log.Info("user signed in", "user", user)
 	http.Redirect(w, r, "/", http.StatusSeeOther)

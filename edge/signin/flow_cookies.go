@@ -31,7 +31,7 @@ func setFlowCookie(w http.ResponseWriter, name, value string) {
 
 // saveFlow stores a flow in the browser, and drops the oldest ones beyond maxFlows.
 func (i *Issuer) saveFlow(w http.ResponseWriter, r *http.Request, f flow) error {
-	sealed, err := i.sealer.seal(flowCookie, f, flowLife)
+	sealed, err := i.sealer.Seal(flowCookie, f, flowLife)
 	if err != nil {
 		return err
 	}
@@ -49,7 +49,7 @@ func (i *Issuer) takeFlow(w http.ResponseWriter, r *http.Request) (found flow, o
 	state := []byte(r.URL.Query().Get("state"))
 	for _, c := range flowCookies(r) {
 		var f flow
-		if i.sealer.open(flowCookie, c.Value, &f) == nil && subtle.ConstantTimeCompare([]byte(f.State), state) == 1 {
+		if i.sealer.Open(flowCookie, c.Value, &f) == nil && subtle.ConstantTimeCompare([]byte(f.State), state) == 1 {
 			setFlowCookie(w, c.Name, "")
 			found, ok = f, true
 		}

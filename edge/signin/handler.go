@@ -28,6 +28,8 @@ const (
 type Node interface {
 	// Issuer returns the issuer, or nil if none is configured.
 	Issuer() *Issuer
+	// AccountSealer returns the Sealer of built-in accounts, or nil if they are off.
+	AccountSealer() Sealer
 	// Region returns the name of the region, and RegionURL the public URL of any region, or "".
 	Region() string
 	RegionURL(name string) string

@@ -59,7 +59,7 @@ type Config struct {
 type Issuer struct {
 	cfg     Config
 	http    *http.Client
-	sealer  sealer
+	sealer  Sealer
 	refresh singleflight.Group
 	// updateLimit bounds the updates that clients can cause, such as with tokens of unknown keys.
 	updateLimit  *rate.Limiter
@@ -101,7 +101,7 @@ func New(cfg Config) (*Issuer, error) {
 	i := &Issuer{cfg: cfg, http: &http.Client{Timeout: requestTimeout, Transport: &transport{http.DefaultTransport, !strings.HasPrefix(cfg.Issuer, "http:")}}, updateLimit: rate.NewLimiter(1, 5)}
 	i.unverifiedWarning.Interval = 24 * time.Hour
 	var err error
-	i.sealer, err = newSealer(cfg.Keys)
+	i.sealer, err = NewSealer(cfg.Keys)
 	return i, err
 }
 

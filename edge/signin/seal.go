@@ -15,11 +15,12 @@ import (
 	"github.com/parley-chat/parley/edge/auth"
 )
 
-// sealer encrypts small values that a browser keeps or carries for the nodes. Its keys derive from those that sign tokens,
+// Sealer encrypts small values that a browser keeps or carries for the nodes. Its keys derive from those that sign tokens,
 // so that each node of each region can read them. The first key encrypts.
-type sealer []cipher.AEAD
+type Sealer []cipher.AEAD
 
-func newSealer(keys []auth.Key) (s sealer, err error) {
+// NewSealer returns the Sealer for auth.keys.
+func NewSealer(keys []auth.Key) (s Sealer, err error) {
 	for _, k := range keys {
 		secret, err := hkdf.Key(sha256.New, k.Secret, nil, "parley sign-in", 32)
 		if err != nil {
@@ -47,8 +48,8 @@ type sealed struct {
 	Value   json.RawMessage
 }
 
-// seal encrypts a value for a purpose.
-func (s sealer) seal(purpose string, value any, life time.Duration) (string, error) {
+// Seal encrypts a value for a purpose.
+func (s Sealer) Seal(purpose string, value any, life time.Duration) (string, error) {
 	text, err := json.Marshal(value)
 	if err == nil {
 		text, err = json.Marshal(sealed{time.Now().Add(life).Unix(), text})
@@ -62,8 +63,8 @@ func (s sealer) seal(purpose string, value any, life time.Duration) (string, err
 // errSealed means that a value has expired, or was not sealed for this purpose.
 var errSealed = errors.New("expired or tampered with")
 
-// open decrypts a value that was sealed for the same purpose.
-func (s sealer) open(purpose, text string, value any) error {
+// Open decrypts a value that was sealed for the same purpose.
+func (s Sealer) Open(purpose, text string, value any) error {
 	data, err := base64.RawURLEncoding.DecodeString(text)
 	if err != nil {
 		return errSealed

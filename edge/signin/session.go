@@ -24,6 +24,14 @@ type ticket struct {
 
 func ticketPurpose(region string) string { return "session for " + region }
 
+// sealer returns the Sealer for tickets, or nil if nothing in this region sets session cookies.
+func (h *Handler) sealer() Sealer {
+	if issuer := h.node.Issuer(); issuer != nil {
+		return issuer.sealer
+	}
+	return h.node.AccountSealer()
+}
+
 // whoami answers with the user who is signed in with the session cookie, or with an empty object.
 func (h *Handler) whoami(w http.ResponseWriter, r *http.Request) {
 	var answer struct {
@@ -52,8 +60,8 @@ func (h *Handler) whoami(w http.ResponseWriter, r *http.Request) {
 func (h *Handler) copy(w http.ResponseWriter, r *http.Request) {
 	region := r.URL.Query().Get("region")
 	to := h.node.RegionURL(region)
-	issuer := h.node.Issuer()
-	if to == "" || region == h.node.Region() || issuer == nil {
+	sealer := h.sealer()
+	if to == "" || region == h.node.Region() || sealer == nil {
 		refuse(w, wire.CodeNotFound, "region: want the name of another region")
 		return
 	}
@@ -67,7 +75,7 @@ func (h *Handler) copy(w http.ResponseWriter, r *http.Request) {
 		refuse(w, codeOf(err), err.Error())
 		return
 	}
-	sealed, err := issuer.sealer.seal(ticketPurpose(region), ticket{session{s.Token, hostOf("//" + r.Host)}, identity.Expires}, ticketLife)
+	sealed, err := sealer.Seal(ticketPurpose(region), ticket{session{s.Token, hostOf("//" + r.Host)}, identity.Expires}, ticketLife)
 	if err != nil {
 		refuse(w, wire.CodeInternal, err.Error())
 		return
@@ -77,13 +85,13 @@ func (h *Handler) copy(w http.ResponseWriter, r *http.Request) {
 
 // accept takes over a session from the host of another region.
 func (h *Handler) accept(w http.ResponseWriter, r *http.Request) {
-	issuer := h.node.Issuer()
-	if issuer == nil {
-		refuse(w, wire.CodeNotFound, "single sign-on is not configured in this region")
+	sealer := h.sealer()
+	if sealer == nil {
+		refuse(w, wire.CodeNotFound, "neither single sign-on nor accounts are configured in this region")
 		return
 	}
 	var t ticket
-	if err := issuer.sealer.open(ticketPurpose(h.node.Region()), r.URL.Query().Get("ticket"), &t); err != nil {
+	if err := sealer.Open(ticketPurpose(h.node.Region()), r.URL.Query().Get("ticket"), &t); err != nil {
 		refuse(w, wire.CodeBadRequest, "ticket: "+err.Error())
 		return
 	}

@@ -20,6 +20,7 @@ const (
 	versionMark = "/s/-/"
 	modulesMark = "<!-- modules -->"
 	signInMark  = `<meta name="sign-in" content="">`
+	accountMark = `<meta name="accounts" content="">`
 )
 
 // contentTypes replaces the system's table of types, which differs between machines: browsers refuse modules of a wrong
@@ -90,10 +91,14 @@ func compress(content []byte) []byte {
 	return zipped.Bytes()
 }
 
-// signIn returns the page with the URL of the operator's sign-in page.
-func (f *file) signIn(url string) (*file, error) {
+// signIn returns the page with the URL of the operator's sign-in page, and whether there are built-in accounts.
+func (f *file) signIn(url string, hasAccounts bool) (*file, error) {
 	mark := strings.Replace(signInMark, `""`, `"`+html.EscapeString(url)+`"`, 1)
-	return newFile("index.html", bytes.Replace(f.content, []byte(signInMark), []byte(mark), 1), f.cache)
+	page := strings.Replace(string(f.content), signInMark, mark, 1)
+	if hasAccounts {
+		page = strings.Replace(page, accountMark, strings.Replace(accountMark, `""`, `"on"`, 1), 1)
+	}
+	return newFile("index.html", []byte(page), f.cache)
 }
 
 // The folders of the files. Their paths are the same in a URL, below the version, as in the repository, below edge: modules

@@ -37,6 +37,8 @@ type Config struct {
 	Regions func() []string
 	// SignIn returns the URL of the operator's sign-in page. Without one, the client asks for a token.
 	SignIn func() string
+	// HasAccounts reports whether users can sign in with built-in accounts.
+	HasAccounts func() bool
 	// Files is the URL of a CDN for files, or "".
 	Files string
 }
@@ -66,22 +68,23 @@ type handler struct {
 // signInPage is the page with a sign-in URL.
 type signInPage struct {
 	*file
-	to string
+	to          string
+	hasAccounts bool
 }
 
 // find returns the file at a URL path, or nil.
 func (h *handler) find(path string) (*file, error) {
 	f := h.files[path]
-	to := h.SignIn()
-	if path != "/" || to == "" {
+	to, hasAccounts := h.SignIn(), h.HasAccounts != nil && h.HasAccounts()
+	if path != "/" || to == "" && !hasAccounts {
 		return f, nil
 	}
-	if page := h.page.Load(); page != nil && page.to == to {
+	if page := h.page.Load(); page != nil && page.to == to && page.hasAccounts == hasAccounts {
 		return page.file, nil
 	}
-	f, err := f.signIn(to)
+	f, err := f.signIn(to, hasAccounts)
 	if err == nil {
-		h.page.Store(&signInPage{f, to})
+		h.page.Store(&signInPage{f, to, hasAccounts})
 	}
 	return f, err
 }

@@ -183,6 +183,15 @@ func TestPageLinksToSignIn(t *testing.T) {
 	}
 }
 
+func TestPageSaysWhetherThereAreAccounts(t *testing.T) {
+	var want string
+	h := New(Config{SignIn: func() string { return "/v1/signin" }, HasAccounts: func() bool { return want == "on" }})
+	for _, want = range []string{"", "on", ""} {
+		_, page := do(t, h, http.MethodGet, "/")
+		assert.Contains(t, page, `<meta name="accounts" content="`+want+`">`)
+	}
+}
+
 // The policy is only as good as the files: nothing in them may depend on what it forbids, and no
 // markup is ever made from text.
 func TestFilesKeepToThePolicy(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/cmd/internal/admin"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/config/textfile"
+	"github.com/parley-chat/parley/edge"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/region/backup"
@@ -27,6 +28,7 @@ type configFiles struct {
 	keys          []auth.Key
 	verifier      *auth.Verifier
 	issuer        *signin.Issuer        // not started; nil without auth.oidc
+	accounts      *edge.Accounts        // nil without auth.accounts
 	peerNetwork   transport.Network     // to other nodes, with mutual TLS if that is configured
 	peerTLS       *transport.TLSNetwork // the same network; nil without TLS
 	gossipKeys    [][]byte

@@ -69,6 +69,7 @@ func rulesOf(c *config.Config, f *configFiles) edge.Rules {
 		Verifier:  f.verifier,
 		ProbeKeys: f.keys,
 		Issuer:    f.issuer,
+		Accounts:  f.accounts,
 		Limits:    edge.Limits(c.Limits),
 		Origins:   c.Edge.Origins,
 		Directory: c.Users.Directory,
@@ -84,8 +85,9 @@ func (n *Node) clientHandler() http.Handler {
 			}
 			return urls
 		},
-		Files:  n.cfg.Files.CDNURL,
-		SignIn: func() string { return *n.signInPage.Load() },
+		Files:       n.cfg.Files.CDNURL,
+		SignIn:      func() string { return *n.signInPage.Load() },
+		HasAccounts: n.edge.HasAccounts,
 	}))
 }
 

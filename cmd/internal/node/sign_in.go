@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"time"
 
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
@@ -74,6 +75,10 @@ func (f *configFiles) readAuth(c config.Auth, log *slog.Logger) (err error) {
 		f.verifier, err = auth.New(auth.Config{Keys: keys, Leeway: c.Leeway, MaxLife: c.MaxLife})
 		keysErr = settingError("auth.keys", err)
 	}
+	if keysErr == nil && c.Accounts.Enabled {
+		f.accounts, err = accountsOf(c, keys)
+		keysErr = settingError("auth.accounts", err)
+	}
 	if !c.OIDC.Enabled() {
 		return keysErr
 	}
@@ -90,10 +95,6 @@ func (f *configFiles) readAuth(c config.Auth, log *slog.Logger) (err error) {
 
 // issuerConfig returns the configuration of the OpenID provider in auth.oidc.
 func issuerConfig(c config.Auth, secret string, keys []auth.Key, log *slog.Logger) signin.Config {
-	life := c.OIDC.SessionLife
-	if c.MaxLife > 0 {
-		life = min(life, c.MaxLife)
-	}
 	return signin.Config{
 		Issuer:               c.OIDC.Issuer,
 		ClientID:             c.OIDC.ClientID,
@@ -106,9 +107,34 @@ func issuerConfig(c config.Auth, secret string, keys []auth.Key, log *slog.Logge
 		Domains:              c.OIDC.Domains,
 		Groups:               c.OIDC.Groups,
 		GroupsClaim:          c.OIDC.GroupsClaim,
-		SessionLife:          life,
+		SessionLife:          sessionLife(c, c.OIDC.SessionLife),
 		Leeway:               c.Leeway,
 		Keys:                 keys,
 		Logger:               log,
 	}
+}
+
+// accountsOf returns the settings of built-in accounts in auth.accounts.
+func accountsOf(c config.Auth, keys []auth.Key) (*edge.Accounts, error) {
+	sealer, err := signin.NewSealer(keys)
+	if err != nil {
+		return nil, err
+	}
+	return &edge.Accounts{
+		Key:                keys[0],
+		Sealer:             sealer,
+		SignUp:             c.Accounts.SignUp,
+		Inviters:           c.Accounts.Inviters,
+		PasskeyDomain:      c.Accounts.PasskeyDomain,
+		SessionLife:        sessionLife(c, c.Accounts.SessionLife),
+		AttemptsPerAddress: c.Accounts.AttemptsPerAddress,
+	}, nil
+}
+
+// sessionLife caps the life of a session at auth.max_life.
+func sessionLife(c config.Auth, life time.Duration) time.Duration {
+	if c.MaxLife > 0 {
+		return min(life, c.MaxLife)
+	}
+	return life
 }

@@ -55,6 +55,9 @@ func callOf(r *http.Request) *call {
 	return c
 }
 
+// Token returns the token with which the gate has admitted a request, or "" if its route needs none.
+func Token(r *http.Request) string { return callOf(r).token }
+
 // enforce serves a request as its route says. It sets the deadlines, counts the connection and authenticates the caller
 // before it reads the body.
 func (h *handler) enforce(route *Route, w http.ResponseWriter, r *http.Request) {

@@ -65,7 +65,7 @@ func (h *handler) refusePath(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.Header().Set("Allow", strings.Join(allowed, ", "))
-	writeProblem(w, http.StatusMethodNotAllowed, &wire.Error{
+	writeProblem(w, http.StatusMethodNotAllowed, "", &wire.Error{
 		Code:    wire.CodeUnsupported,
 		Message: "method: want " + strings.Join(allowed, " or "),
 	})

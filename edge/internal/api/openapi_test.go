@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/internal/api"
+	"github.com/parley-chat/parley/edge/internal/login"
 	"github.com/parley-chat/parley/edge/internal/request"
 )
 
@@ -28,7 +29,7 @@ func TestDescriptionHasAllRoutes(t *testing.T) {
 		}
 	}
 	want := []string{"DELETE /v1/session", "DELETE /v1/sessions"} // package signin serves them
-	for _, r := range api.Routes(request.Routes()) {
+	for _, r := range append(api.Routes(request.Routes()), new(login.Handler).Routes()...) {
 		want = append(want, r.Pattern)
 	}
 	require.ElementsMatch(t, want, described)

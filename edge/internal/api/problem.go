@@ -16,6 +16,7 @@ type problem struct {
 	Status  int    `json:"status"`
 	Detail  string `json:"detail"`
 	Code    string `json:"code"` // of the client protocol
+	Field   string `json:"field,omitempty"`
 	RetryMS int64  `json:"retry_ms,omitempty"`
 }
 
@@ -37,11 +38,14 @@ var httpStatuses = map[string]int{
 // WriteError answers a request with an error of the client protocol.
 func WriteError(w http.ResponseWriter, e *wire.Error) { writeError(w, e) }
 
-func writeError(w http.ResponseWriter, e *wire.Error) {
-	writeProblem(w, cmp.Or(httpStatuses[e.Code], http.StatusInternalServerError), e)
+func writeError(w http.ResponseWriter, e *wire.Error) { WriteFieldError(w, "", e) }
+
+// WriteFieldError is WriteError for an error that a form shows next to one of its fields.
+func WriteFieldError(w http.ResponseWriter, field string, e *wire.Error) {
+	writeProblem(w, cmp.Or(httpStatuses[e.Code], http.StatusInternalServerError), field, e)
 }
 
-func writeProblem(w http.ResponseWriter, status int, e *wire.Error) {
+func writeProblem(w http.ResponseWriter, status int, field string, e *wire.Error) {
 	header := w.Header()
 	if status == http.StatusUnauthorized {
 		header.Set("WWW-Authenticate", "Bearer")
@@ -54,6 +58,7 @@ func writeProblem(w http.ResponseWriter, status int, e *wire.Error) {
 		Status:  status,
 		Detail:  e.Message,
 		Code:    e.Code,
+		Field:   field,
 		RetryMS: e.RetryMS,
 	})
 	write(w, "application/problem+json", status, body)

@@ -196,7 +196,7 @@ func (w *tusWriter) finish() {
 	}
 	seconds, _ := strconv.ParseInt(w.Header().Get("Retry-After"), 10, 64) // 0 for most errors
 	w.Header().Del("Content-Length")
-	writeProblem(w.ResponseWriter, w.status, &wire.Error{Code: code, Message: detail, RetryMS: 1000 * seconds})
+	writeProblem(w.ResponseWriter, w.status, "", &wire.Error{Code: code, Message: detail, RetryMS: 1000 * seconds})
 }
 
 // tusError returns the form of an error that package tusd answers.

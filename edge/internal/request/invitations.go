@@ -62,6 +62,12 @@ func parseInvitationToken(field, token string) (t invitationToken, err error) {
 		"%s: %.80q: want an invitation token, the part of its URL after #join=", field, token)
 }
 
+// ParseInvitation returns the region, the room and the secret in the token of an invitation.
+func ParseInvitation(token string) (regionName string, conv event.Conv, secret string, ok bool) {
+	t, err := parseInvitationToken("invitation", token)
+	return t.region, t.conv, t.secret, err == nil
+}
+
 // change returns a change of the invitation.
 func (t invitationToken) change() *logpb.InvitationChange {
 	return &logpb.InvitationChange{Invitation: &logpb.Invitation{Conv: t.conv[:], Secret: t.secret}}

@@ -1,0 +1,28 @@
+package edge
+
+import (
+	"context"
+	"time"
+
+	"github.com/parley-chat/parley/edge/internal/login"
+)
+
+// Accounts are the settings of built-in accounts.
+type Accounts = login.Config
+
+// HasAccounts reports whether built-in accounts are on.
+func (s *Server) HasAccounts() bool { return s.rules.Load().Accounts != nil }
+
+// SetupLink returns a one-time link that creates the first administrator, and ends this node's previous one. It returns
+// "" if there is an administrator, or if built-in accounts are off.
+func (s *Server) SetupLink(ctx context.Context) (url string, err error) {
+	return s.login.SetupLink(ctx, s.cfg.Node)
+}
+
+// ResetLink returns a one-time link with which a user replaces their password and passkeys.
+func (s *Server) ResetLink(ctx context.Context, user string) (url string, expires time.Time, err error) {
+	return s.login.ResetLink(ctx, user)
+}
+
+// Accounts implements login.Node.
+func (n signInNode) Accounts() *Accounts { return n.rules.Load().Accounts }

@@ -1,0 +1,63 @@
+package login
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"mime"
+	"net/http"
+	"net/netip"
+	"strings"
+
+	"github.com/parley-chat/parley/edge/auth"
+	"github.com/parley-chat/parley/edge/internal/limits"
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/accounts"
+)
+
+// maxBody is the maximum size of a request's body, in bytes.
+const maxBody = 16 << 10
+
+// call is a request in progress.
+type call struct {
+	w   http.ResponseWriter
+	r   *http.Request
+	ctx context.Context //nolint:containedctx // the request's
+	cfg *Config         // nil if built-in accounts are off
+
+	identity auth.Identity   // in a signedIn route
+	login    *accounts.Login // in a builtIn action
+
+	// Set by the action.
+	status    int  // of a response with a body
+	isCharged bool // see limited
+}
+
+// decode reads the JSON object in the body. Requiring its content type keeps the forms of other sites out.
+func (c *call) decode(body any) error {
+	if kind, _, _ := mime.ParseMediaType(c.r.Header.Get("Content-Type")); kind != "application/json" {
+		return refuse(wire.CodeBadRequest, "", "Content-Type: want application/json")
+	}
+	err := json.NewDecoder(http.MaxBytesReader(c.w, c.r.Body, maxBody)).Decode(body)
+	var wrongType *json.UnmarshalTypeError
+	switch {
+	case err == nil:
+		return nil
+	case errors.As(err, new(*http.MaxBytesError)):
+		return refuse(wire.CodeTooLarge, "", fmt.Sprintf("body: want at most %d bytes", maxBody))
+	case errors.As(err, &wrongType) && wrongType.Field != "":
+		field := strings.ToLower(wrongType.Field[strings.LastIndex(wrongType.Field, ".")+1:]) // without embedded types
+		return refuse(wire.CodeBadRequest, "", fmt.Sprintf("%s: want a %s", field, wrongType.Type))
+	}
+	return refuse(wire.CodeBadRequest, "", "body: want a JSON object")
+}
+
+// address returns the client's IP address.
+func (c *call) address() netip.Addr {
+	at, _ := netip.ParseAddrPort(c.r.RemoteAddr) // clients without one share the zero address
+	return at.Addr().Unmap()
+}
+
+// addressGroup names the addresses that share the client's limits.
+func (c *call) addressGroup() string { return limits.AddressGroup(c.address()).String() }

@@ -1,0 +1,150 @@
+package login
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/mail"
+	"strings"
+	"time"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/accounts"
+	"github.com/parley-chat/parley/region/commitlog/state"
+)
+
+const (
+	// maxOutbox bounds the e-mails that wait. Beyond it, a request for a reset is refused and a notice is dropped.
+	maxOutbox = 256
+	// mailTimeout bounds the work for one of them.
+	mailTimeout = time.Minute
+)
+
+const confirmText = `To use this address for your Parley account, %s, open this link within 24 hours:
+
+%s
+
+If you didn't ask for this, you can safely ignore this email.
+`
+
+const noticeText = `The %s for your Parley account, %s.
+
+Time: %s
+Device: %s
+IP address: %s
+
+If this wasn't you, contact your administrator right away.
+`
+
+// Run sends the queued e-mails until ctx ends.
+func (h *Handler) Run(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case send := <-h.outbox:
+			sending, cancel := context.WithTimeout(ctx, mailTimeout)
+			if err := send(sending); err != nil {
+				h.log.Info("account email not sent", "err", err)
+			}
+			cancel()
+		}
+	}
+}
+
+// enqueue passes an e-mail to Run, unless the queue is full.
+func (h *Handler) enqueue(send func(context.Context) error) bool {
+	select {
+	case h.outbox <- send:
+		return true
+	default:
+		h.log.Warn("dropped an account email: the queue is full")
+		return false
+	}
+}
+
+// announce logs a change of how a user signs in, and tells them at the address in l. what completes "Your Parley", as
+// "password was changed" does.
+func (h *Handler) announce(c *call, l *accounts.Login, what string) {
+	h.log.Info("account changed", "user", l.User, "change", what, "address", c.address())
+	if l.Email == "" || !h.notifier.SendsMail() {
+		return
+	}
+	text := fmt.Sprintf(noticeText,
+		what, l.User, time.Now().UTC().Format("January 2, 2006, 15:04 MST"), deviceName(c.r.UserAgent()), c.address())
+	h.enqueue(func(ctx context.Context) error {
+		if err := h.notifier.AdmitMail(ctx, what+" for ", l.User, l.Email); err != nil {
+			return fmt.Errorf("notice for %s: %w", l.User, err)
+		}
+		return h.notifier.SendMail(ctx, l.User, l.Email, "Your Parley "+what, text)
+	})
+}
+
+// changeEmail sends a link that confirms an address, or removes the address.
+func (h *Handler) changeEmail(c *call) (any, error) {
+	var body struct{ Email *string }
+	if err := c.decode(&body); err != nil {
+		return nil, err
+	}
+	if body.Email == nil {
+		return nil, refuse(wire.CodeBadRequest, "email", `email: missing: want an address, or "" to remove it`)
+	}
+	address := strings.TrimSpace(*body.Email)
+	if address == "" {
+		err := h.region.Logins.RemoveEmail(c.ctx, c.login)
+		if err == nil {
+			h.announce(c, c.login, "email address was removed")
+		}
+		return nil, err
+	}
+	if a, err := mail.ParseAddress(address); err != nil || a.Address != address || len(address) > wire.MaxEmail {
+		return nil, refuse(wire.CodeBadRequest, "email", "Enter an email address, such as name@example.net.")
+	}
+	c.status = http.StatusAccepted
+	return struct{}{}, h.mailConfirmation(c, address)
+}
+
+func (h *Handler) mailConfirmation(c *call, address string) error {
+	if !h.notifier.SendsMail() {
+		return errNoMail
+	}
+	user := c.login.User
+	err := h.notifier.AdmitMail(c.ctx, "confirmation for ", user, address)
+	if refused := (*state.Refusal)(nil); errors.As(err, &refused) && refused.Code == state.Conflict {
+		return refuse(wire.CodeRateLimited, "email", "Too many confirmation emails were sent today. Try again tomorrow.")
+	}
+	if err != nil {
+		return err
+	}
+	link, err := h.region.Logins.CreateLink(c.ctx, user, accounts.ConfirmEmail, address)
+	if err != nil {
+		return err
+	}
+	text := fmt.Sprintf(confirmText, user, h.linkURL(h.region.Name(), emailLink, link.Secret))
+	return h.notifier.SendMail(c.ctx, user, address, "Confirm your email address for Parley", text)
+}
+
+// confirmEmail redeems the link from changeEmail, and tells the previous address.
+func (h *Handler) confirmEmail(c *call) (any, error) {
+	var body struct{ Link string }
+	if err := c.decode(&body); err != nil {
+		return nil, err
+	}
+	link, err := h.checkUserLink(c, emailLink, body.Link)
+	if err != nil {
+		return nil, err
+	}
+	before, err := h.region.Logins.Latest(c.ctx, link.User)
+	if err != nil {
+		return nil, err
+	}
+	l, err := h.region.Logins.ConfirmEmail(c.ctx, link.Secret)
+	if err != nil {
+		return nil, err
+	}
+	if l.Email != before.Email {
+		h.announce(c, before, "email address was changed")
+	}
+	return map[string]string{"user": l.User, "email": l.Email}, nil
+}

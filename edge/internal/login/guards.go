@@ -1,0 +1,57 @@
+package login
+
+import (
+	"time"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/accounts"
+)
+
+// enabled guards an action that needs built-in accounts to be on.
+func enabled(serve action) action {
+	return func(c *call) (any, error) {
+		if c.cfg == nil {
+			return nil, errOff
+		}
+		return serve(c)
+	}
+}
+
+// limited is enabled for an action that counts toward the limit of its address, unless it succeeds and leaves
+// call.isCharged unset.
+func (h *Handler) limited(serve action) action {
+	return enabled(func(c *call) (any, error) {
+		address, perMinute := c.addressGroup(), c.cfg.AttemptsPerAddress
+		if err := tooManyAttempts(h.throttle.admit(address, perMinute, time.Now())); err != nil {
+			return nil, err
+		}
+		body, err := serve(c)
+		if err == nil && !c.isCharged {
+			h.throttle.forgive(address, perMinute)
+		}
+		return body, err
+	})
+}
+
+// builtIn is enabled for an action of a signedIn route that needs a built-in account. It sets call.login.
+func (h *Handler) builtIn(serve action) action {
+	return enabled(func(c *call) (_ any, err error) {
+		if !accounts.IsDeviceID(c.identity.TokenID) {
+			return nil, refuse(wire.CodeForbidden, "", "Your sign-in provider manages this account.")
+		}
+		if c.login, err = h.region.Logins.Latest(c.ctx, c.identity.User); err != nil {
+			return nil, err
+		}
+		return serve(c)
+	})
+}
+
+// confirmed is builtIn for an action that needs a proof from prove.
+func (h *Handler) confirmed(serve action) action {
+	return h.builtIn(func(c *call) (any, error) {
+		if c.cfg.Sealer.Open(proofPurpose(c), c.r.Header.Get(proofHeader), new(bool)) != nil {
+			return nil, refuse(wire.CodeForbidden, "proof", "Confirm your password or passkey to continue.")
+		}
+		return serve(c)
+	})
+}

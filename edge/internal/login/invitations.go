@@ -1,0 +1,94 @@
+package login
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/parley-chat/parley/edge/internal/request"
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+)
+
+var errInvitationEnded = refuse(wire.CodeNotFound, "link",
+	"This invite link has expired or was revoked. Ask for a new one.")
+
+// invitation is an invitation to a room that has uses left.
+type invitation struct {
+	conv            event.Conv
+	secret, inviter string
+	holder          string // the region that counts its uses
+	admitsNewcomers bool
+}
+
+func (h *Handler) findInvitation(c *call, token string) (*invitation, error) {
+	regionName, conv, secret, ok := request.ParseInvitation(token)
+	if !ok {
+		return nil, errBadLink
+	}
+	x, holder, err := h.region.Invitations.Find(c.ctx, regionName, conv, secret)
+	if err != nil {
+		return nil, err
+	}
+	if x == nil || state.HasEnded(x, time.Now().UnixMilli()) {
+		return nil, errInvitationEnded
+	}
+	mayInvite, err := h.mayInviteNewcomers(c, x.GetBy())
+	return &invitation{conv: conv, secret: secret, inviter: x.GetBy(), holder: holder, admitsNewcomers: mayInvite}, err
+}
+
+// mayInviteNewcomers reports whether a user's invitations admit people who have no account.
+func (h *Handler) mayInviteNewcomers(c *call, user string) (bool, error) {
+	switch {
+	case c.cfg == nil:
+		return false, nil
+	case c.cfg.SignUp: // they could register first
+		return true, nil
+	case state.IsBot(user):
+		return false, nil
+	case c.cfg.Inviters == "admins":
+		return h.region.Logins.IsAdministrator(c.ctx, user)
+	}
+	return c.cfg.Inviters == "everyone", nil
+}
+
+// previewInvitation names the room and the inviter. A region without the room refers to the one that has the
+// invitation, which also keeps a pinned room's name, and the newcomer's home, in its zone.
+func (h *Handler) previewInvitation(c *call, token string) (*preview, error) {
+	in, err := h.findInvitation(c, token)
+	if err != nil {
+		return nil, err
+	}
+	room, err := h.region.ShardOf(in.conv).Conversation(c.ctx, in.conv)
+	switch isHere := in.holder == h.region.Name(); {
+	case err != nil:
+		return nil, err
+	case room == nil && isHere:
+		return nil, errInvitationEnded
+	case (room == nil || !room.NeedsReplica) && !isHere:
+		if h.node.RegionURL(in.holder) == "" {
+			return nil, errTryAgain
+		}
+		return &preview{Kind: joinLink, URL: h.linkURL(in.holder, joinLink, token)}, nil
+	}
+	p := &preview{Kind: joinLink, Room: room.Name, Inviter: in.inviter, Newcomers: &in.admitsNewcomers}
+	profiles, err := h.region.Directory.Profiles(c.ctx, []string{in.inviter})
+	if len(profiles) > 0 {
+		p.InviterName = profiles[0].GetName()
+	}
+	return p, err
+}
+
+// join spends a use of an invitation on a user whose name is reserved.
+func (h *Handler) join(ctx context.Context, in *invitation, user, home string) error {
+	err := h.region.Invitations.Change(ctx, in.holder, &logpb.InvitationChange{
+		Invitation: &logpb.Invitation{Conv: in.conv[:], Secret: in.secret},
+		Joins:      logpb.FromMembers([]event.Member{{User: user, Home: home, Role: event.RoleMember}})[0],
+	})
+	if refused := (*state.Refusal)(nil); errors.As(err, &refused) && refused.Code == state.NotFound {
+		return errInvitationEnded
+	}
+	return err
+}

@@ -1,0 +1,115 @@
+package login
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/accounts"
+	"github.com/parley-chat/parley/region/shard"
+)
+
+// credential has the fields of a request that presents or sets a password or a passkey.
+type credential struct {
+	Password string
+	Passkey  json.RawMessage
+}
+
+func (x credential) hasPasskey() bool { return len(x.Passkey) > 0 && string(x.Passkey) != "null" }
+
+// register creates an account, and signs the device in.
+func (h *Handler) register(c *call) (any, error) {
+	var body struct {
+		User, Link string
+		credential
+		sessionOptions
+	}
+	if err := c.decode(&body); err != nil {
+		return nil, err
+	}
+	r, conv, err := h.admitNewcomer(c, body.Link) // first, so that strangers learn nothing about names
+	if err != nil {
+		return nil, err
+	}
+	if r.Name, err = newName(body.User); err != nil {
+		return nil, err
+	}
+	if r.PasswordHash, r.Passkey, r.Handle, err = h.newCredential(c, r.Name, body.credential); err != nil {
+		return nil, err
+	}
+	l, err := h.region.Logins.Register(c.ctx, r)
+	if errors.Is(err, shard.ErrUnavailable) || errors.Is(err, context.DeadlineExceeded) {
+		h.log.Warn("cannot register an account", "user", r.Name, "err", err)
+		return nil, &refusal{
+			code:    wire.CodeUnavailable,
+			message: "Couldn't reserve your username because a region is unreachable. Try again in a few minutes.",
+			retry:   errTryAgain.retry,
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	h.log.Info("account created", "user", l.User, "admin", l.IsAdministrator, "address", c.address())
+	s, err := h.startSession(c, l, nil, body.sessionOptions)
+	if err != nil {
+		h.log.Info("cannot sign in a user", "user", l.User, "err", err)
+		return nil, refuse(wire.CodeUnavailable, "", "Your account was created. Sign in to continue.")
+	}
+	if s.Conv = conv; !body.Token {
+		rememberBrowser(c, l.User, l.PasswordHash)
+	}
+	return s, nil
+}
+
+// admitNewcomer begins the registration that a link allows, or that needs none. conv is the room of an invitation.
+func (h *Handler) admitNewcomer(c *call, link string) (r accounts.Registration, conv string, err error) {
+	switch kind, secret := parseLink(link); {
+	case link == "" && !c.cfg.SignUp:
+		return r, "", refuse(wire.CodeForbidden, "", "You need an invite link to create an account.")
+	case link == "":
+		c.isCharged = true
+		return r, "", nil
+	case kind == setupLink:
+		r.SetupLink = secret
+		return r, "", h.region.Logins.CheckSetupLink(c.ctx, secret)
+	case kind == joinLink:
+		in, err := h.findInvitation(c, secret)
+		if err != nil {
+			return r, "", err
+		}
+		if !in.admitsNewcomers {
+			return r, "", refuse(wire.CodeForbidden, "link",
+				"This invite link is only for people who have an account. Ask your administrator for one.")
+		}
+		c.isCharged = c.cfg.SignUp // anyone can then get an invitation
+		r.Admit = func(ctx context.Context, user, home string) error { return h.join(ctx, in, user, home) }
+		return r, in.conv.String(), nil
+	}
+	return r, "", errBadLink
+}
+
+// newCredential checks a user's new password or passkey. It returns the hash of the one, or the other and its handle.
+func (h *Handler) newCredential(
+	c *call, user string, x credential,
+) (hash string, passkey *accounts.Passkey, handle []byte, err error) {
+	switch {
+	case !x.hasPasskey():
+		hash, err = h.hashNewPassword(c, user, x.Password)
+	case x.Password != "":
+		err = refuse(wire.CodeBadRequest, "password", "password: want either this or passkey, not both")
+	default:
+		passkey, handle, err = h.newPasskey(c, user, x.Passkey)
+	}
+	return hash, passkey, handle, err
+}
+
+// hashNewPassword returns the hash of a password that follows the rules.
+func (h *Handler) hashNewPassword(c *call, user, password string) (hash string, err error) {
+	busy := h.hashes.run(c.ctx, c.addressGroup(), func() {
+		if err = checkNewPassword(password, user, h.passkeyDomain(c)); err == nil {
+			hash = hashPassword(password)
+		}
+	})
+	return hash, errors.Join(busy, err)
+}

@@ -1,0 +1,103 @@
+package login_test
+
+import (
+	"fmt"
+	"net/http"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/edge"
+	"github.com/parley-chat/parley/edge/auth"
+)
+
+func TestTheSetupLinkCreatesOneAdministrator(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	url, err := s.server.SetupLink(t.Context())
+	require.NoError(t, err)
+	link, b := linkIn(t, url), s.browser()
+	assert.Equal(t, object{"kind": "setup"}, b.do("POST /v1/login/link", object{"link": link}).want(http.StatusOK))
+	b.register("alice", link+"x").want(http.StatusNotFound)
+	weak := b.do("POST /v1/login/register", object{"user": "alice", "password": "passwordpassword", "link": link})
+	assert.Equal(t, "password", weak.want(http.StatusBadRequest)["field"])
+
+	assert.Equal(t, "alice", b.register("Alice", link).want(http.StatusOK)["user"])
+	assert.Equal(t, object{
+		"user": "alice", "admin": true, "built_in": true, "can_invite": true, "password": true, "email": "",
+		"passkeys": []any{},
+	}, b.do("GET /v1/account", nil).want(http.StatusOK))
+	s.browser().register("mallory", link).want(http.StatusNotFound)
+	url, err = s.server.SetupLink(t.Context())
+	require.NoError(t, err)
+	assert.Empty(t, url)
+}
+
+func TestAnInvitationAdmitsAsManyNewcomersAsItHasUses(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	conv, link := s.founder().invite(2)
+	assert.Equal(t, object{"kind": "join", "room": "Tea", "inviter": "alice", "newcomers": true},
+		s.browser().do("POST /v1/login/link", object{"link": link}).want(http.StatusOK))
+	assert.Equal(t, "user", s.browser().register("ALICE", link).want(http.StatusConflict)["field"])
+
+	bob := s.browser()
+	assert.Equal(t, conv, bob.register("bob", link).want(http.StatusOK)["conv"])
+	assert.Equal(t, "Tea", bob.do("GET /v1/conversations/"+conv, nil).want(http.StatusOK)["name"])
+	assert.Equal(t, false, bob.do("GET /v1/account", nil).body["admin"])
+
+	registered, signedIn := make([]int, 4), make([]int, 4)
+	var racing sync.WaitGroup
+	for i := range registered {
+		racing.Go(func() {
+			name := fmt.Sprint("racer", i)
+			registered[i], signedIn[i] = s.browser().register(name, link).Code, s.browser().signIn(name, password).Code
+		})
+	}
+	racing.Wait()
+	assert.ElementsMatch(t, []int{200, 404, 404, 404}, registered)
+	assert.ElementsMatch(t, []int{200, 401, 401, 401}, signedIn)
+	s.browser().do("POST /v1/login/link", object{"link": link}).want(http.StatusNotFound)
+}
+
+func TestSettingsDecideWhoMayRegister(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	_, ofAdmin := s.founder().invite(5)
+	token, err := auth.Issue(key, "Bob", "us-east", time.Now().Add(time.Hour))
+	require.NoError(t, err)
+	bob := s.browser()
+	bob.header.Set("Authorization", "Bearer "+token)
+	_, ofMember := bob.invite(5)
+	assert.Equal(t, false, bob.do("GET /v1/account", nil).want(http.StatusOK)["built_in"])
+	bob.do("GET /v1/account/devices", nil).want(http.StatusForbidden)
+	s.browser().register("bob", ofAdmin).want(http.StatusConflict)
+
+	taken, free := s.browser().register("alice", ""), s.browser().register("carol", "")
+	assert.Equal(t, taken.want(http.StatusForbidden), free.want(http.StatusForbidden))
+
+	s.configure(func(a *edge.Accounts) { a.Inviters = "admins" })
+	assert.Equal(t, false, bob.do("GET /v1/account", nil).body["can_invite"])
+	assert.Equal(t, false, s.browser().do("POST /v1/login/link", object{"link": ofMember}).body["newcomers"])
+	s.browser().register("carol", ofMember).want(http.StatusForbidden)
+	s.browser().register("carol", ofAdmin).want(http.StatusOK)
+
+	s.configure(func(a *edge.Accounts) { a.Inviters = "none" })
+	s.browser().register("dave", ofAdmin).want(http.StatusForbidden)
+
+	s.configure(func(a *edge.Accounts) { a.SignUp, a.AttemptsPerAddress = true, 1 })
+	for i, want := range []int{200, 200, 200, 200, 200, 429} {
+		b := s.browser()
+		b.address = "198.51.100.7:1"
+		b.register(fmt.Sprint("guest", i), "").want(want)
+	}
+
+	s.rules.Accounts = nil
+	s.server.SetRules(s.rules)
+	assert.Equal(t, object{"accounts": false}, s.browser().do("GET /v1/login", nil).want(http.StatusOK))
+	s.browser().register("erin", ofAdmin).want(http.StatusNotImplemented)
+	s.browser().signIn("alice", password).want(http.StatusNotImplemented)
+}

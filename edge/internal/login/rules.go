@@ -1,0 +1,57 @@
+package login
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/trustelem/zxcvbn"
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/parley-chat/parley/edge/wire"
+)
+
+const (
+	// minPassword is what NIST SP 800-63B requires of a password that is the only factor, in code points.
+	minPassword = 15
+	maxPassword = 256
+	// minScore is zxcvbn's score for 10^8 guesses. Its time grows quickly with the length, so it sees only the first
+	// scoredLength code points.
+	minScore, scoredLength = 3, 40
+)
+
+// namePattern leaves out colons, which mark bots, and @, so that nobody registers the address under which someone else
+// would sign in through single sign-on.
+var namePattern = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{1,31}$`)
+
+// newName returns the name of a new account, in lower case.
+func newName(text string) (string, error) {
+	if text = strings.TrimSpace(text); !namePattern.MatchString(text) {
+		return "", refuse(wire.CodeBadRequest, "user",
+			"Use 2 to 32 letters, numbers, periods, hyphens or underscores, starting with a letter or number.")
+	}
+	return strings.ToLower(text), nil
+}
+
+// checkNewPassword refuses a password that is too short, too long or easy to guess. It has no rules about kinds of
+// characters. context has words that an attacker would try, such as the user's name.
+func checkNewPassword(password string, context ...string) error {
+	letters := []rune(norm.NFKC.String(password))
+	switch {
+	case len(letters) < minPassword:
+		return refuse(wire.CodeBadRequest, "password",
+			fmt.Sprintf("Use at least %d characters. A few unrelated words work well.", minPassword))
+	case len(letters) > maxPassword:
+		return refuse(wire.CodeBadRequest, "password", fmt.Sprintf("Use at most %d characters.", maxPassword))
+	}
+	scored := string(letters[:min(len(letters), scoredLength)])
+	context = append(context, "parley")
+	for _, word := range context { // zxcvbn overlooks them where they repeat
+		scored = strings.ReplaceAll(scored, word+word, word)
+	}
+	if zxcvbn.PasswordStrength(scored, context).Score < minScore {
+		return refuse(wire.CodeBadRequest, "password",
+			"This password is too easy to guess. Avoid common passwords, patterns and your username.")
+	}
+	return nil
+}

@@ -1,0 +1,149 @@
+package login
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/accounts"
+	"github.com/parley-chat/parley/region/event"
+)
+
+var errWrongPassword = refuse(wire.CodeUnauthenticated, "", "Incorrect username or password.")
+
+// describe says how people can sign in.
+func (h *Handler) describe(c *call) (any, error) {
+	if c.cfg == nil {
+		return map[string]any{"accounts": false}, nil
+	}
+	return map[string]any{
+		"accounts":       true,
+		"sign_up":        c.cfg.SignUp,
+		"email":          h.notifier.SendsMail(),
+		"min_password":   minPassword,
+		"passkey_domain": h.passkeyDomain(c),
+	}, nil
+}
+
+// passkeyDomain returns the relying party ID of WebAuthn.
+func (h *Handler) passkeyDomain(c *call) string {
+	own, err := url.Parse(h.node.RegionURL(h.region.Name()))
+	if err != nil {
+		return c.cfg.PasskeyDomain
+	}
+	return cmp.Or(c.cfg.PasskeyDomain, strings.ToLower(own.Hostname()))
+}
+
+func (h *Handler) signInWithPassword(c *call) (any, error) {
+	var body struct {
+		User, Password string
+		sessionOptions
+	}
+	if err := c.decode(&body); err != nil {
+		return nil, err
+	}
+	name := strings.ToLower(strings.TrimSpace(body.User))
+	if event.CheckUser(name) != nil {
+		return nil, errWrongPassword
+	}
+	l, err := h.region.Logins.Get(c.ctx, name)
+	if errors.Is(err, accounts.ErrNoAccount) {
+		l, err = &accounts.Login{}, nil // no password matches
+	}
+	if err != nil {
+		return nil, err
+	}
+	signIn := func(c *call, counter string) (any, error) {
+		if err := h.checkPassword(c, counter, l, body.Password); err != nil {
+			return nil, err
+		}
+		s, err := h.startSession(c, l, nil, body.sessionOptions)
+		if errors.Is(err, accounts.ErrStale) { // the password was changed in another region
+			return nil, errWrongPassword
+		}
+		if err == nil && !body.Token {
+			rememberBrowser(c, l.User, l.PasswordHash)
+		}
+		return s, err
+	}
+	if isKnownBrowser(c, l) {
+		return signIn(c, browserCounter(name))
+	}
+	return h.limited(func(c *call) (any, error) { return signIn(c, name) })(c)
+}
+
+// checkPassword returns errWrongPassword unless a password is that of an account. The attempt counts under counter.
+func (h *Handler) checkPassword(c *call, counter string, l *accounts.Login, password string) error {
+	var wait time.Duration
+	var matches bool
+	err := h.hashes.run(c.ctx, c.addressGroup(), func() { // so that a busy node costs the user no attempt
+		if wait = h.throttle.admitGuess(counter, time.Now()); wait == 0 {
+			matches = matchesHash(password, l.PasswordHash)
+		}
+	})
+	if err = cmp.Or(err, tooManyAttempts(wait)); err != nil {
+		return err
+	}
+	if !matches { // l.User is empty for an unknown name, which may be a password in the wrong field
+		h.log.Info("incorrect password", "user", l.User, "address", c.address())
+		return errWrongPassword
+	}
+	h.throttle.forgiveGuesses(counter)
+	return nil
+}
+
+func (h *Handler) signInWithPasskey(c *call) (any, error) {
+	var body struct {
+		Passkey json.RawMessage
+		sessionOptions
+	}
+	if err := c.decode(&body); err != nil {
+		return nil, err
+	}
+	l, passkey, err := h.verifyPasskey(c, body.Passkey)
+	if err != nil {
+		return nil, err
+	}
+	s, err := h.startSession(c, l, passkey, body.sessionOptions)
+	if errors.Is(err, accounts.ErrStale) {
+		return nil, refuse(wire.CodeUnauthenticated, "passkey", "This passkey was removed from your account.")
+	}
+	return s, err
+}
+
+// A browser that has presented an account's current password gets a cookie, which outlasts the session. Its attempts
+// then count apart from those of strangers, who thus cannot lock its user out.
+const (
+	browserCookie = "__Host-parley-browser"
+	browserLife   = 365 * 24 * time.Hour
+)
+
+func browserCounter(user string) string { return "browsers of " + user }
+
+func browserPurpose(user, hash string) string { return "browser of " + user + " with " + hash }
+
+func rememberBrowser(c *call, user, hash string) {
+	value, err := c.cfg.Sealer.Seal(browserPurpose(user, hash), true, browserLife)
+	if err != nil || hash == "" {
+		return
+	}
+	http.SetCookie(c.w, &http.Cookie{
+		Name:     browserCookie,
+		Value:    value,
+		Path:     "/",
+		MaxAge:   int(browserLife.Seconds()),
+		HttpOnly: true,
+		Secure:   true,
+		SameSite: http.SameSiteStrictMode,
+	})
+}
+
+func isKnownBrowser(c *call, l *accounts.Login) bool {
+	cookie, err := c.r.Cookie(browserCookie)
+	return err == nil && c.cfg.Sealer.Open(browserPurpose(l.User, l.PasswordHash), cookie.Value, new(bool)) == nil
+}

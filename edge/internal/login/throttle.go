@@ -1,0 +1,111 @@
+package login
+
+import (
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/golang-lru/simplelru"
+
+	"github.com/parley-chat/parley/edge/wire"
+)
+
+const (
+	// After freeGuesses wrong passwords in a row, the next must wait for firstDelay. That doubles up to maxDelay, and
+	// starts over after a day without attempts.
+	freeGuesses          = 5
+	firstDelay, maxDelay = 15 * time.Second, time.Hour
+	guessMemory          = 24 * time.Hour
+	// burstTime is for how long attempts at a limited rate can be saved up.
+	burstTime = 5 * time.Minute
+	// maxThrottled bounds the accounts and the addresses that a node remembers. It forgets the least recent.
+	maxThrottled = 100_000
+)
+
+// throttle limits the attempts at this node. An attempt counts when it begins, so parallel ones gain nothing, and is
+// forgiven if it succeeds.
+type throttle struct {
+	mu       sync.Mutex
+	accounts *simplelru.LRU // of guesses
+	rates    *simplelru.LRU // of the time.Time at which a key has all of its attempts again
+}
+
+// guesses are the attempts on an account since the last success.
+type guesses struct {
+	count int
+	last  time.Time
+}
+
+func newThrottle() *throttle {
+	accounts, _ := simplelru.NewLRU(maxThrottled, nil) // the size is valid
+	rates, _ := simplelru.NewLRU(maxThrottled, nil)
+	return &throttle{accounts: accounts, rates: rates}
+}
+
+// admitGuess counts an attempt on an account, whether or not it exists, or returns how long it has to wait.
+func (t *throttle) admitGuess(account string, now time.Time) (wait time.Duration) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	value, _ := t.accounts.Get(account)
+	g, _ := value.(guesses)
+	if now.Sub(g.last) > guessMemory {
+		g.count = 0
+	}
+	if extra := g.count - freeGuesses; extra >= 0 {
+		if wait = g.last.Add(min(firstDelay<<min(extra, 16), maxDelay)).Sub(now); wait > 0 {
+			return wait
+		}
+	}
+	t.accounts.Add(account, guesses{g.count + 1, now})
+	return 0
+}
+
+// forgiveGuesses forgets the attempts on an account.
+func (t *throttle) forgiveGuesses(account string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.accounts.Remove(account)
+}
+
+// admit counts an attempt under a key, such as an address, or returns how long it has to wait. perMinute 0 means no limit.
+func (t *throttle) admit(key string, perMinute int, now time.Time) (wait time.Duration) {
+	if perMinute == 0 {
+		return 0
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	value, _ := t.rates.Get(key)
+	full, _ := value.(time.Time)
+	if full.Before(now) {
+		full = now
+	}
+	full = full.Add(time.Minute / time.Duration(perMinute))
+	if wait = full.Sub(now) - burstTime; wait > 0 {
+		return wait
+	}
+	t.rates.Add(key, full)
+	return 0
+}
+
+// forgive takes back one admitted attempt. The others stay, or an attacker could reset the count by signing in
+// to an account of their own.
+func (t *throttle) forgive(key string, perMinute int) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	value, _ := t.rates.Get(key)
+	if full, ok := value.(time.Time); ok && perMinute > 0 {
+		t.rates.Add(key, full.Add(-time.Minute/time.Duration(perMinute)))
+	}
+}
+
+// tooManyAttempts returns the refusal for an attempt that has to wait, or nil if wait is 0.
+func tooManyAttempts(wait time.Duration) error {
+	if wait == 0 {
+		return nil
+	}
+	when := "a minute"
+	if wait > time.Minute {
+		when = fmt.Sprintf("%d minutes", int((wait+time.Minute-1)/time.Minute))
+	}
+	return &refusal{code: wire.CodeRateLimited, message: "Too many attempts. Try again in " + when + ".", retry: wait}
+}
