@@ -10,6 +10,7 @@ import (
 	"github.com/charmbracelet/x/term"
 	"github.com/spf13/cobra"
 
+	"github.com/parley-chat/parley/cmd/internal/chatlogin"
 	"github.com/parley-chat/parley/cmd/internal/escape"
 	"github.com/parley-chat/parley/cmd/internal/linechat"
 	"github.com/parley-chat/parley/cmd/internal/screen"
@@ -20,11 +21,11 @@ import (
 
 func newChat() *cobra.Command {
 	var (
-		url, token, tokenFile, with string
-		frames, plain               bool
+		url, token, tokenFile, user, with string
+		frames, plain, noBrowser, signOut bool
 	)
 	c := &cobra.Command{
-		Use:   "chat --url URL --token-file FILE [--with USER|CONVERSATION]",
+		Use:   "chat --url URL [--user NAME | --token-file FILE] [--with USER|CONVERSATION]",
 		Short: "Chat in the terminal",
 		Long: `Chat in a full-screen terminal interface. Ctrl-K opens or starts a conversation, PgUp scrolls back,
 ? shows all shortcuts, and pressing Ctrl-C twice quits. Type @name to mention a user, or @room,
@@ -39,15 +40,30 @@ With --json, it prints each frame from the server on its own line, and sends inp
 with { as frames. Their ids must be less than 4294967296. It exits once the server has responded to
 all of them, with status 1 if any was rejected.
 
-Create a token with "parley token". Pass it in --token-file, which is reread on each connection, or
-in the PARLEY_TOKEN environment variable. --token also works, but exposes the token to anyone who can
-list processes on the machine.`,
-		Example: `  parley chat --url http://127.0.0.1:8080 --token-file token
+The first time, you sign in through your browser, or with --user and your password. Over SSH or with
+--no-browser, open the printed link on any device and paste its code. The session is remembered for
+this URL, also in scripts, until it expires or you run the command with --sign-out.
+
+To use a token from "parley token" instead, pass it in --token-file, which is reread on each
+connection, or in the PARLEY_TOKEN environment variable. --token also works, but exposes the token to
+anyone who can list processes on the machine.`,
+		Example: `  parley chat --url https://chat.example.net
+  parley chat --url https://chat.example.net --user alice
   echo hello | PARLEY_TOKEN=$TOKEN parley chat --url http://127.0.0.1:8080 --with bob
   parley chat --url http://127.0.0.1:8080 --token-file token --json < frames`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if signOut {
+				login, err := newChatLogin(cmd, url, noBrowser)
+				if err != nil {
+					return err
+				}
+				return login.SignOut(cmd.Context())
+			}
 			signIn, err := tokenFrom(token, tokenFile)
+			if user != "" || errors.Is(err, errNoToken) {
+				signIn, err = sessionToken(cmd, url, user, noBrowser)
+			}
 			if err != nil {
 				return err
 			}
@@ -82,15 +98,49 @@ list processes on the machine.`,
 	}
 	f := c.Flags()
 	f.StringVar(&url, "url", "", "`URL` of a region or node")
+	f.StringVar(&user, "user", "", "sign in with the password of the user `NAME`")
+	f.BoolVar(&noBrowser, "no-browser", false, "print the sign-in link instead of opening it")
+	f.BoolVar(&signOut, "sign-out", false, "end the remembered session and exit")
 	f.StringVar(&token, "token", "", "token from parley token; visible to other users of this machine")
 	f.StringVar(&tokenFile, "token-file", "", "`FILE` that contains the token (default: $PARLEY_TOKEN)")
 	f.StringVar(&with, "with", "", "`USER` or conversation to open, or to send the input to")
 	f.BoolVar(&plain, "plain", false, "use line mode even in a terminal")
 	f.BoolVar(&frames, "json", false, "print every frame, and send frames from the input")
 	requireFlags(c, "url")
-	c.MarkFlagsMutuallyExclusive("token", "token-file")
+	c.MarkFlagsMutuallyExclusive("token", "token-file", "user", "sign-out")
 	return c
 }
+
+// newChatLogin returns the user's access to a server. It prompts only if the input and the error output are a terminal.
+func newChatLogin(cmd *cobra.Command, url string, noBrowser bool) (*chatlogin.Login, error) {
+	cfg := chatlogin.Config{URL: url, Dir: chatlogin.DefaultDir(), Out: cmd.ErrOrStderr()}
+	if in := terminalOf(cmd.InOrStdin()); in != nil && terminalOf(cfg.Out) != nil {
+		cfg.Ask = chatlogin.AskIn(in, cfg.Out)
+	}
+	if !noBrowser {
+		cfg.Browse = chatlogin.Browse
+	}
+	login, err := chatlogin.New(cfg)
+	if err != nil {
+		return nil, usagef("--url: %w", err)
+	}
+	return login, nil
+}
+
+// sessionToken returns the token of the remembered session, and signs in if there is none.
+func sessionToken(cmd *cobra.Command, url, user string, noBrowser bool) (func(context.Context) (string, error), error) {
+	login, err := newChatLogin(cmd, url, noBrowser)
+	if err != nil {
+		return nil, err
+	}
+	token, err := login.Token(cmd.Context(), user)
+	if errors.Is(err, chatlogin.ErrSignedOut) {
+		return nil, errNoToken
+	}
+	return client.StaticToken(token), err
+}
+
+var errNoToken = usagef("no token: set --token-file or PARLEY_TOKEN, or run parley chat in a terminal to sign in")
 
 // tokenFrom returns the source of the client's token: the flag, a file, or the environment.
 func tokenFrom(token, file string) (func(context.Context) (string, error), error) {
@@ -104,7 +154,7 @@ func tokenFrom(token, file string) (func(context.Context) (string, error), error
 	case file == "-":
 		return nil, usagef("--token-file -: standard input is for messages: use a file or PARLEY_TOKEN")
 	case file == "" && token == "":
-		return nil, usagef("no token: set --token-file or PARLEY_TOKEN")
+		return nil, errNoToken
 	case file == "":
 		return client.StaticToken(strings.TrimSpace(token)), nil
 	}
