@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -46,6 +47,17 @@ func (a *Accounts) RevokeTokenOf(ctx context.Context, user string, x *logpb.Revo
 	}
 	_ = a.copyRevocation(ctx, x) // the revocation is in force without the copies
 	return nil
+}
+
+// Spend records that a user has used a one-time value, such as a challenge, and reports whether that was its first use.
+// The record is a revocation, so other regions get it a moment later. Before entry version 4, every use is the first.
+func (a *Accounts) Spend(ctx context.Context, user, value string, expires time.Time) (isFirst bool, err error) {
+	x := &logpb.Revocation{TokenId: "spent:" + value, Expires: expires.UnixMilli()}
+	result, err := a.shards.OfUser(user).Execute(ctx, &logpb.Command{RevokeTokens: x})
+	if err != nil {
+		return false, fmt.Errorf("spend a one-time value: %w", err)
+	}
+	return !result.Dup, nil
 }
 
 func revokeIn(ctx context.Context, sh shard.Shard, x *logpb.Revocation) error {

@@ -57,12 +57,17 @@ func (r Reader) Revocation(x *logpb.Revocation) (*logpb.Revocation, error) {
 	return found, nil
 }
 
-// revoke writes a revocation that was requested in this region.
+// revoke writes a revocation that was requested in this region. Result.Dup reports that the user or the token ID
+// already had one.
 func (t *txn) revoke(x *logpb.Revocation) (Result, error) {
 	if err := checkRevocation(x); err != nil {
 		return refuse(BadRequest, "%v", err), nil
 	}
-	return Result{}, t.addRevocation(x)
+	old, err := t.Revocation(x)
+	if err != nil {
+		return Result{}, err
+	}
+	return Result{Dup: old != nil && t.version >= versionGrants}, t.addRevocation(x)
 }
 
 // addRevocation merges a revocation into the stored ones. If that changes something, it writes a row for the
