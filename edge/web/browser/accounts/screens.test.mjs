@@ -56,7 +56,7 @@ async function arrive(fragment, changed = {}, options = DESK) {
       const body = (await response.text()).replace('"accounts" content=""', '"accounts" content="on"');
       await route.fulfill({ response, body });
     });
-    await page.route(/\/v1\/(login|session|account|passkeys)/, (route, request) => {
+    await page.route(/\/v1\/(login|session|account|passkeys|terminal)/, (route, request) => {
       const name = `${request.method()} ${new URL(request.url()).pathname}`;
       const response = responses[name];
       const json = typeof response === 'function' ? response(request.postDataJSON(), request.headers()) : response;
@@ -236,5 +236,36 @@ test('a page that can’t download the sign-in screens offers to reload', async 
   await alice.page.unroute(/\/js\/account\//);
   await alice.button('Reload').click();
   await alice.reaches('Sign in');
+  await alice.leave();
+});
+
+test('a terminal gets its code only after the user has signed in and approved it', async () => {
+  const challenge = 'c'.repeat(43);
+  const approved = [];
+  const alice = await arrive(`#terminal=${challenge}`, {
+    'POST /v1/terminal/code': (body) => {
+      approved.push(body.challenge);
+      return { code: 'sealed' };
+    },
+  });
+  const { page } = alice;
+  await signInWithToken(alice);
+  await alice.reaches('Sign in to your terminal');
+  await check(page, 'terminal');
+  assert.deepEqual(approved, []);
+  await alice.button('Continue').click();
+  assert.equal(await alice.input('Code').inputValue(), 'sealed');
+  assert.deepEqual(approved, [challenge]);
+  await check(page, 'code');
+  await alice.closeDialogs();
+
+  await page.goto(`${PAGE}/#terminal=${challenge}.4000@example.net`);
+  await alice.sees('This link is incomplete.');
+  await alice.closeDialogs();
+
+  await page.route('http://127.0.0.1:4000/*', (route) => route.fulfill({ body: 'terminal' }));
+  await page.goto(`${PAGE}/#terminal=${challenge}.4000`);
+  await alice.button('Continue').click();
+  await page.waitForURL('http://127.0.0.1:4000/?code=sealed');
   await alice.leave();
 });

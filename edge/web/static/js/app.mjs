@@ -26,7 +26,7 @@ import { ConversationView } from './views/view_conversation.mjs';
 const NOTICE_FOR = 6000; // ms
 const LINKS_EVERY = 5000; // ms
 const SAVE_AFTER = 2000; // ms after a change
-const LINK = /^#(token|join|setup|reset|email)=/; // the fragments that arrive handles
+const LINK = /^#(token|join|setup|reset|email|terminal)=/; // the fragments that arrive handles
 
 const root = document.getElementById('app');
 const notices = document.getElementById('notices');
@@ -73,6 +73,12 @@ function arrive() {
     tab.set('join', invitation); // until the user is signed in
     history.replaceState(history.state, '', location.pathname + addressOf(running?.client.open));
     running?.join();
+  }
+  const terminal = /^#terminal=(.+)/.exec(location.hash)?.[1];
+  if (terminal) {
+    tab.set('terminal', terminal); // until the user is signed in
+    history.replaceState(history.state, '', location.pathname + addressOf(running?.client.open));
+    running?.askAboutTerminal();
   }
   const oneTime = oneTimeLinkIn(location.hash);
   const told = tokenIn(location.hash, tab);
@@ -257,6 +263,16 @@ function start(token) {
     invited(client, invitation, open);
   };
   client.onFrame('welcome', join);
+  // askAboutTerminal asks whether to sign in the parley chat whose link was opened in this tab, if there is one.
+  const askAboutTerminal = () => {
+    const request = tab.get('terminal');
+    if (!request || client.connection.state !== 'online') return;
+    tab.set('terminal', null);
+    import('./account/terminal.mjs').catch(failedToLoad)
+      .then(({ approveTerminal }) => approveTerminal(token, request))
+      .catch((error) => notice(error.message));
+  };
+  client.onFrame('welcome', askAboutTerminal);
   const invite = () => import('./account/invite.mjs').catch(failedToLoad)
     .then(({ invitePeople }) => invitePeople(token, client, open))
     .catch((error) => notice(error.message));
@@ -392,6 +408,7 @@ function start(token) {
   return {
     client,
     join,
+    askAboutTerminal,
     stop: () => {
       stopped.abort();
       clearInterval(links);
