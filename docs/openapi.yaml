@@ -833,6 +833,133 @@ paths:
       responses:
         '204': { description: The device is signed out in all regions }
         default: { $ref: '#/components/responses/problem' }
+  /v1/passkeys/request-options:
+    post:
+      operationId: getPasskeyRequestOptions
+      summary: Get the options to sign in with a passkey
+      description: Send the result to the same region within 10 minutes. Passkey requests need an `Origin` in the passkey domain.
+      tags: [accounts]
+      security: []
+      responses:
+        '200': { $ref: '#/components/responses/ceremony' }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/passkeys/creation-options:
+    post:
+      operationId: getPasskeyCreationOptions
+      summary: Get the options to create a passkey for a registration or reset
+      tags: [accounts]
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                user: { type: string, description: The new username. A reset link needs none }
+                link: { $ref: '#/components/schemas/accountLink' }
+      responses:
+        '200': { $ref: '#/components/responses/ceremony' }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/account/passkeys/creation-options:
+    post:
+      operationId: getAccountPasskeyCreationOptions
+      summary: Get the options to create another passkey
+      tags: [accounts]
+      responses:
+        '200': { $ref: '#/components/responses/ceremony' }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/account/passkeys:
+    post:
+      operationId: addPasskey
+      summary: Add a passkey
+      tags: [accounts]
+      parameters:
+        - { $ref: '#/components/parameters/proof' }
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [passkey]
+              properties:
+                passkey: { $ref: '#/components/schemas/passkeyResponse' }
+                name: { type: string, description: Defaults to one based on User-Agent }
+      responses:
+        '201': { description: The passkey, content: { application/json: { schema: { $ref: '#/components/schemas/passkeyInfo' } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/account/passkeys/{id}:
+    parameters:
+      - { name: id, in: path, required: true, description: The credential ID in base64url, schema: { type: string } }
+    patch:
+      operationId: renamePasskey
+      summary: Rename a passkey
+      tags: [accounts]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name]
+              properties:
+                name: { type: string }
+      responses:
+        '204': { description: The passkey is renamed }
+        default: { $ref: '#/components/responses/problem' }
+    delete:
+      operationId: removePasskey
+      summary: Remove a passkey
+      description: Returns 409 if it is your only way to sign in.
+      tags: [accounts]
+      parameters:
+        - { $ref: '#/components/parameters/proof' }
+      responses:
+        '204': { description: The passkey is removed }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/terminal/code:
+    post:
+      operationId: approveTerminal
+      summary: Approve a terminal's sign-in
+      description: The web client sends this for a `/#terminal=CHALLENGE` link. It also works without a built-in account.
+      tags: [accounts]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [challenge]
+              properties:
+                challenge: { type: string, description: The S256 code challenge of RFC 7636 }
+      responses:
+        '200':
+          description: A code that works once within 5 minutes
+          content:
+            application/json: { schema: { type: object, required: [code], properties: { code: { type: string } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/terminal/token:
+    post:
+      operationId: signInTerminal
+      summary: Exchange a terminal's code for a token
+      description: A built-in account gets a new device, which expires with the browser's session. Other users get the browser's token.
+      tags: [accounts]
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [code, verifier]
+              properties:
+                code: { type: string }
+                verifier: { type: string, description: The code verifier of RFC 7636 }
+                device: { $ref: '#/components/schemas/deviceName' }
+      responses:
+        '200': { $ref: '#/components/responses/session' }
+        default: { $ref: '#/components/responses/problem' }
   /v1/session:
     delete:
       operationId: endSession
@@ -1068,6 +1195,16 @@ components:
               expires: { type: string, format: date-time }
               token: { type: string }
               conv: { type: string, description: The room that a new user joined }
+    ceremony:
+      description: The start of a WebAuthn ceremony
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [ceremony, options]
+            properties:
+              ceremony: { type: string, description: Send this back with the credential }
+              options: { type: object, description: The JSON form of publicKey for navigator.credentials }
     sent: { description: The event was stored, content: { application/json: { schema: { $ref: '#/components/schemas/server.sent' } } } }
     problem:
       description: An error

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/internal/login"
+	"github.com/parley-chat/parley/edge/signin"
 )
 
 // Accounts are the settings of built-in accounts.
@@ -26,3 +27,11 @@ func (s *Server) ResetLink(ctx context.Context, user string) (url string, expire
 
 // Accounts implements login.Node.
 func (n signInNode) Accounts() *Accounts { return n.rules.Load().Accounts }
+
+// IsConfiguredOrigin implements login.Node.
+func (n signInNode) IsConfiguredOrigin(origin string) bool {
+	return n.isConfiguredOrigin(normalizeOrigin(origin))
+}
+
+// Sealer implements login.Node.
+func (n signInNode) Sealer() (signin.Sealer, error) { return signin.NewSealer(n.rules.Load().Keys) }

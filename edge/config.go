@@ -72,8 +72,8 @@ func (l *Limits) rates() limits.Rates {
 // Rules are the settings for clients that can change while the server runs.
 type Rules struct {
 	Verifier *auth.Verifier
-	// ProbeKeys are the keys whose ProbeToken is accepted.
-	ProbeKeys []auth.Key
+	// Keys are auth.keys. Their ProbeToken is accepted, and they seal the codes that sign terminals in.
+	Keys []auth.Key
 	// Issuer signs people in and verifies its own tokens; nil for none.
 	Issuer *signin.Issuer
 	// Accounts are the settings of built-in accounts; nil if they are off.

@@ -100,6 +100,11 @@ func (s *Server) IsAllowedOrigin(r *http.Request) bool {
 	if origin == normalizeOrigin("http://"+r.Host) || origin == normalizeOrigin("https://"+r.Host) {
 		return true
 	}
+	return s.isConfiguredOrigin(origin)
+}
+
+// isConfiguredOrigin reports whether a normalized origin is the URL of a region, or matches Rules.Origins.
+func (s *Server) isConfiguredOrigin(origin string) bool {
 	isConfigured := func(o string) bool { return matchOrigin(normalizeOrigin(o), origin) }
 	isRegion := func(p wire.Place) bool { return normalizeOrigin(p.URL) == origin }
 	return slices.ContainsFunc(s.rules.Load().Origins, isConfigured) ||

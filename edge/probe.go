@@ -52,7 +52,7 @@ func isProbe(conn connection.Conn, hello *wire.Hello) bool {
 
 func (r *Rules) acceptsProbe(token string) bool {
 	matches := func(secret []byte) bool { return hmac.Equal([]byte(token), []byte(ProbeToken(secret))) }
-	return slices.ContainsFunc(r.ProbeKeys, func(k auth.Key) bool {
+	return slices.ContainsFunc(r.Keys, func(k auth.Key) bool {
 		return matches(k.Secret) || slices.ContainsFunc(k.Alternatives, matches)
 	})
 }

@@ -12,7 +12,7 @@ import (
 
 func TestProbeGetsItsMessageBackAndLeavesNothing(t *testing.T) {
 	t.Parallel()
-	n := start(t, func(c *Config) { c.Rules.ProbeKeys = []auth.Key{{Secret: []byte("former")}, {Secret: secret}} })
+	n := start(t, func(c *Config) { c.Rules.Keys = []auth.Key{{Secret: []byte("former")}, {Secret: secret}} })
 	signIn := func(secret []byte) *peer {
 		p := n.dial()
 		p.send(&wire.Hello{ID: 1, Token: ProbeToken(secret)})

@@ -17,6 +17,7 @@ func TestChat(t *testing.T) {
 	t.Parallel()
 	d := startDev(t, "--regions", "us-east", "--nodes", "1")
 	t.Run("screen", func(t *testing.T) { testChatWritesLinesOrFullScreen(t, d) })
+	t.Run("sign-in", func(t *testing.T) { testChatSignsInThroughTheBrowser(t, d) })
 	t.Run("frames", func(t *testing.T) { testFramesOfAFileAreAnswered(t, d) })
 	t.Run("limits", func(t *testing.T) { testAFileOfFramesNeverMeetsTheLimits(t, d) })
 }

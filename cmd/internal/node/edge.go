@@ -67,7 +67,7 @@ func edgePart(n *Node) part {
 func rulesOf(c *config.Config, f *configFiles) edge.Rules {
 	return edge.Rules{
 		Verifier:  f.verifier,
-		ProbeKeys: f.keys,
+		Keys:      f.keys,
 		Issuer:    f.issuer,
 		Accounts:  f.accounts,
 		Limits:    edge.Limits(c.Limits),

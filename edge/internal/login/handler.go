@@ -39,6 +39,10 @@ type Node interface {
 	Accounts() *Config
 	// RegionURL returns the public URL of a region, or "".
 	RegionURL(name string) string
+	// IsConfiguredOrigin reports whether an origin is that of a region, or in edge.origins.
+	IsConfiguredOrigin(origin string) bool
+	// Sealer returns the Sealer of auth.keys, even if built-in accounts are off.
+	Sealer() (signin.Sealer, error)
 	// Authenticate is as in signin.Node.
 	Authenticate(ctx context.Context, token string) (auth.Identity, error)
 }
@@ -98,6 +102,16 @@ func (h *Handler) Routes() []api.Route {
 		h.signedIn("PUT /v1/account/email", h.confirmed(h.changeEmail)),
 		h.signedIn("GET /v1/account/devices", h.builtIn(h.listDevices)),
 		h.signedIn("DELETE /v1/account/devices/{id}", h.builtIn(h.signOutDevice)),
+
+		h.public("POST /v1/passkeys/request-options", enabled(h.beginAssertion)),
+		h.public("POST /v1/passkeys/creation-options", h.limited(h.beginFirstPasskey)),
+		h.signedIn("POST /v1/account/passkeys/creation-options", h.builtIn(h.beginAnotherPasskey)),
+		h.signedIn("POST /v1/account/passkeys", h.confirmed(h.addPasskey)),
+		h.signedIn("PATCH /v1/account/passkeys/{id}", h.builtIn(h.renamePasskey)),
+		h.signedIn("DELETE /v1/account/passkeys/{id}", h.confirmed(h.removePasskey)),
+
+		h.signedIn("POST /v1/terminal/code", h.approveTerminal),
+		h.public("POST /v1/terminal/token", h.signInTerminal),
 	}
 }
 

@@ -39,16 +39,8 @@ func (h *Handler) register(c *call) (any, error) {
 		return nil, err
 	}
 	l, err := h.region.Logins.Register(c.ctx, r)
-	if errors.Is(err, shard.ErrUnavailable) || errors.Is(err, context.DeadlineExceeded) {
-		h.log.Warn("cannot register an account", "user", r.Name, "err", err)
-		return nil, &refusal{
-			code:    wire.CodeUnavailable,
-			message: "Couldn't reserve your username because a region is unreachable. Try again in a few minutes.",
-			retry:   errTryAgain.retry,
-		}
-	}
 	if err != nil {
-		return nil, err
+		return nil, h.explainClaim(r.Name, err)
 	}
 	h.log.Info("account created", "user", l.User, "admin", l.IsAdministrator, "address", c.address())
 	s, err := h.startSession(c, l, nil, body.sessionOptions)
@@ -60,6 +52,19 @@ func (h *Handler) register(c *call) (any, error) {
 		rememberBrowser(c, l.User, l.PasswordHash)
 	}
 	return s, nil
+}
+
+// explainClaim returns the refusal for a name that could not be claimed or checked.
+func (h *Handler) explainClaim(name string, err error) error {
+	if errors.Is(err, shard.ErrUnavailable) || errors.Is(err, context.DeadlineExceeded) {
+		h.log.Warn("cannot register an account", "user", name, "err", err)
+		return &refusal{
+			code:    wire.CodeUnavailable,
+			message: "Couldn't reserve your username because a region is unreachable. Try again in a few minutes.",
+			retry:   errTryAgain.retry,
+		}
+	}
+	return err
 }
 
 // admitNewcomer begins the registration that a link allows, or that needs none. conv is the room of an invitation.

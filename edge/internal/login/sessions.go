@@ -25,6 +25,8 @@ const (
 type sessionOptions struct {
 	Token  bool   // return the token instead of setting the cookie
 	Device string // "" for a name from the User-Agent
+
+	notAfter time.Time // the latest expiry, unless zero
 }
 
 // session is the response to such a request.
@@ -44,6 +46,9 @@ func (h *Handler) startSession(
 		return nil, err
 	}
 	s := &session{User: l.User, Expires: now.Add(c.cfg.SessionLife).UTC().Truncate(time.Second)}
+	if !o.notAfter.IsZero() && o.notAfter.Before(s.Expires) {
+		s.Expires = o.notAfter.UTC()
+	}
 	device, err := h.region.Logins.AddDevice(c.ctx, l, accounts.SignIn{
 		Name:    cmp.Or(label(o.Device), deviceName(c.r.UserAgent())),
 		Address: c.address().String(),
@@ -64,6 +69,19 @@ func (h *Handler) startSession(
 	}
 	h.log.Info("user signed in", "user", l.User, "address", c.address())
 	return s, nil
+}
+
+// spend returns errSpent unless this is the first use of a user's one-time value, which is valid for at most life.
+func (h *Handler) spend(c *call, user, value string, life time.Duration, errSpent error) error {
+	now := time.Now()
+	if err := tooManyAttempts(h.throttle.admit("spent by "+user, sessionsPerMinute, now)); err != nil {
+		return err
+	}
+	isFirst, err := h.region.Accounts.Spend(c.ctx, user, value, now.Add(life+maxLeeway)) // clocks differ
+	if err == nil && !isFirst {
+		return errSpent
+	}
+	return err
 }
 
 // label returns a name that a client has chosen as one short line of visible characters.

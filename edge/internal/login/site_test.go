@@ -69,6 +69,7 @@ func newSite(t *testing.T) *site {
 	s.rules = edge.Rules{Verifier: verifier, Limits: edge.DefaultLimits(), Accounts: &edge.Accounts{
 		Key: key, Sealer: sealer, Inviters: "everyone", SessionLife: 720 * time.Hour, AttemptsPerAddress: 20,
 	}}
+	s.rules.Keys = []auth.Key{key}
 	s.mail = mailtest.New(t)
 	mail := &notify.Mail{URL: s.mail.URL, From: "chat@example.net", Insecure: true}
 	tracker := presence.New(rpc.NewServer(), presence.Config{
