@@ -6,6 +6,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/login"
 	"github.com/parley-chat/parley/edge/signin"
+	"github.com/parley-chat/parley/edge/wire"
 )
 
 // Accounts are the settings of built-in accounts.
@@ -23,6 +24,16 @@ func (s *Server) SetupLink(ctx context.Context) (url string, err error) {
 // ResetLink returns a one-time link with which a user replaces their password and passkeys.
 func (s *Server) ResetLink(ctx context.Context, user string) (url string, expires time.Time, err error) {
 	return s.login.ResetLink(ctx, user)
+}
+
+// pageURLs returns the regions with the URLs at which people open their web clients.
+func (s *Server) pageURLs() (pages []wire.Place) {
+	accounts := s.rules.Load().Accounts
+	for _, p := range s.cfg.RegionURLs() {
+		p.URL = accounts.PageURL(p.URL)
+		pages = append(pages, p)
+	}
+	return pages
 }
 
 // Accounts implements login.Node.

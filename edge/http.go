@@ -108,7 +108,7 @@ func (s *Server) isConfiguredOrigin(origin string) bool {
 	isConfigured := func(o string) bool { return matchOrigin(normalizeOrigin(o), origin) }
 	isRegion := func(p wire.Place) bool { return normalizeOrigin(p.URL) == origin }
 	return slices.ContainsFunc(s.rules.Load().Origins, isConfigured) ||
-		slices.ContainsFunc(s.cfg.RegionURLs(), isRegion)
+		slices.ContainsFunc(s.cfg.RegionURLs(), isRegion) || slices.ContainsFunc(s.pageURLs(), isRegion)
 }
 
 // matchOrigin reports whether an origin matches a configured one. https://*.example.net matches all hosts below

@@ -129,7 +129,7 @@ func (s *Server) connectParts() {
 		Files:      cfg.Files,
 		Notifier:   cfg.Notifier,
 		NoSearch:   cfg.NoSearch,
-		RegionURLs: cfg.RegionURLs,
+		RegionURLs: s.pageURLs,
 		Directory:  func() string { return s.rules.Load().Directory },
 		Received:   s.metrics.received,
 		Refused:    s.metrics.refusedFrames,

@@ -43,6 +43,7 @@ func (d *Deployment) configOf(r *Region, n *Node) *config.Config {
 	c.Admin.ObjectivesFile = d.cfg.ObjectivesFile
 	c.Auth.Keys = []config.Key{{SecretFile: d.SecretFile}}
 	c.Auth.Leeway = 0 // one machine has one clock
+	c.Auth.Accounts.Enabled, c.Auth.Accounts.PasskeyDomain = true, "localhost"
 	c.Log.Shards, c.Log.Keep = d.cfg.Shards, d.cfg.Keep
 	c.Log.FinalizeAfter = 0 // all nodes are upgraded together
 	c.Store = config.Store{URL: d.cfg.Database, Zone: r.Name}

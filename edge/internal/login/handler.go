@@ -82,6 +82,9 @@ func New(
 	return h
 }
 
+// requestTimeout leaves time to wait for a hash and then for other regions.
+const requestTimeout = 20 * time.Second
+
 const passwordRoute = "POST /v1/login/password" //nolint:gosec // no credential
 
 // Routes returns the handler's routes.
@@ -137,6 +140,7 @@ func (h *Handler) signedIn(pattern string, serve action) api.Route {
 
 // route returns a route that pages of other origins cannot use. Its action reads the body.
 func (h *Handler) route(pattern string, p policy.Policy, serve action) api.Route {
+	p.Deadline = requestTimeout
 	return api.Route{Pattern: pattern, Policy: p, Serve: func(w http.ResponseWriter, r *http.Request) {
 		c := &call{w: w, r: r, ctx: r.Context(), cfg: h.node.Accounts(), status: http.StatusOK}
 		var body any

@@ -3,6 +3,7 @@ package login
 import (
 	"context"
 	"errors"
+	"regexp"
 	"strings"
 	"time"
 
@@ -28,8 +29,20 @@ func parseLink(link string) (kind, secret string) {
 
 // linkURL returns the URL of a link in a region.
 func (h *Handler) linkURL(regionName, kind, secret string) string {
-	return strings.TrimSuffix(h.node.RegionURL(regionName), "/") + "/#" + kind + "=" + secret
+	page := h.node.Accounts().PageURL(h.node.RegionURL(regionName))
+	return strings.TrimSuffix(page, "/") + "/#" + kind + "=" + secret
 }
+
+// PageURL returns the URL at which people open a region's web client. That is the region's own URL, except that
+// localhost replaces a loopback address if it is the domain of passkeys, which cannot belong to an address. c may be nil.
+func (c *Config) PageURL(regionURL string) string {
+	if c == nil || c.PasskeyDomain != "localhost" {
+		return regionURL
+	}
+	return loopbackHost.ReplaceAllString(regionURL, "://localhost$2")
+}
+
+var loopbackHost = regexp.MustCompile(`://(127\.0\.0\.1|\[::1\])([:/]|$)`)
 
 // SetupLink returns the URL that creates the first administrator, or "" if there is one or accounts are off. It ends
 // the previous link of the issuer, which is the node's name.
@@ -98,6 +111,5 @@ func (h *Handler) checkUserLink(c *call, want, text string) (accounts.Link, erro
 	if err == nil && (kind == emailLink) != (link.Purpose == accounts.ConfirmEmail) {
 		return accounts.Link{}, errBadLink
 	}
-	link.Secret = secret
 	return link, err
 }

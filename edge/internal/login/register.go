@@ -4,11 +4,15 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/shard"
 )
+
+// registerTimeout bounds the wait for all regions to reserve a name.
+const registerTimeout = 12 * time.Second
 
 // credential has the fields of a request that presents or sets a password or a passkey.
 type credential struct {
@@ -38,7 +42,10 @@ func (h *Handler) register(c *call) (any, error) {
 	if r.PasswordHash, r.Passkey, r.Handle, err = h.newCredential(c, r.Name, body.credential); err != nil {
 		return nil, err
 	}
-	l, err := h.region.Logins.Register(c.ctx, r)
+	// A client that leaves halfway must not spend its invitation without getting the account.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(c.ctx), registerTimeout)
+	defer cancel()
+	l, err := h.region.Logins.Register(ctx, r)
 	if err != nil {
 		return nil, h.explainClaim(r.Name, err)
 	}
@@ -56,6 +63,9 @@ func (h *Handler) register(c *call) (any, error) {
 
 // explainClaim returns the refusal for a name that could not be claimed or checked.
 func (h *Handler) explainClaim(name string, err error) error {
+	if errors.Is(err, shard.ErrNameReserved) {
+		return refuse(wire.CodeConflict, "user", "Someone else is signing up with this username. Choose another one.")
+	}
 	if errors.Is(err, shard.ErrUnavailable) || errors.Is(err, context.DeadlineExceeded) {
 		h.log.Warn("cannot register an account", "user", name, "err", err)
 		return &refusal{

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
+	"net"
 	"net/http"
 	"net/url"
 	"strings"
@@ -30,10 +31,10 @@ func (h *Handler) describe(c *call) (any, error) {
 	}, nil
 }
 
-// passkeyDomain returns the relying party ID of WebAuthn.
+// passkeyDomain returns the relying party ID of WebAuthn, or "" if there is only an IP address.
 func (h *Handler) passkeyDomain(c *call) string {
 	own, err := url.Parse(h.node.RegionURL(h.region.Name()))
-	if err != nil {
+	if err != nil || net.ParseIP(own.Hostname()) != nil {
 		return c.cfg.PasskeyDomain
 	}
 	return cmp.Or(c.cfg.PasskeyDomain, strings.ToLower(own.Hostname()))
