@@ -34,7 +34,7 @@ Run this against any node in any region.`,
 	})
 }
 
-// newAccountCommand completes the command for the action deactivate or reactivate.
+// newAccountCommand completes the command for an action on a user, such as deactivate.
 func newAccountCommand(
 	action string, apply func(context.Context, string) (admin.AccountResult, error), c *cobra.Command,
 ) *cobra.Command {

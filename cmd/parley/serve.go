@@ -21,6 +21,9 @@ func newServe() *cobra.Command {
 		Long: `Run one node of a region. It serves clients as soon as the region's commit log has a leader. The
 voters in log.voters bootstrap the commit log together, so the first start waits for all of them.
 
+With built-in accounts, the node prints a link that creates the first administrator, until there is
+one.
+
 On SIGHUP, the node reloads its configuration and all the files it names, without disconnecting
 clients. Links, token keys, auth.leeway and certificates take effect immediately; limits apply to
 new connections. The node logs any changed settings that need a restart. If anything is invalid, it

@@ -215,9 +215,10 @@ func (a *auditedResponse) Write(p []byte) (int, error) {
 func (a *auditedResponse) Unwrap() http.ResponseWriter { return a.ResponseWriter }
 
 // result returns the text of the response; for a response with several stages, that of the last one. It leaves out
-// binary content.
+// binary content and secrets.
 func (a *auditedResponse) result() string {
-	if a.Header().Get("Content-Type") == "" { // a backup
+	isSecret := a.status == http.StatusOK && a.Header().Get("Cache-Control") == "no-store"
+	if isSecret || a.Header().Get("Content-Type") == "" { // a backup has no type
 		return "done"
 	}
 	return string(bytes.TrimSpace(a.end))

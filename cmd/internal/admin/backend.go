@@ -48,6 +48,12 @@ type SignIn interface {
 	IssuerURL() string
 	// LastTokenExpiry returns when all tokens issued so far will have expired, or the zero time if that is unknown.
 	LastTokenExpiry() time.Time
+	// HasAccounts reports whether built-in accounts are on.
+	HasAccounts() bool
+	// SetupLink returns a one-time link that creates the first administrator, or "" if there is one.
+	SetupLink(ctx context.Context) (url string, err error)
+	// ResetLink returns a one-time link with which a user replaces their password and passkeys.
+	ResetLink(ctx context.Context, user string) (url string, expires time.Time, err error)
 }
 
 // Storage applies a node's zones to the places where it stores data.

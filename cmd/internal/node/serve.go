@@ -15,7 +15,7 @@ import (
 
 // ServeOptions configure Serve.
 type ServeOptions struct {
-	Stdout   io.Writer // gets one line when the node serves clients
+	Stdout   io.Writer // gets a line when the node serves clients, and the setup link of a new installation
 	Stderr   io.Writer // gets the node's logging
 	Verbose  bool      // log at debug level, whatever log.level is
 	Recovery Recovery
@@ -66,6 +66,8 @@ func Serve(ctx context.Context, cfg *config.Config, opts ServeOptions) (err erro
 	if _, err := fmt.Fprintf(opts.Stdout, "%s serves %s at %s\n", cfg.Node, cfg.Region, n.url); err != nil {
 		return err
 	}
+	signal.Ignore(syscall.SIGPIPE) // a script may read only that line
+	n.background.run(func(ctx context.Context) { n.printSetupLink(ctx, opts.Stdout) })
 	if r.isStarted = true; reloaded {
 		r.reload()
 	}
