@@ -42,6 +42,8 @@ address, it serves clients on port 8080. On any other address, it uses the port 
 that is an https URL. To run several nodes on one host, give each a port: HOST:8081 uses 8081, 9081,
 10081 and 11081.
 
+Users sign in with a passkey or a password, unless --url is a plain http URL on another machine.
+
 To add a node or a region, run init again with the same --out. New nodes get the shared settings and
 secrets of the existing ones. Addresses that already have a node are skipped, and existing files are
 never changed.`,
@@ -105,6 +107,12 @@ func initSummary(dir string, r *setup.Result) string {
 		}
 		if n.Edge.Insecure {
 			note("Warning: clients connect to %s without TLS, which is safe only on a private network.", n.Region)
+		}
+		if accounts := n.Auth.Accounts; !accounts.Enabled && n.Edge.Insecure {
+			note("Built-in accounts require TLS, so users sign in to %s with tokens.", n.Region)
+		} else if n.Model != nil && n.Model.Auth.Accounts.PasskeyDomain != accounts.PasskeyDomain {
+			note("Warning: the URL of %s is outside auth.accounts.passkey_domain of %s, so they can't share passkeys.",
+				n.Region, n.Model.Region)
 		}
 		if n.FilesTo() == "" && n.Files.FileBytes > 0 && len(r.Gossip) == 0 {
 			note("To let users in %s send files, point files.to at storage that all its nodes share.", n.Region)
@@ -184,9 +192,15 @@ func initSteps(parley string, r *setup.Result) string {
 		s.run("Check the status of "+first.Node+where, onNode+" status"+adminFlag(first))
 	}
 	s.addURLs(r.Nodes)
-	s.run("Print a link that signs you in as alice, and open it",
-		fmt.Sprintf(`echo "%s/#token=$(%s token --secret-file %s --user alice)"`,
-			first.Edge.Advertise, parley, shellPath(first.Path(first.Auth.Keys[0].SecretFile))))
+	switch {
+	case !first.Auth.Accounts.Enabled:
+		s.run("Print a link that signs you in as alice, and open it",
+			fmt.Sprintf(`echo "%s/#token=$(%s token --secret-file %s --user alice)"`,
+				first.Edge.Advertise, parley, shellPath(first.Path(first.Auth.Keys[0].SecretFile))))
+	case first.Model == nil && !slices.ContainsFunc(r.Nodes, func(n *setup.Node) bool { return !n.IsNew }):
+		s.run("Print a link that creates the first administrator"+where+", and open it",
+			onNode+" admin setup-link"+adminFlag(first))
+	}
 	return s.String()
 }
 

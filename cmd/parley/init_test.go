@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -61,8 +62,8 @@ func TestInitPrintsStepsThatWork(t *testing.T) {
 	address := func(n int) string { return fmt.Sprint("127.0.0.1:", b.port+n) }
 
 	link := b.followInit(dir, "us-east="+address(0))
-	url, token, _ := strings.Cut(strings.TrimSpace(link), "/#token=")
-	require.Contains(t, b.output("PARLEY_TOKEN="+token+" ./parley chat --url "+url+" < /dev/null"), "alice")
+	url := "http://" + address(0)
+	require.Equal(t, http.StatusOK, openLink(t, "register", link, "alice"))
 	secret, err := auth.ReadSecret(filepath.Join(b.dir, dir, "us-east-1", "secret"))
 	require.NoError(t, err)
 	ann := connect(t, secret, "ann", "", url, "http://"+address(1))
@@ -124,9 +125,9 @@ us-east-2 starts as a non-voter. To change the voters, see parley admin voters -
    one.example.net:443
    [fd00::2]:443
 
-6. Print a link that signs you in as alice, and open it:
+6. Print a link that creates the first administrator, on its machine, and open it:
 
-   echo "https://chat.example.net/#token=$(parley token --secret-file nodes/us-east-1/secret --user alice)"
+   parley admin setup-link
 `, strings.ReplaceAll(got.out, invocation(), "parley"))
 
 	got = parley(t, "init", "--out", "alone", "--url", "https://one.example.net", "a=one.example.net,fd00::2")
@@ -135,6 +136,10 @@ us-east-2 starts as a non-voter. To change the voters, see parley admin voters -
 
 	got = parley(t, "init", "--out", "proxied", "--url", "https://chat.example.net")
 	require.Contains(t, got.out, "Use a reverse proxy to point https://chat.example.net at:\n\n   127.0.0.1:8080\n")
+
+	got = parley(t, "init", "--out", "plain", "--url", "http://10.1.0.1", "us-east=10.1.0.1")
+	require.Contains(t, got.out, "Built-in accounts require TLS")
+	require.Contains(t, got.out, `echo "http://10.1.0.1/#token=$(`)
 
 	got = parley(t, "init", "us-east=0.0.0.0")
 	require.Equal(t, exitUsage, got.code)

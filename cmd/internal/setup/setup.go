@@ -216,7 +216,10 @@ func (d *deployment) connect(n *Node) {
 		n.Log = d.newLog(region)
 		n.Log.Shards = d.shards()
 	}
-	if n.Model != nil {
+	if n.Model == nil {
+		_, n.Auth.Accounts.Enabled = n.publicHost()
+		n.Auth.Accounts.PasskeyDomain = n.passkeyDomain(d.nodes)
+	} else {
 		n.Log.Shards, n.Peer.TLS.RequireRegion = n.Model.Log.Shards, n.Model.Peer.TLS.RequireRegion
 		maps.Copy(n.Links, n.Model.Links) // it may have regions that are set up elsewhere
 		delete(n.Links, n.Region)

@@ -122,12 +122,14 @@ func (n *Node) follow(planned *Node, ca *certs.Authority) error {
 		return err
 	}
 	theirs := n.Config
-	err = n.load(inherit(render("config", planned.Config), string(text), func(key string) bool {
+	err = n.load(planned.adaptAccounts(inherit(render("config", planned.Config), string(text), func(key string) bool {
 		return slices.Contains(globalSections, key) || isSibling && !slices.Contains(ownSections, key)
-	}))
+	})))
 	if err != nil {
 		return err
 	}
+	theirs.Auth.Accounts.Enabled = n.Auth.Accounts.Enabled // these differ on purpose, if at all
+	theirs.Auth.Accounts.PasskeyDomain = n.Auth.Accounts.PasskeyDomain
 	planned.NotCopied = slices.DeleteFunc(theirs.Differences(n.Config), func(key string) bool {
 		section, _, _ := strings.Cut(key, ".")
 		if !isSibling {

@@ -1,0 +1,71 @@
+package setup
+
+import (
+	"net/netip"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/net/publicsuffix"
+)
+
+// publicHost returns the host in the URL of a node's region, with localhost for a loopback address. It reports whether
+// browsers treat that URL as secure, which built-in accounts require.
+func (n *Node) publicHost() (host string, isSecure bool) {
+	if n.Edge.Advertise == "" {
+		return "localhost", true
+	}
+	u, err := url.Parse(n.Edge.Advertise)
+	if err != nil {
+		return "", false
+	}
+	if host = canonicalHost(u.Hostname()); isLoopback(host) {
+		return "localhost", true
+	}
+	return host, u.Scheme == "https" || isWithin(host, "localhost")
+}
+
+// passkeyDomain returns the longest domain that a node's region shares with the others, or "" if its URL has an IP
+// address. Changing the domain invalidates all passkeys, so it leaves room for more regions: us-east.example.net yields
+// example.net even if that region is alone.
+func (n *Node) passkeyDomain(others []*Node) string {
+	domain, _ := n.publicHost()
+	if _, err := netip.ParseAddr(domain); err == nil {
+		return ""
+	}
+	registered, err := publicsuffix.EffectiveTLDPlusOne(domain)
+	if err != nil {
+		return domain // it has no parent that a site may use
+	}
+	leavesOut := func(other *Node) bool {
+		host, _ := other.publicHost()
+		return isWithin(host, registered) && !isWithin(host, domain)
+	}
+	for domain != registered && (strings.HasPrefix(domain, n.Region+".") || slices.ContainsFunc(others, leavesOut)) {
+		_, domain, _ = strings.Cut(domain, ".")
+	}
+	return domain
+}
+
+func isWithin(host, domain string) bool { return host == domain || strings.HasSuffix(host, "."+domain) }
+
+var (
+	accountsEnabled = regexp.MustCompile(`(?s)(\baccounts:.*?\benabled:) *true`)
+	passkeyDomain   = regexp.MustCompile(`(\bpasskey_domain:) *"?[^\s",}]*"?`)
+)
+
+// adaptAccounts changes the settings for accounts that a planned node inherits if its URL doesn't allow them.
+func (n *Node) adaptAccounts(text string) string {
+	inherited := n.Model.Auth.Accounts
+	host, isSecure := n.publicHost()
+	switch {
+	case !inherited.Enabled:
+	case !isSecure:
+		return accountsEnabled.ReplaceAllString(text, "$1 false")
+	case inherited.PasskeyDomain != "" && !isWithin(host, inherited.PasskeyDomain):
+		return passkeyDomain.ReplaceAllString(text, "$1 "+strconv.Quote(n.passkeyDomain(nil)))
+	}
+	return text
+}

@@ -1,0 +1,43 @@
+package setup
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestAccountsFitTheURLsOfTheRegions(t *testing.T) {
+	const off = "(off)"
+	for lines, want := range map[string][]string{
+		"": {"localhost"},
+		"--url=https://chat.example.net us-east=10.1.0.1":         {"chat.example.net"},
+		"--url=https://us-east.chat.example.net us-east=10.1.0.1": {"chat.example.net"},
+		"--url=https://us-east.co.uk us-east=10.1.0.1":            {"us-east.co.uk"},
+		"--url=https://10.1.0.1 us-east=10.1.0.1":                 {""},
+		"--url=http://chat.example.net us-east=10.1.0.1":          {off},
+
+		"--url=a=https://one.chat.example.net --url=b=https://two.example.net a=10.1.0.1 b=10.2.0.1": {
+			"example.net", "example.net",
+		},
+		"--url=https://a.example.net a=10.1.0.1; --url=https://b.example.net b=10.2.0.1": {
+			"example.net", "example.net",
+		},
+		"--url=https://a.example.net a=10.1.0.1; --url=https://b.example.org b=10.2.0.1; b=10.2.0.2": {
+			"example.net", "example.org", "example.org",
+		},
+		"--url=https://a.example.net a=10.1.0.1; --url=http://b.example.net b=10.2.0.1": {"example.net", off},
+	} {
+		dir := t.TempDir()
+		var got []string
+		for line := range strings.SplitSeq(lines, ";") {
+			for _, n := range run(t, dir, line).Nodes {
+				require.Empty(t, n.NotCopied, lines)
+				if got = append(got, n.Auth.Accounts.PasskeyDomain); !n.Auth.Accounts.Enabled {
+					got[len(got)-1] = off
+				}
+			}
+		}
+		require.Equal(t, want, got, lines)
+	}
+}
