@@ -26,7 +26,8 @@ func newDev() *cobra.Command {
 		Short: "Run several regions on this machine, with realistic latency between them",
 		Long: `Run several regions in one process on this machine. The nodes use real sockets, with realistic
 latency between regions. For each region, the command prints a link that opens the web client as one
-of its users, followed by a link to the live SLO report. Press Ctrl-C to stop.
+of its users. Two more links create an administrator and open the live SLO report. Press Ctrl-C to
+stop.
 
 Each node listens on three ports on 127.0.0.1. With the default three regions of three nodes:
 
@@ -130,8 +131,8 @@ func runDev(cmd *cobra.Command, cfg dev.Config, readyFile string) (err error) {
 	return nil
 }
 
-// printDeployment prints the URLs of the regions, a link for a user in each, and one to the SLO report. Scripts wait
-// for the last line, which starts with "Ctrl-C".
+// printDeployment prints the URLs of the regions, a link for a user in each, the setup link, and one to the SLO report.
+// Scripts wait for the last line, which starts with "Ctrl-C".
 func printDeployment(cmd *cobra.Command, d *dev.Deployment) error {
 	var text strings.Builder
 	text.WriteString("These regions are running")
@@ -149,6 +150,9 @@ func printDeployment(cmd *cobra.Command, d *dev.Deployment) error {
 			return err
 		}
 		fmt.Fprintf(&text, "%s in %s\n  %s\n\n", user, r.Name, link)
+	}
+	if d.SetupURL != "" {
+		fmt.Fprintf(&text, "Create the first administrator\n  %s\n\n", d.SetupURL)
 	}
 	fmt.Fprintf(&text, "Live SLO report\n  %s\n\n", d.ReportLink())
 	return printf(cmd, "%sThe secret that signs the tokens is in %s\nCtrl-C stops it.\n", &text, d.SecretFile)

@@ -47,6 +47,8 @@ type Config struct {
 type Info struct {
 	Regions    []*Region `json:"regions"`
 	SecretFile string    `json:"secret_file"` // has the secret that signs tokens
+	// SetupURL is a link that creates the first administrator, unless there is one.
+	SetupURL string `json:"setup_url,omitempty"`
 }
 
 // Region is a region of a deployment.
@@ -80,7 +82,8 @@ type Deployment struct {
 // the deployment.
 func Start(ctx context.Context, cfg Config) (*Deployment, error) {
 	d := &Deployment{cfg: cfg, network: wan.New(transport.TCP(), cfg.Delays, wan.Config{})}
-	for _, step := range []func(context.Context) error{d.prepareData, d.listen, d.startNodes, d.waitConnected} {
+	steps := []func(context.Context) error{d.prepareData, d.listen, d.startNodes, d.waitConnected, d.createSetupLink}
+	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return nil, errors.Join(err, d.Close())
 		}
@@ -110,6 +113,13 @@ func (d *Deployment) Link(region int) (user, link string, err error) {
 	r, user := d.Regions[region], users[region]
 	token, err := auth.Issue(auth.Key{Secret: d.secret}, user, r.Name, time.Now().Add(30*24*time.Hour))
 	return user, fmt.Sprintf("%s/#token=%s&view=network", r.Nodes[0].URL, token), err
+}
+
+func (d *Deployment) createSetupLink(ctx context.Context) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	d.SetupURL, err = d.Regions[0].Nodes[0].Running.SetupLink(ctx)
+	return err
 }
 
 // ReportLink returns a link to the live SLO report of the last few minutes.
