@@ -55,7 +55,7 @@ func testChatSignsInThroughTheBrowser(t *testing.T, d *devProcess) {
 	_, err = terminal.WriteString(approval.Code + "\r")
 	require.NoError(t, err)
 	readAfter("-- ida in us-east")
-	_, err = terminal.WriteString("\x04") // ends the input
+	_, err = terminal.WriteString("\x03") // Ctrl-C
 	require.NoError(t, err)
 	require.NoError(t, first.Wait())
 
