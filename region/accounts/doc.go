@@ -2,6 +2,7 @@
 //
 //   - Accounts deactivates users, revokes tokens, lists bots and stores notification settings.
 //   - Bindings selects the account of a person whom an OpenID provider has authenticated.
+//   - Logins has built-in accounts, with their credentials, devices and one-time links, and the administrator role.
 //   - Directory has profiles and contacts.
 //   - Eraser erases a user's content in all regions.
 //   - Recipients serves the links in digests and the service workers of browsers, which have a secret but no token.
@@ -11,11 +12,14 @@
 //   - Deactivation, revocation and erasure are idempotent. After an error, repeating the call completes them.
 //   - Two people never claim the same account in one region. If they do so in two regions during a partition, the
 //     commit logs settle on one binding.
+//   - A built-in account never gets a name that a user of a linked region has, in any case. Afterward, no token and no
+//     single sign-on gets that name.
+//   - Only a user's home region changes their credentials, and only the region that has issued a link redeems it.
 //
 // # Left to others
 //
 // Package state ends whatever depends on a revoked token or a deactivated account. Package link carries the changes to
-// the other regions.
+// the other regions. The callers of Logins hash passwords, verify passkeys, sign tokens and limit attempts.
 //
 // # Ownership
 //
