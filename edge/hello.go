@@ -15,6 +15,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/tokens"
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/slo"
@@ -163,6 +164,11 @@ func (s *Server) findHome(ctx context.Context, h *clientHello, entry entryPoint)
 		}
 		if errors.Is(err, homes.ErrAway) && h.isOfNewUser() {
 			h.home, err = s.region.Homes.RegisterNew(ctx, h.identity.User)
+		}
+		if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) { // a built-in account may have the name
+			if err := s.verifier.CheckNotRevoked(ctx, h.identity); errors.Is(err, auth.ErrInvalid) {
+				return refuseToken(h, err.Error(), "the token was rejected")
+			}
 		}
 		if err != nil {
 			return s.refuseFailed(h, err)

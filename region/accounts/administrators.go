@@ -19,8 +19,8 @@ func (ls *Logins) IsAdministrator(ctx context.Context, user string) (bool, error
 	return state.LoginField(record, state.FieldAdministrator) != nil, err
 }
 
-// SetAdministrator grants or ends the role of a user in all regions, however the user signs in. The latest change counts.
-// A deactivation or an erasure ends the role too. From then on, nobody can register the user's name.
+// SetAdministrator grants or ends the role of a user in all regions, however the user signs in. The latest change
+// counts. A deactivation or an erasure ends the role too. From then on, nobody can register the user's name.
 func (ls *Logins) SetAdministrator(ctx context.Context, user string, isAdministrator bool) error {
 	if err := ls.checkVersions(); err != nil {
 		return err
@@ -50,7 +50,8 @@ func (ls *Logins) CreateSetupLink(ctx context.Context, issuer string) (Link, err
 	}
 	link, f := newLink(ls.name, setupUser, setUp, "")
 	f.Name += " " + ls.name + " " + issuer
-	if _, err := ls.changeIn(ctx, ls.name, &logpb.LoginChange{User: setupUser, Set: []*logpb.LoginField{f}}); err != nil {
+	c := &logpb.LoginChange{User: setupUser, Set: []*logpb.LoginField{f}}
+	if _, err := ls.changeIn(ctx, ls.name, c); err != nil {
 		return Link{}, err
 	}
 	link.User = ""

@@ -69,8 +69,8 @@ func (ls *Logins) newDeviceID(user string) string {
 	}
 }
 
-// AddDevice records a sign-in in the region that serves the user, which may be their standby. It returns ErrStale if the
-// credential that the caller has verified against l is no longer valid.
+// AddDevice records a sign-in in the region that serves the user, which may be their standby. It returns ErrStale if
+// the credential that the caller has verified against l is no longer valid.
 func (ls *Logins) AddDevice(ctx context.Context, l *Login, s SignIn) (Device, error) {
 	for range 2 {
 		id, now := ls.newDeviceID(l.User), time.Now()
@@ -82,8 +82,9 @@ func (ls *Logins) AddDevice(ctx context.Context, l *Login, s SignIn) (Device, er
 			if state.LoginField(l.record, name) == nil {
 				return Device{}, ErrStale
 			}
-			use := &logpb.LoginField{Name: state.FieldPasskeyUse + name, Count: s.Passkey.SignCount, Created: now.UnixMilli()}
-			c.Expect, c.Set = expect(l.record, name), append(c.Set, use)
+			c.Expect, c.Set = expect(l.record, name), append(c.Set, &logpb.LoginField{
+				Name: state.FieldPasskeyUse + name, Count: s.Passkey.SignCount, Created: now.UnixMilli(),
+			})
 		}
 		changed, err := ls.change(ctx, l, c)
 		if err != nil {

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/peers"
@@ -95,8 +96,8 @@ func (ls *Logins) ServeLocal(ctx context.Context, q *logpb.LoginRequest) (*logpb
 	return &logpb.LoginReply{Login: record}, err
 }
 
-// executeAndRead executes a command, unless it is nil, in a user's shard, and returns their record. isIrreversible is as
-// in waitReconciled.
+// executeAndRead executes a command, unless it is nil, in a user's shard, and returns their record. isIrreversible is
+// as in waitReconciled.
 func (ls *Logins) executeAndRead(
 	ctx context.Context, user string, cmd *logpb.Command, isIrreversible bool,
 ) (*logpb.Login, error) {
@@ -114,23 +115,22 @@ func (ls *Logins) executeAndRead(
 // waitReconciled waits until a shard has what the other regions know, so that a backup does not revive an old password
 // or a spent link.
 //
-// It does without a silent region, unless the shard was recovered and the request is irreversible. A sign-in is not: its
-// device ends when a later password arrives.
+// It does without a silent region, unless the shard was recovered and the request is irreversible. A sign-in is not:
+// its device ends when a later password arrives.
 func (ls *Logins) waitReconciled(ctx context.Context, sh shard.Shard, isIrreversible bool) error {
 	ctx, cancel := context.WithTimeout(ctx, reconcileTimeout)
 	defer cancel()
 	for _, region := range ls.peers.Names() {
 		err := retry.Until(ctx, func() (bool, error) {
 			at, err := sh.LinkPosition(ctx, region)
-			if err != nil || at.GetOrigin() != "" && !at.GetReconcile() {
+			if err != nil || at.GetOrigin() != "" {
 				return err == nil, err
 			}
 			if ls.peers.Info(region).SilentSince.IsZero() {
 				return false, nil
 			}
 			bootstrap, err := sh.Bootstrap(ctx)
-			isRecovered := bootstrap.GetFirstOrigin() != "" && at.GetReconcile()
-			return err == nil && (!isRecovered || !isIrreversible), err
+			return err == nil && (!isIrreversible || !commitlog.IDOf(bootstrap).IsRecovered()), err
 		})
 		if err != nil {
 			return fmt.Errorf("%w: %s has not caught up with %s: %w", shard.ErrUnavailable, ls.name, region, err)

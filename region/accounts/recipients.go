@@ -11,12 +11,14 @@ import (
 	"github.com/parley-chat/parley/region/querypb"
 )
 
-// Homes finds the region that serves a user.
+// Homes finds and assigns the regions that serve users.
 type Homes interface {
 	// ServingRegion returns "" for an unknown user.
 	ServingRegion(ctx context.Context, user string) (string, error)
 	// SignIn is ServingRegion, but gives an unknown user a home, which is tokenHome if that takes new users.
 	SignIn(ctx context.Context, user, tokenHome string) (string, error)
+	// RegisterNew gives a user who is new to all regions a home, and tells them all.
+	RegisterNew(ctx context.Context, user string) (string, error)
 	// NewUsersHome returns the home of the users who register in this region.
 	NewUsersHome(ctx context.Context) (string, error)
 }

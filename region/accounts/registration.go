@@ -90,8 +90,8 @@ func (ls *Logins) checkFree(ctx context.Context, sh shard.Shard, name string) er
 	return err
 }
 
-// Register creates a built-in account, and gives its user a home. It needs all linked regions. After an error that wraps
-// shard.ErrUnavailable, the account may exist nevertheless.
+// Register creates a built-in account, and gives its user a home. It needs all linked regions. After an error that
+// wraps shard.ErrUnavailable, the account may exist nevertheless.
 func (ls *Logins) Register(ctx context.Context, r Registration) (*Login, error) {
 	user, err := NormalizeName(r.Name)
 	if err != nil {
@@ -128,7 +128,7 @@ func (ls *Logins) Register(ctx context.Context, r Registration) (*Login, error) 
 	if r.SetupLink != "" {
 		ls.endSetupLinks(ctx)
 	}
-	_, _ = ls.servingRegion(ctx, l) // otherwise the first sign-in assigns the home
+	_, _ = ls.homes.RegisterNew(ctx, user) // otherwise the first sign-in assigns the home
 	return l, nil
 }
 
@@ -185,10 +185,10 @@ func (ls *Logins) reserveLocal(ctx context.Context, x *logpb.Reservation) error 
 // claimLocal stores a new account in this region.
 func (ls *Logins) claimLocal(ctx context.Context, record *logpb.Login) error {
 	user := record.GetUser()
-	return errors.Join(
-		execute(ctx, &logpb.Command{MergeLogin: record})(ls.shards.OfUser(user)),
-		ls.accounts.inOtherShards(user, execute(ctx, &logpb.Command{MergeLogin: state.ClaimOf(record)})),
-	)
+	if _, err := ls.shards.OfUser(user).Execute(ctx, &logpb.Command{MergeLogin: record}); err != nil {
+		return err
+	}
+	return ls.accounts.inOtherShards(user, execute(ctx, &logpb.Command{MergeLogin: state.ClaimOf(record)}))
 }
 
 // finish tells all regions that answer how a registration has ended, even if its client has left.

@@ -27,7 +27,9 @@ func (s Shard) Logins(ctx context.Context, q *logpb.LoginsQuery) (*logpb.Logins,
 }
 
 var loginsQuery = register(query[*logpb.LoginsQuery, *logpb.Logins]{
-	encodeRequest:      func(q *logpb.LoginsQuery) *request { return &request{Of: &querypb.AskRequest_Logins{Logins: q}} },
+	encodeRequest: func(q *logpb.LoginsQuery) *request {
+		return &request{Of: &querypb.AskRequest_Logins{Logins: q}}
+	},
 	decodeRequest:      field((*request).GetLogins),
 	read:               leader.Logins,
 	encodeReply:        func(found *logpb.Logins) *reply { return &reply{Logins: found} },

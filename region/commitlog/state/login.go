@@ -83,7 +83,9 @@ func (r Reader) currentLogin(user string) (*logpb.Login, error) {
 	if _, err := r.dropEndedFields(l, account); err != nil {
 		return nil, err
 	}
-	l.Deactivated = IsDeactivated(account)
+	if l.Deactivated = IsDeactivated(account); l.GetDeactivated() {
+		l.Fields = slices.DeleteFunc(l.Fields, isGrant) // later ones stay stored: a reactivation may be on its way
+	}
 	l.Home, err = r.Home(user)
 	return l, err
 }
@@ -127,12 +129,15 @@ func (t *txn) changeLogin(c *logpb.LoginChange) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	if len(c.GetHandle()) > 0 && !IsClaimed(l) {
-		x, err := t.reservation(c.GetUser())
-		if x.GetRegion() != t.s.region || x.GetUser() != c.GetUser() || !bytes.Equal(x.GetClaim(), c.GetClaim()) {
-			return refuse(NameReserved, "the reservation of %s has ended", c.GetUser()), err
-		}
+	x, err := t.reservation(c.GetUser())
+	isReserver := x.GetRegion() == t.s.region && x.GetUser() == c.GetUser() && bytes.Equal(x.GetClaim(), c.GetClaim())
+	switch creates := len(c.GetHandle()) > 0; {
+	case err != nil:
+		return Result{}, err
+	case creates && isReserver:
 		l.Claim, l.Created, l.Region, l.Handle = c.GetClaim(), t.now, t.s.region, c.GetHandle()
+	case creates && !IsClaimed(l), x != nil:
+		return refuse(NameReserved, "user %s is not reserved for this change", c.GetUser()), nil
 	}
 	if result := t.refuseLoginChange(l, c); result.Refusal != nil {
 		return result, nil
@@ -161,7 +166,8 @@ func (t *txn) refuseLoginChange(l *logpb.Login, c *logpb.LoginChange) Result {
 			return refuse(Conflict, "the login of %s has changed", c.GetUser())
 		}
 	}
-	if l.GetDeactivated() && slices.ContainsFunc(c.GetSet(), func(f *logpb.LoginField) bool { return !f.GetRemoved() }) {
+	isAdded := func(f *logpb.LoginField) bool { return !f.GetRemoved() }
+	if l.GetDeactivated() && slices.ContainsFunc(c.GetSet(), isAdded) {
 		return refuseDeactivated(c.GetUser())
 	}
 	return Result{}

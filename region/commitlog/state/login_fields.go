@@ -13,9 +13,9 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-// Regions merge a login field by field, so a device that a standby adds, or a link that a recovered region issues, never
-// brings back an old password. A removed field stays as a tombstone. Devices need none: the name of a device is the ID
-// of its token, and the revocation of that token stands for its removal.
+// Regions merge a login field by field, so a device that a standby adds, or a link that a recovered region issues,
+// never brings back an old password. A removed field stays as a tombstone. Devices need none: the name of a device is
+// the ID of its token, and the revocation of that token stands for its removal.
 
 // The names of the fields of a login, or their beginnings.
 const (
@@ -150,8 +150,14 @@ func latestLoginFields(fields []*logpb.LoginField) []*logpb.LoginField {
 	return slices.CompactFunc(fields, func(a, b *logpb.LoginField) bool { return a.GetName() == b.GetName() })
 }
 
-// dropEndedFields removes the fields of l that an erasure, a deactivation, a sign-out, a revocation or a limit has ended,
-// and returns them.
+// isGrant reports whether a field ends with a deactivation. Credentials don't.
+func isGrant(f *logpb.LoginField) bool {
+	name := f.GetName()
+	return !f.GetRemoved() && (name == FieldAdministrator || strings.HasPrefix(name, FieldLink) || IsDeviceID(name))
+}
+
+// dropEndedFields removes the fields of l that an erasure, a deactivation, a sign-out, a revocation or a limit has
+// ended, and returns them.
 func (r Reader) dropEndedFields(l *logpb.Login, account *logpb.Account) (ended []*logpb.LoginField, err error) {
 	drop := func(hasEnded func(*logpb.LoginField) bool) {
 		l.Fields = slices.DeleteFunc(slices.Clone(l.Fields), func(f *logpb.LoginField) bool {
@@ -165,11 +171,8 @@ func (r Reader) dropEndedFields(l *logpb.Login, account *logpb.Account) (ended [
 	ofUser, err := r.Revocation(&logpb.Revocation{User: l.GetUser()})
 	drop(func(f *logpb.LoginField) bool {
 		name := f.GetName()
-		isGrant := name == FieldAdministrator || strings.HasPrefix(name, FieldLink) || IsDeviceID(name)
 		switch passkey, isUse := strings.CutPrefix(name, FieldPasskeyUse); {
-		case f.GetStamp() <= l.GetErased():
-			return true
-		case isGrant && !f.GetRemoved() && (f.GetStamp() <= account.GetDeactivated() || IsDeactivated(account)):
+		case f.GetStamp() <= l.GetErased(), isGrant(f) && f.GetStamp() <= account.GetDeactivated():
 			return true
 		case isUse:
 			return LoginField(l, passkey) == nil
@@ -188,7 +191,10 @@ func (r Reader) dropEndedFields(l *logpb.Login, account *logpb.Account) (ended [
 		return !f.GetRemoved() || !strings.HasPrefix(f.GetName(), FieldPasskey)
 	})
 	slices.SortStableFunc(removed, func(a, b *logpb.LoginField) int { return cmp.Compare(a.GetStamp(), b.GetStamp()) })
-	excess := slices.Concat(devices[:max(0, len(devices)-maxDevices)], removed[:max(0, len(removed)-maxRemovedPasskeys)])
+	excess := slices.Concat(
+		devices[:max(0, len(devices)-maxDevices)],
+		removed[:max(0, len(removed)-maxRemovedPasskeys)],
+	)
 	drop(func(f *logpb.LoginField) bool { return slices.Contains(excess, f) })
 	return ended, err
 }

@@ -18,7 +18,7 @@ func (t *txn) registerUser(u *logpb.UserHome) (Result, error) {
 	if err != nil || known.GetHome() != "" {
 		return Result{Home: known.GetHome()}, err
 	}
-	if result, err := t.refuseIfReserved(u.GetUser()); result.Refusal != nil || err != nil {
+	if result, err := t.refuseNewUser(u.GetUser()); result.Refusal != nil || err != nil {
 		return result, err
 	}
 	if next := t.s.meta.GetNewUsersHome(); next != "" && u.GetHome() == t.s.region {

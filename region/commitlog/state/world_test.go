@@ -290,6 +290,8 @@ func (s *testRegion) pull(from *testRegion, limit int, live bool) bool {
 			batch.Items = append(batch.Items, ProfileItem(c.Profile))
 		case *BindingChanged:
 			batch.Items = append(batch.Items, BindingItem(c.Binding))
+		case *LoginChanged:
+			batch.Items = append(batch.Items, LoginItem(c.Login))
 		case *NotificationsChanged:
 			batch.Items = append(batch.Items, NotificationsItem(c.Settings))
 		case *NoticesChanged:
