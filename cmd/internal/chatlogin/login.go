@@ -41,7 +41,7 @@ func New(cfg Config) (*Login, error) {
 	u, err := url.Parse(strings.TrimRight(cfg.URL, "/"))
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.User != nil ||
 		u.RawQuery != "" || u.Fragment != "" {
-		return nil, errors.New("want an http or https URL without credentials or a query, like https://chat.example.net")
+		return nil, errors.New("want a URL such as https://chat.example.net, without credentials or a query")
 	}
 	u.Host = strings.ToLower(u.Host)
 	return &Login{cfg, u}, nil

@@ -68,7 +68,8 @@ func (a *authenticator) data(more protocol.AuthenticatorFlags) []byte {
 }
 
 func (a *authenticator) clientData(kind string, start object) []byte {
-	data, _ := json.Marshal(object{"type": kind, "challenge": start["options"].(object)["challenge"], "origin": a.origin})
+	challenge := start["options"].(object)["challenge"]
+	data, _ := json.Marshal(object{"type": kind, "challenge": challenge, "origin": a.origin})
 	return data
 }
 

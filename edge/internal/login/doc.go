@@ -10,7 +10,7 @@
 //     password is limited apart from strangers, and passkeys only by address, so guessing locks neither out.
 //   - Hashing takes at most half of the CPUs, and addresses take turns.
 //   - A session alone cannot change a password, passkey or e-mail address: that takes a recent proof of a credential.
-//   - A passkey needs user verification and a configured origin. Its challenge works once, in the region that issued it.
+//   - A passkey needs user verification and a configured origin. Its challenge works once, in its own region.
 //   - A terminal's code works once, and only for the terminal whose link the user approved.
 //   - An invitation creates no more accounts than it has uses.
 //   - Links in e-mails begin with the region's configured URL, never with a request's Host.
