@@ -149,6 +149,7 @@ check-web: ## test the web client's accessibility, speed, offline use and three-
 	go test -count=1 -timeout 10m -run TestScreens -v ./edge/web/browser/screens
 	go test -count=1 -timeout 10m ./edge/web/browser/regions
 	go test -count=1 -timeout 10m ./edge/web/browser/accounts
+	go test -count=1 -run TestLinksAndPasswordsWorkInEveryRegion ./cmd/parley
 
 .PHONY: pictures
 pictures: ## retake docs/chat.png, and write the other screenshots to .tools/pictures (needs pngquant and a color emoji font)

@@ -38,7 +38,7 @@ func TestAResetLinkGoesToTheConfirmedAddressAndWorksOnce(t *testing.T) {
 	s := newSite(t)
 	alice, b := s.founder(), s.browser()
 	alice.setEmail("alice@example.net")
-	alice.do("PUT /v1/account/email", object{"email": "a@example.net\r\nBcc: b@example.net"}).want(http.StatusBadRequest)
+	alice.do("PUT /v1/account/email", object{"email": "a@b.net\r\nBcc: c@d.net"}).want(http.StatusBadRequest)
 	alice.do("PUT /v1/account/email", object{"email": "next@example.net"}).want(http.StatusAccepted)
 	confirmation := linkIn(t, s.mail.Next().Text)
 	asReset := object{"link": strings.Replace(confirmation, "email=", "reset=", 1), "password": otherPassword}
@@ -85,6 +85,7 @@ func TestAnAdministratorsLinkEndsALockout(t *testing.T) {
 	}
 	url, _, err := s.server.ResetLink(t.Context(), "alice")
 	require.NoError(t, err)
-	s.browser().do("POST /v1/login/reset", object{"link": linkIn(t, url), "password": otherPassword}).want(http.StatusOK)
+	reset := object{"link": linkIn(t, url), "password": otherPassword}
+	s.browser().do("POST /v1/login/reset", reset).want(http.StatusOK)
 	s.browser().signIn("alice", otherPassword).want(http.StatusOK)
 }

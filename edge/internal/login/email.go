@@ -112,7 +112,8 @@ func (h *Handler) mailConfirmation(c *call, address string) error {
 	user := c.login.User
 	err := h.notifier.AdmitMail(c.ctx, "confirmation for ", user, address)
 	if refused := (*state.Refusal)(nil); errors.As(err, &refused) && refused.Code == state.Conflict {
-		return refuse(wire.CodeRateLimited, "email", "Too many confirmation emails were sent today. Try again tomorrow.")
+		return refuse(wire.CodeRateLimited, "email",
+			"Too many confirmation emails were sent today. Try again tomorrow.")
 	}
 	if err != nil {
 		return err

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"crypto/subtle"
 	"encoding/base64"
+	"errors"
 	"fmt"
 	"runtime"
 	"strings"
@@ -107,5 +108,5 @@ func parseHash(hash string) (c cost, salt, key []byte, ok bool) {
 	salt, saltErr := base64.RawStdEncoding.DecodeString(parts[1])
 	key, keyErr := base64.RawStdEncoding.DecodeString(parts[2])
 	isAffordable := c.memory <= maxCost.memory && c.passes <= maxCost.passes && c.lanes <= maxCost.lanes
-	return c, salt, key, costErr == nil && saltErr == nil && keyErr == nil && isAffordable && c.passes > 0 && c.lanes > 0
+	return c, salt, key, errors.Join(costErr, saltErr, keyErr) == nil && isAffordable && c.passes > 0 && c.lanes > 0
 }

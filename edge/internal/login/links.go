@@ -34,7 +34,8 @@ func (h *Handler) linkURL(regionName, kind, secret string) string {
 }
 
 // PageURL returns the URL at which people open a region's web client. That is the region's own URL, except that
-// localhost replaces a loopback address if it is the domain of passkeys, which cannot belong to an address. c may be nil.
+// localhost replaces a loopback address if it is the domain of passkeys, which cannot belong to an address.
+// c may be nil.
 func (c *Config) PageURL(regionURL string) string {
 	if c == nil || c.PasskeyDomain != "localhost" {
 		return regionURL

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -84,4 +85,16 @@ func TestOtherSitesAndBadBodiesAreRefused(t *testing.T) {
 	for _, link := range []string{"", "join=", "join=a~b~c", "reset=alice", "email=.", "token=x"} {
 		assert.Equal(t, "link", b.do("POST /v1/login/link", object{"link": link}).want(http.StatusNotFound)["field"])
 	}
+}
+
+func TestDeactivationEndsSignInsAndInvitations(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	alice := s.founder()
+	_, link := alice.invite(1)
+	require.NoError(t, s.region.Accounts.Deactivate(t.Context(), "alice", time.Now(), time.Time{}))
+	assert.False(t, alice.isSignedIn())
+	s.browser().signIn("alice", otherPassword).want(http.StatusUnauthorized) // strangers learn nothing
+	assert.Contains(t, s.browser().signIn("alice", password).want(http.StatusForbidden)["detail"], "deactivated")
+	s.browser().register("bob", link).want(http.StatusNotFound)
 }

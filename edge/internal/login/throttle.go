@@ -67,7 +67,8 @@ func (t *throttle) forgiveGuesses(account string) {
 	t.accounts.Remove(account)
 }
 
-// admit counts an attempt under a key, such as an address, or returns how long it has to wait. perMinute 0 means no limit.
+// admit counts an attempt under a key, such as an address, or returns how long it has to wait. perMinute 0 means
+// no limit.
 func (t *throttle) admit(key string, perMinute int, now time.Time) (wait time.Duration) {
 	if perMinute == 0 {
 		return 0
