@@ -35,3 +35,19 @@ test('a bot stays a bot when its profile changes', async () => {
   await t.socket.frame({ t: 'profile', user: 'bob:ci', name: 'Builds' });
   assert.deepEqual(profiles.of('bob:ci'), { name: 'Builds', picture: '', bot: true });
 });
+
+test('a newcomer’s name is requested again when they first write', async () => {
+  const t = await Tab.start();
+  const { profiles } = t.client;
+  const event = (seq, fields) =>
+    t.socket.frame({ t: 'event', conv: t.conv.id, origin: 'new.k', seq, ts: seq, ...fields });
+  await event(1, { from: 'bob', kind: 'join', text: 'grace' });
+  profiles.of('grace');
+  await t.time.pass(30);
+  await t.socket.answer('users', { t: 'profiles', users: [{ user: 'grace', name: '' }] });
+  await event(2, { from: 'grace', kind: 'message', text: 'Hello' });
+  profiles.of('grace');
+  await t.time.pass(30);
+  await t.socket.answer('users', { t: 'profiles', users: [{ user: 'grace', name: 'Grace' }] });
+  assert.equal(profiles.name('grace'), 'Grace');
+});

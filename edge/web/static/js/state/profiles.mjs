@@ -15,7 +15,12 @@ export class Profiles {
     this.asked = new Map(); // user whose profile was requested on this connection -> local time
     this.waiting = new Set(); // users whose profile is to be requested
     client.onFrame('profile', (profile) => this.#take(profile));
-    client.onFrame('event', ({ from }) => { if (this.asked.get(from) < client.now() - FRESH) this.asked.delete(from); });
+    const joined = new Set(); // users who haven't written since they joined: a newcomer's name is saved after that
+    client.onFrame('event', ({ from, kind, text = '' }) => {
+      if (joined.delete(from) || this.asked.get(from) < client.now() - FRESH) this.asked.delete(from);
+      if (kind !== 'join') return;
+      for (const user of text.split(' ')) if (!this.known.get(user)?.name) joined.add(user);
+    });
     client.onFrame('welcome', () => {
       this.isSupported = true;
       this.asked.clear(); // changes can have been missed
