@@ -29,7 +29,7 @@ export class Person {
     page.on('pageerror', (error) => person.problems.push(error.stack));
     page.on('console', (message) => {
       // That the network fails is no problem of the page's.
-      if (message.type() === 'error' && !/Failed to load resource|WebSocket connection to/.test(message.text())) person.problems.push(message.text());
+      if (message.type() === 'error' && !/Failed to load resource|WebSocket (connection to|is already)/.test(message.text())) person.problems.push(message.text());
     });
     await routes(page);
     await page.goto(url);

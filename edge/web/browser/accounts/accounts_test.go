@@ -53,9 +53,10 @@ func TestStandbySignsInWhileHomeIsDown(t *testing.T) {
 	t.Cleanup(func() { _ = doomed.Wait() }) // the script kills it, or the test's context does
 
 	browser.Run(t, "standby.test.mjs",
+		"PARLEY_PROGRAM="+program,
 		"PARLEY_HOME="+home.url(),
 		"PARLEY_HOME_PID="+strconv.Itoa(doomed.Process.Pid),
-		"PARLEY_HOME_STATUS=http://"+home.admin+"/status",
+		"PARLEY_HOME_ADMIN=http://"+home.admin,
 		"PARLEY_STANDBY="+standby.url())
 }
 
@@ -80,6 +81,7 @@ func (r region) writeConfig(t *testing.T, dir string, other region) string {
 		"edge":          object{"listen": r.edge, "advertise": r.url()},
 		"admin":         object{"listen": r.admin},
 		"peer":          object{"listen": r.peer},
+		"probes":        object{"every": "0s"}, // only browsers resolve the hosts below localhost
 		"links":         object{other.name: []string{other.peer}},
 		"auth": object{
 			"keys":     []object{{"secret_file": "secret"}},

@@ -1,15 +1,26 @@
-// Two users sign up in their home region. It is killed, and they sign in at its standby.
+// Three users sign up in their home region, which is then killed. Two sign in at its standby, and one moves there.
 
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { after, test } from 'node:test';
+import { promisify } from 'node:util';
 import { eventually, launch } from '../person.mjs';
 import { Member } from './member.mjs';
 
-const { PARLEY_HOME, PARLEY_HOME_PID, PARLEY_STANDBY, PARLEY_HOME_STATUS } = process.env;
+const { PARLEY_PROGRAM, PARLEY_HOME, PARLEY_HOME_PID, PARLEY_HOME_ADMIN, PARLEY_STANDBY } = process.env;
 const PASSWORD = 'plum kettle orbit sofa';
 
 const browser = await launch();
 after(() => browser.close());
+
+/** Waits until the home region is healthy, and its standby has all of its users. */
+function untilProtected() {
+  return eventually(async () => {
+    const { stdout } = await promisify(execFile)(PARLEY_PROGRAM, ['status', '--json', '--admin', PARLEY_HOME_ADMIN]);
+    const { standby } = JSON.parse(stdout);
+    assert.ok(!standby.why && standby.prepared === standby.users, stdout);
+  });
+}
 
 /**
  * @param {string} name
@@ -41,17 +52,17 @@ async function untilAccepted(member, button) {
 }
 
 test('the standby accepts a passkey and a password while the home region is down, but changes neither', async () => {
-  await eventually(async () => assert.ok((await fetch(PARLEY_HOME_STATUS)).ok));
+  await untilProtected();
   const grace = await signUp('grace');
   const linus = await signUp('linus', PASSWORD);
-  await grace.start('linus', 'General');
+  const ada = await signUp('ada'); // her page stays open
+  await grace.start('linus, ada', 'General');
   await grace.send('Before the outage');
   await linus.choose('General');
   await linus.receives('Before the outage');
-  await eventually(async () => {
-    const { standby } = await (await fetch(PARLEY_HOME_STATUS)).json();
-    assert.ok(standby.users >= 2 && standby.prepared === standby.users, JSON.stringify(standby));
-  });
+  await ada.choose('General');
+  await eventually(async () => assert.notDeepEqual(await ada.context.cookies(PARLEY_STANDBY), []));
+  await untilProtected();
   for (const member of [grace, linus]) {
     await member.page.goto('about:blank');
     await member.context.clearCookies();
@@ -69,7 +80,7 @@ test('the standby accepts a passkey and a password while the home region is down
   await grace.button('Sign in with a passkey').click();
   for (const member of [grace, linus]) await member.choose('General');
   await grace.send('During the outage');
-  await linus.receives('During the outage');
+  for (const member of [linus, ada]) await member.receives('During the outage');
 
   await linus.openAccount();
   await linus.button('Change password').click();
@@ -77,6 +88,5 @@ test('the standby accepts a passkey and a password while the home region is down
   await linus.input('New password').fill('walnut ferry cobalt drum');
   await linus.button('Save password').click();
   await linus.page.getByRole('alert').getByText(/home region/).waitFor();
-  await grace.leave();
-  await linus.leave();
+  for (const member of [grace, linus, ada]) await member.leave();
 });
