@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"crypto/tls"
+	"errors"
 	"io"
 	"os"
 	"unicode"
@@ -26,7 +27,11 @@ func Read(file string) ([]byte, error) {
 // first byte of r or an error. The reader does not delay lines of text.
 func NewReader(r io.Reader) io.Reader {
 	buffered := bufio.NewReader(r)
-	if first, err := buffered.Peek(1); err != nil || first[0] < 0xef { // each mark begins with this byte or a higher one
+	first, err := buffered.Peek(1)
+	if errors.Is(err, io.EOF) { // a terminal reports it only once
+		return bytes.NewReader(nil)
+	}
+	if err != nil || first[0] < 0xef { // each mark begins with this byte or a higher one
 		return buffered
 	}
 	return transform.NewReader(buffered, encoding.BOMOverride(transform.Nop))
