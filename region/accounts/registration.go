@@ -21,6 +21,8 @@ import (
 const (
 	// reserveAttempts is how often a registration tries to reserve a name that another one has reserved.
 	reserveAttempts = 7
+	// commitTimeout is how long a registration tries to create the account once it has used up a link.
+	commitTimeout = 5 * time.Second
 	// finishTimeout is how long a registration tries to end its reservations. SettleReservations ends the rest.
 	finishTimeout = 2 * time.Second
 	// settleAfter is the age from which a reservation counts as abandoned, and settleInterval how often a shard looks.
@@ -39,7 +41,7 @@ type Registration struct {
 	// SetupLink is the secret from CreateSetupLink that makes the user an administrator, or "".
 	SetupLink string
 	// Admit may be nil. It is called when the name is reserved in all regions, as the last step before the account
-	// exists. If it fails, so does the registration.
+	// exists. If it fails, so does the registration. A name that it has added to a room stays taken until it leaves.
 	Admit func(ctx context.Context, user, home string) error
 }
 
@@ -118,6 +120,8 @@ func (ls *Logins) Register(ctx context.Context, r Registration) (*Login, error) 
 		ls.finish(ctx, &logpb.LoginRequest{Release: x})
 		return nil, err
 	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), commitTimeout)
+	defer cancel()
 	c.Claim = x.GetClaim()
 	l, err := toLogin(ls.changeIn(ctx, ls.name, c))
 	if err != nil {

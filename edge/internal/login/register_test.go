@@ -1,8 +1,10 @@
 package login_test
 
 import (
+	"context"
 	"fmt"
 	"net/http"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -12,6 +14,9 @@ import (
 
 	"github.com/parley-chat/parley/edge"
 	"github.com/parley-chat/parley/edge/auth"
+	"github.com/parley-chat/parley/edge/internal/request"
+	"github.com/parley-chat/parley/region/accounts"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
 func TestTheSetupLinkCreatesOneAdministrator(t *testing.T) {
@@ -61,6 +66,32 @@ func TestAnInvitationAdmitsAsManyNewcomersAsItHasUses(t *testing.T) {
 	assert.ElementsMatch(t, []int{200, 404, 404, 404}, registered)
 	assert.ElementsMatch(t, []int{200, 401, 401, 401}, signedIn)
 	s.browser().do("POST /v1/login/link", object{"link": link}).want(http.StatusNotFound)
+}
+
+func TestNobodyInheritsTheRoomOfAFailedRegistration(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	alice := s.founder()
+	room, link := alice.invite(1)
+	_, otherLink := alice.invite(1)
+	regionName, conv, secret, _ := request.ParseInvitation(strings.TrimPrefix(link, "join="))
+	_, err := s.region.Logins.Register(t.Context(), accounts.Registration{
+		Name: "bob", PasswordHash: "hash",
+		Admit: func(ctx context.Context, user, home string) error {
+			require.NoError(t, s.region.Invitations.Change(ctx, regionName, &logpb.InvitationChange{
+				Invitation: &logpb.Invitation{Conv: conv[:], Secret: secret},
+				Joins:      &logpb.Member{User: user, Home: home},
+			}))
+			return context.DeadlineExceeded // the response was lost
+		},
+	})
+	require.ErrorIs(t, err, context.DeadlineExceeded)
+	s.browser().register("bob", otherLink).want(http.StatusConflict)
+
+	alice.do("DELETE /v1/conversations/"+room+"/members/bob", nil).want(http.StatusNoContent)
+	bob := s.browser()
+	bob.register("bob", otherLink).want(http.StatusOK)
+	assert.NotEqual(t, http.StatusOK, bob.do("GET /v1/conversations/"+room, nil).Code)
 }
 
 func TestSettingsDecideWhoMayRegister(t *testing.T) {

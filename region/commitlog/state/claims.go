@@ -67,14 +67,20 @@ func (r Reader) reservations() (all []*logpb.Reservation, err error) {
 }
 
 // isNameTaken reports whether the shard knows a user with a name in any case. That includes those who have never signed
-// in, but whom an operator has bound, deactivated or made an administrator.
+// in, but whom an operator has bound, deactivated or made an administrator, and the member that a registration leaves
+// in a room if it fails after using an invitation.
 func (r Reader) isNameTaken(name string) (bool, error) {
 	for _, table := range []byte{tableLogin, tableUserHome, tableProfile, tableBinding, tableAccount} {
 		if found, err := r.spellings([]byte{table}, name); len(found) > 0 || err != nil {
 			return true, err
 		}
 	}
-	return false, nil
+	isMember, prefix := false, joinedPrefix(name)
+	err := r.scan(prefix, keyAfter(prefix), func(_, _ []byte) (bool, error) {
+		isMember = true
+		return false, nil
+	})
+	return isMember, err
 }
 
 // isNameClaimed reports whether a built-in account has a user's name. Another spelling that the shard knows stays an
