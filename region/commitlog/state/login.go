@@ -230,13 +230,14 @@ func (t *txn) mergeLogin(x *logpb.Login, destinations ...string) error {
 }
 
 // mergeLogins returns the union of two copies of a login. Regions that were not linked may have given a name to two
-// people. The earlier registration then stands alone, and lost has the fields of the other.
+// people. The earlier registration then stands alone, also against a user without one, and lost has the fields of the
+// other.
 func mergeLogins(a, b *logpb.Login) (merged *logpb.Login, lost []*logpb.LoginField) {
 	isEarlier := cmp.Or(cmp.Compare(b.GetCreated(), a.GetCreated()), bytes.Compare(b.GetClaim(), a.GetClaim())) < 0
 	if IsClaimed(b) && (!IsClaimed(a) || isEarlier) {
 		a, b = b, a
 	}
-	if IsClaimed(b) && !bytes.Equal(a.GetClaim(), b.GetClaim()) {
+	if !bytes.Equal(a.GetClaim(), b.GetClaim()) {
 		lost, b = b.GetFields(), nil
 	}
 	merged = ClaimOf(a)

@@ -88,6 +88,19 @@ func TestEarlierAccountWinsBetweenRegionsThatWereNotLinked(t *testing.T) {
 	require.Empty(t, found.GetLogins(), "the loser's passkeys find no account")
 }
 
+func TestAccountInheritsNothingFromTheLoginOfATokensUser(t *testing.T) {
+	for _, c := range []*logpb.LoginChange{{Set: []*logpb.LoginField{{Name: FieldAdministrator}}}, {Erases: true}} {
+		rs := newTestRegions(t, "aa", "bb")
+		rs.at("aa").registerAnn()
+		rs.at("bb").clock = 9_000
+		rs.at("bb").changeAnn(c)
+		rs.replicateAll(true)
+		rs.requireAnn("aa", nil)
+		require.Nil(t, LoginField(rs.at("bb").ann(), FieldAdministrator))
+		rs.close()
+	}
+}
+
 func TestDevicesAreBoundedAndExpire(t *testing.T) {
 	rs := newTestRegions(t, "aa")
 	defer rs.close()
