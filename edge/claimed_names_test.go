@@ -28,7 +28,7 @@ func TestClaimedNameAcceptsOnlyTheTokensOfItsDevices(t *testing.T) {
 	})
 	require.NoError(t, err)
 	for _, user := range []string{"ann", "Ann", "ANN"} {
-		e := refusal(user, "a1")
+		e := refusal(user, "device:1")
 		require.Equal(t, wire.CodeUnauthenticated, e.Code)
 		require.Contains(t, e.Message, "built-in account")
 	}

@@ -207,6 +207,7 @@ func TestTokensOfTheIssuer(t *testing.T) {
 		"lives too long":    {provider.Token(t, with("exp", now.Add(3*time.Hour).Unix())), "want at most 2h"},
 		"no name":           {provider.Token(t, nil), "preferred_username"},
 		"a name of bots":    {provider.Token(t, with("preferred_username", "alice:bot")), "bots"},
+		"a device's ID":     {provider.Token(t, with("jti", "parley-device:1")), "reserved"},
 		"signed by another": {byClient, "signature"},
 	} {
 		refusal := next[*wire.Error](b.signIn(c.token))

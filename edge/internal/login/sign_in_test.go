@@ -42,7 +42,7 @@ func TestAPasswordStartsASessionOfWeeks(t *testing.T) {
 	b.do("DELETE /v1/account/devices/"+ids["parley chat false"], nil).want(http.StatusNoContent)
 	assert.False(t, terminal.isSignedIn())
 	assert.True(t, b.isSignedIn())
-	b.do("DELETE /v1/account/devices/device:unknown", nil).want(http.StatusNotFound)
+	b.do("DELETE /v1/account/devices/parley-device:unknown", nil).want(http.StatusNotFound)
 }
 
 func TestGuessesAreThrottledAlikeForAllNames(t *testing.T) {
