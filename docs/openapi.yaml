@@ -667,7 +667,7 @@ paths:
     post:
       operationId: resetAccount
       summary: Set a password or passkey with a reset link
-      description: Signs out all devices, and doesn't sign in. A link from an administrator also removes the existing passkeys.
+      description: Signs out all devices, and doesn't sign in. A link from an administrator also removes the existing passkeys and the email address.
       tags: [accounts]
       security: []
       requestBody:

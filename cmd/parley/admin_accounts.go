@@ -32,7 +32,7 @@ func newResetLink(api *admin.Client) *cobra.Command {
 		Use:   "reset-link --user USER",
 		Short: "Print a link with which a user regains their account",
 		Long: `Print a one-time link with which a user sets a new password or passkey. It expires after 24 hours.
-Using it removes their old password and passkeys, and signs out all their devices.
+Using it removes their password, passkeys and email address, and signs out all their devices.
 
 Whoever opens the link gets the account, so make sure who is asking, and send it privately.`,
 		Example: `  parley admin reset-link --user bob`,

@@ -159,16 +159,17 @@ func TestLinkWorksOnceAndOnlyForItsPurpose(t *testing.T) {
 	require.EqualValues(t, 1, successes.Load())
 	require.True(t, r.isRevoked(device))
 	require.Len(t, r.ann().Passkeys, 1)
-	l, err := r.Logins.ResetPassword(ctx, r.link(accounts.ResetByAdministrator, ""), "newer", nil)
-	require.NoError(t, err)
-	require.Empty(t, l.Passkeys)
 
 	reset = r.link(accounts.ResetByEmail, "")
-	require.NoError(t, r.Logins.RemoveEmail(ctx, l))
+	require.NoError(t, r.Logins.RemoveEmail(ctx, r.ann()))
 	r.requireInvalid(reset, confirm)
 	found, err = r.Logins.FindByEmail(ctx, "ann@example.net")
 	require.NoError(t, err)
 	require.Empty(t, found)
+
+	l, err := r.Logins.ResetPassword(ctx, r.link(accounts.ResetByAdministrator, ""), "newer", nil)
+	require.NoError(t, err)
+	require.Empty(t, l.Passkeys)
 }
 
 func TestSetupLinkMakesOneAdministrator(t *testing.T) {

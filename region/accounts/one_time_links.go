@@ -142,7 +142,7 @@ func (ls *Logins) CheckLink(ctx context.Context, secret string) (Link, error) {
 
 // ResetPassword spends a reset link. It replaces the user's password with a hash, which may be "", and adds a passkey,
 // which may be nil. It also ends their other links, and signs out all devices. An administrator's link removes the
-// former passkeys too, since the user may have lost them.
+// former passkeys and the e-mail address too, since they may be lost, or an intruder's.
 func (ls *Logins) ResetPassword(ctx context.Context, secret, hash string, p *Passkey) (*Login, error) {
 	fields, err := credentialFields(hash, p)
 	if err != nil {
@@ -154,7 +154,7 @@ func (ls *Logins) ResetPassword(ctx context.Context, secret, hash string, p *Pas
 	}
 	c := &logpb.LoginChange{Remove: []string{state.FieldLink}, Set: fields, SignsOut: true}
 	if o.is(ResetByAdministrator) {
-		c.Remove = append(c.Remove, state.FieldPasskey)
+		c.Remove = append(c.Remove, state.FieldPasskey, state.FieldEmail)
 	}
 	return toLogin(ls.redeem(ctx, o, c))
 }

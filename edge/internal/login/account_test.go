@@ -76,6 +76,19 @@ func TestThePreviousAddressLearnsOfAChange(t *testing.T) {
 	assert.Empty(t, alice.do("GET /v1/account", nil).want(http.StatusOK)["email"])
 }
 
+func TestAnAdministratorsLinkRemovesTheAddress(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.founder().setEmail("intruder@example.net")
+	url, _, err := s.server.ResetLink(t.Context(), "alice")
+	require.NoError(t, err)
+	b := s.browser()
+	b.do("POST /v1/login/reset", object{"link": linkIn(t, url), "password": otherPassword}).want(http.StatusOK)
+	assert.Equal(t, "Your Parley password was reset", s.mail.Next().Subject)
+	b.signIn("alice", otherPassword).want(http.StatusOK)
+	assert.Empty(t, b.do("GET /v1/account", nil).want(http.StatusOK)["email"])
+}
+
 func TestAnAdministratorsLinkEndsALockout(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)

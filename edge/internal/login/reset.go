@@ -90,8 +90,11 @@ func (h *Handler) reset(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	l, err := h.region.Logins.ResetPassword(c.ctx, link.Secret, hash, passkey)
+	l, err := h.region.Logins.Latest(c.ctx, link.User) // with the address, which the reset may remove
 	if err != nil {
+		return nil, err
+	}
+	if _, err := h.region.Logins.ResetPassword(c.ctx, link.Secret, hash, passkey); err != nil {
 		return nil, err
 	}
 	h.throttle.forgiveGuesses(l.User)
