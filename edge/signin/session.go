@@ -65,6 +65,9 @@ func (h *Handler) copy(w http.ResponseWriter, r *http.Request) {
 		refuse(w, wire.CodeNotFound, "region: want the name of another region")
 		return
 	}
+	if strings.HasPrefix(r.Host, "localhost:") { // browsers would reject the cookie of another site
+		to = strings.Replace(to, "//127.0.0.1:", "//localhost:", 1)
+	}
 	s, ok := sessionOf(r)
 	if !ok {
 		refuse(w, wire.CodeUnauthenticated, "the session cookie is missing")

@@ -89,12 +89,27 @@ func (h *handler) find(path string) (*file, error) {
 	return f, err
 }
 
+// regionsFor returns the URLs at which a page reaches the regions. One on localhost uses that name for 127.0.0.1.
+func (h *handler) regionsFor(r *http.Request) []string {
+	regions := h.Regions()
+	if !strings.HasPrefix(r.Host, "localhost:") {
+		return regions
+	}
+	all := slices.Clone(regions)
+	for _, region := range regions {
+		if before, port, ok := strings.Cut(region, "//127.0.0.1:"); ok {
+			all = append(all, before+"//localhost:"+port)
+		}
+	}
+	return all
+}
+
 // ServeHTTP implements http.Handler.
 func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	header := w.Header()
 	header.Set("X-Content-Type-Options", "nosniff")
 	header.Set("Referrer-Policy", "no-referrer")
-	header.Set("Content-Security-Policy", policy(h.Regions(), h.Files))
+	header.Set("Content-Security-Policy", policy(h.regionsFor(r), h.Files))
 	f, err := h.find(r.URL.Path)
 	if err != nil {
 		http.Error(w, "500 "+err.Error(), http.StatusInternalServerError)

@@ -21,7 +21,14 @@ export class Places {
   // learn takes regions as /v1/locate and goaway list them, maybe with the one that is here.
   learn(regions, here = this.own.name) {
     if (!this.away) this.own.name = here;
-    this.others = regions.filter(({ name, url }) => name !== this.own.name && url !== this.own.url && /^https?:/.test(url));
+    this.others = regions.map((region) => this.#onOwnSite(region))
+      .filter(({ name, url }) => name !== this.own.name && url !== this.own.url && /^https?:/.test(url));
+  }
+
+  // onOwnSite renames a region on 127.0.0.1 for a page on localhost. Browsers would send no cookie to the other site.
+  #onOwnSite(region) {
+    if (!this.own.url.includes('//localhost:') || !region.url) return region;
+    return { ...region, url: region.url.replace('//127.0.0.1:', '//localhost:') };
   }
 
   arrived(region) {

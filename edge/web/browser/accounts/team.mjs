@@ -32,11 +32,7 @@ export const pageOf = (region) => `${nodeOf(region).url.replace('127.0.0.1', 'lo
  * @param {string} url
  * @param {object} [options]
  */
-export function arrive(name, url, options) {
-  // The regions advertise 127.0.0.1. That is another site than localhost, so the browser would reject their cookies.
-  const routes = (page) => page.route(/\/v1\/session\/copy/, (route) => route.abort());
-  return Member.arrive(browser, name, url, { ...options, routes });
-}
+export const arrive = (name, url, options) => Member.arrive(browser, name, url, options);
 
 /**
  * Runs parley admin against a region, and returns its output.

@@ -51,6 +51,13 @@ step('autofill signs in with the passkey, and a signed-in user downloads no sign
   await grace.choose('General');
 }, { isInGate: true });
 
+step('a page on localhost shares its session with the regions, which advertise 127.0.0.1', async () => {
+  const shared = ['eu-west', 'ap-south'].map((region) => grace.page.waitForResponse(`${pageOf(region)}v1/session`));
+  await grace.page.reload();
+  for (const response of await Promise.all(shared)) assert.equal((await response.json()).user, 'grace');
+  await grace.choose('General');
+});
+
 step('the setup link works only once', async () => {
   const late = await arrive('late', SETUP_LINK);
   await late.reaches('This link doesn’t work');
