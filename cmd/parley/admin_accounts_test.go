@@ -44,7 +44,8 @@ func TestOperatorsManageTheAdministratorsOfANewInstallation(t *testing.T) {
 	b.nodes["us-east-1"], b.logs["us-east-1"] = node, log
 	defer endAfter(node)()
 	lines := bufio.NewScanner(out)
-	require.True(t, lines.Scan() && lines.Scan(), log)
+	require.True(t, lines.Scan(), log) // the node serves clients
+	require.True(t, lines.Scan(), log)
 	setup, ok := strings.CutPrefix(lines.Text(), "To create the first administrator, open ")
 	require.True(t, ok, lines.Text())
 

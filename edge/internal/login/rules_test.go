@@ -36,7 +36,9 @@ func TestNewPasswordsAreLongAndHardToGuess(t *testing.T) {
 func TestNewNamesAreLowerCaseASCII(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		" Alice.B-2_ ": "alice.b-2_", "a": "", "alice:bot": "", "a@example.net": "", ".alice": "", "\u212Aate": "",
+		" Alice.B-2_ ": "alice.b-2_", //nolint:gocritic // phones add spaces
+
+		"a": "", "alice:bot": "", "a@example.net": "", ".alice": "", "\u212Aate": "",
 		strings.Repeat("a", 33): "",
 	} {
 		name, err := newName(text)

@@ -21,7 +21,7 @@ import (
 // ceremonyLife is how long a user may take for a ceremony.
 const ceremonyLife = 10 * time.Minute
 
-const passkeyExpired = "The passkey request has expired. Try again."
+const passkeyExpired = "The passkey request has expired. Try again." //nolint:gosec // a message
 
 var errWrongPasskey = refuse(wire.CodeUnauthenticated, "passkey",
 	"This passkey wasn't accepted. Try another passkey or your password.")
