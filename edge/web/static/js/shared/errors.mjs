@@ -41,7 +41,7 @@ const DATE = /^\d{4}-\d\d-\d\d(T.+)?$/;
 const FILTER = /(?:^|\s)(from|in|before|after|on|has):(?:["“”„«»]([^"“”„«»]*)["“”„«»]?|([^\s"]*))/gi;
 const MAX_SEARCH_WORDS = 50;
 
-/** @type {Sentences} */
+/** @type {Record<string, string>} by error code */
 const GENERAL = {
   lost: 'Can’t reach Parley. Check your connection and try again.',
   unavailable: 'Parley is temporarily unavailable. Try again in a moment.',
