@@ -5,7 +5,6 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/trustelem/zxcvbn"
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/parley-chat/parley/edge/wire"
@@ -15,9 +14,8 @@ const (
 	// minPassword is what NIST SP 800-63B requires of a password that is the only factor, in code points.
 	minPassword = 15
 	maxPassword = 256
-	// minScore is zxcvbn's score for 10^8 guesses. Its time grows quickly with the length, so it sees only the first
-	// scoredLength code points.
-	minScore, scoredLength = 3, 40
+	// minGuesses is where zxcvbn considers a password safe from online attacks.
+	minGuesses = 1e8
 )
 
 // namePattern leaves out colons, which mark bots, and @, so that nobody registers the address under which someone else
@@ -44,12 +42,7 @@ func checkNewPassword(password string, context ...string) error {
 	case len(letters) > maxPassword:
 		return refuse(wire.CodeBadRequest, "password", fmt.Sprintf("Use at most %d characters.", maxPassword))
 	}
-	scored := string(letters[:min(len(letters), scoredLength)])
-	context = append(context, "parley")
-	for _, word := range context { // zxcvbn overlooks them where they repeat
-		scored = strings.ReplaceAll(scored, word+word, word)
-	}
-	if zxcvbn.PasswordStrength(scored, context).Score < minScore {
+	if estimateGuesses(string(letters), append(context, "parley")) < minGuesses {
 		return refuse(wire.CodeBadRequest, "password",
 			"This password is too easy to guess. Avoid common passwords, patterns and your username.")
 	}

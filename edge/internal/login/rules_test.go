@@ -24,6 +24,12 @@ func TestNewPasswordsAreLongAndHardToGuess(t *testing.T) {
 		strings.Repeat(" ", 20):                           "too easy",
 		"zorblax.quintavius1":                             "too easy",
 		"parleyparley2026":                                "too easy",
+		"P@ssw0rdDr4g0n123":                               "too easy",
+		"drowssap0987654321":                              "too easy",
+		"Michael1985-12-03":                               "too easy",
+		"1qaz2wsx3edc4rfv":                                "too easy",
+		strings.Repeat("雨", 15):                           "too easy",
+		"x7#Qp!2vLm9$Zk4":                                 "",
 	} {
 		if err := checkNewPassword(password, "zorblax.quintavius"); want == "" {
 			assert.NoError(t, err, password)
@@ -61,7 +67,6 @@ func TestDevicesAreNamedAfterTheirBrowser(t *testing.T) {
 	}
 }
 
-// The worst case: zxcvbn tries each reading of the characters that can stand for letters.
 func BenchmarkCheckNewPassword(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
