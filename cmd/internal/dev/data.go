@@ -26,6 +26,8 @@ func (d *Deployment) prepareData(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	_, err = os.Stat(filepath.Join(d.dir, d.cfg.Regions[0]))
+	d.hasOldData = err == nil
 	d.SecretFile = filepath.Join(d.dir, "secret")
 	if d.secret, err = ReadOrCreateSecret(d.SecretFile); err != nil {
 		return err

@@ -47,7 +47,7 @@ type Config struct {
 type Info struct {
 	Regions    []*Region `json:"regions"`
 	SecretFile string    `json:"secret_file"` // has the secret that signs tokens
-	// SetupURL is a link that creates the first administrator, unless there is one.
+	// SetupURL is a link that creates the first administrator, unless there is one or an upgrade is under way.
 	SetupURL string `json:"setup_url,omitempty"`
 }
 
@@ -76,6 +76,8 @@ type Deployment struct {
 	dir     string
 	secret  []byte
 	network *wan.WAN
+
+	hasOldData bool // dir has the data of an earlier run
 }
 
 // Start starts the regions, and returns when each one can deliver messages to all the others. The caller must close
@@ -115,10 +117,19 @@ func (d *Deployment) Link(region int) (user, link string, err error) {
 	return user, fmt.Sprintf("%s/#token=%s&view=network", r.Nodes[0].URL, token), err
 }
 
-func (d *Deployment) createSetupLink(ctx context.Context) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+// createSetupLink sets SetupURL. Regions with the data of an earlier version can't create a link for up to a minute,
+// which isn't worth waiting for.
+func (d *Deployment) createSetupLink(ctx context.Context) error {
+	patience := time.Minute
+	if d.hasOldData {
+		patience = time.Second
+	}
+	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	d.SetupURL, err = d.Regions[0].Nodes[0].Running.SetupLink(ctx)
+	var err error
+	if d.SetupURL, err = d.Regions[0].Nodes[0].Running.SetupLink(ctx); d.hasOldData {
+		return nil
+	}
 	return err
 }
 
