@@ -25,8 +25,8 @@ const (
 	FieldPasskey       = "passkey:" // and the passkey's ID
 	FieldPasskeyUse    = "used:"    // and the name of the passkey's field; apart from it, because a standby writes it
 	FieldLink          = "link:"    // and the link's purpose
-	// FieldDevice is followed by an ID with which the whole name belongs to the user's shard. It marks the tokens that a
-	// claimed name accepts, so it is nothing that an issuer would choose for its own token IDs.
+	// FieldDevice is followed by an ID with which the whole name belongs to the user's shard. It marks the tokens that
+	// a claimed name accepts, so no issuer should choose it by accident.
 	FieldDevice = "parley-device:"
 
 	fieldSignOut = "sign-out" // its stamp ends the devices of earlier epochs
