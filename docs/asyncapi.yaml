@@ -39,6 +39,10 @@ channels:
       client.remove: { $ref: '#/components/messages/client.remove' }
       client.rename: { $ref: '#/components/messages/client.rename' }
       client.topic: { $ref: '#/components/messages/client.topic' }
+      client.configure: { $ref: '#/components/messages/client.configure' }
+      client.delete_room: { $ref: '#/components/messages/client.delete_room' }
+      client.rooms: { $ref: '#/components/messages/client.rooms' }
+      client.join_room: { $ref: '#/components/messages/client.join_room' }
       client.pin: { $ref: '#/components/messages/client.pin' }
       client.unpin: { $ref: '#/components/messages/client.unpin' }
       client.pins: { $ref: '#/components/messages/client.pins' }
@@ -71,6 +75,7 @@ channels:
       server.members: { $ref: '#/components/messages/server.members' }
       server.event: { $ref: '#/components/messages/server.event' }
       server.sent: { $ref: '#/components/messages/server.sent' }
+      server.rooms: { $ref: '#/components/messages/server.rooms' }
       server.page: { $ref: '#/components/messages/server.page' }
       server.gap: { $ref: '#/components/messages/server.gap' }
       server.mark: { $ref: '#/components/messages/server.mark' }
@@ -180,6 +185,38 @@ operations:
     reply:
       channel: { $ref: '#/channels/socket' }
       messages: [{ $ref: '#/channels/socket/messages/server.ok' }, { $ref: '#/channels/socket/messages/server.error' }]
+  configure:
+    action: receive
+    summary: Changes a room's settings.
+    channel: { $ref: '#/channels/socket' }
+    messages: [{ $ref: '#/channels/socket/messages/client.configure' }]
+    reply:
+      channel: { $ref: '#/channels/socket' }
+      messages: [{ $ref: '#/channels/socket/messages/server.ok' }, { $ref: '#/channels/socket/messages/server.error' }]
+  delete_room:
+    action: receive
+    summary: Permanently deletes a room with its messages and files.
+    channel: { $ref: '#/channels/socket' }
+    messages: [{ $ref: '#/channels/socket/messages/client.delete_room' }]
+    reply:
+      channel: { $ref: '#/channels/socket' }
+      messages: [{ $ref: '#/channels/socket/messages/server.ok' }, { $ref: '#/channels/socket/messages/server.error' }]
+  rooms:
+    action: receive
+    summary: Lists or searches the public rooms of all regions.
+    channel: { $ref: '#/channels/socket' }
+    messages: [{ $ref: '#/channels/socket/messages/client.rooms' }]
+    reply:
+      channel: { $ref: '#/channels/socket' }
+      messages: [{ $ref: '#/channels/socket/messages/server.rooms' }, { $ref: '#/channels/socket/messages/server.error' }]
+  join_room:
+    action: receive
+    summary: Joins a public room.
+    channel: { $ref: '#/channels/socket' }
+    messages: [{ $ref: '#/channels/socket/messages/client.join_room' }]
+    reply:
+      channel: { $ref: '#/channels/socket' }
+      messages: [{ $ref: '#/channels/socket/messages/server.conversation' }, { $ref: '#/channels/socket/messages/server.error' }]
   pin:
     action: receive
     summary: Pins a message for all members of its conversation.
@@ -444,6 +481,22 @@ components:
       name: topic
       summary: Sets a room's topic.
       payload: { $ref: '#/components/schemas/client.topic' }
+    client.configure:
+      name: configure
+      summary: Changes a room's settings.
+      payload: { $ref: '#/components/schemas/client.configure' }
+    client.delete_room:
+      name: delete_room
+      summary: Permanently deletes a room with its messages and files.
+      payload: { $ref: '#/components/schemas/client.delete_room' }
+    client.rooms:
+      name: rooms
+      summary: Lists or searches the public rooms of all regions.
+      payload: { $ref: '#/components/schemas/client.rooms' }
+    client.join_room:
+      name: join_room
+      summary: Joins a public room.
+      payload: { $ref: '#/components/schemas/client.join_room' }
     client.pin:
       name: pin
       summary: Pins a message for all members of its conversation.
@@ -572,6 +625,10 @@ components:
       name: sent
       summary: Acknowledges that the message is durably stored.
       payload: { $ref: '#/components/schemas/server.sent' }
+    server.rooms:
+      name: rooms
+      summary: The response to `rooms`.
+      payload: { $ref: '#/components/schemas/server.rooms' }
     server.page:
       name: page
       summary: The response to `history` or `pins`.
@@ -800,6 +857,8 @@ components:
         display_names: { $ref: '#/components/schemas/displayNames' }
         key: { $ref: '#/components/schemas/key' }
         zone: { type: string, pattern: '^[a-z][a-z0-9-]{0,31}$', description: Permanently pins the room to one of the `zones` in `welcome`. }
+        public: { type: boolean, description: Everyone can find and join the room. }
+        announcement: { type: boolean, description: Only owners can post. }
     client.members:
       type: object
       required: [t, id, conv]
@@ -842,6 +901,39 @@ components:
         id: { $ref: '#/components/schemas/id' }
         conv: { $ref: '#/components/schemas/conv' }
         topic: { type: string, maxLength: 1024 }
+    client.configure:
+      type: object
+      required: [t, id, conv]
+      properties:
+        t: { const: configure }
+        id: { $ref: '#/components/schemas/id' }
+        conv: { $ref: '#/components/schemas/conv' }
+        public: { type: boolean, description: Everyone can find and join the room. }
+        announcement: { type: boolean, description: Only owners can post. }
+        archived: { type: boolean, description: The room is read-only. }
+    client.delete_room:
+      type: object
+      required: [t, id, conv]
+      properties:
+        t: { const: delete_room }
+        id: { $ref: '#/components/schemas/id' }
+        conv: { $ref: '#/components/schemas/conv' }
+    client.join_room:
+      type: object
+      required: [t, id, conv]
+      properties:
+        t: { const: join_room }
+        id: { $ref: '#/components/schemas/id' }
+        conv: { $ref: '#/components/schemas/conv' }
+    client.rooms:
+      type: object
+      required: [t, id]
+      properties:
+        t: { const: rooms }
+        id: { $ref: '#/components/schemas/id' }
+        query: { type: string, maxLength: 200, description: Words that must all occur in the name or topic. }
+        after: { type: string, maxLength: 2048, description: The `next` of the previous page. }
+        limit: { type: integer, minimum: 1, maximum: 200, default: 50 }
     client.pin:
       type: object
       required: [t, id, conv, ref]
@@ -1100,6 +1192,9 @@ components:
         name: { type: string }
         topic: { type: string, description: The room's topic. }
         zone: { type: string, description: The zone that the room is pinned to. Only regions in that zone store the room. }
+        public: { type: boolean, description: Everyone can find and join the room. }
+        announcement: { type: boolean, description: Only owners can post. }
+        archived: { type: boolean, description: The room is read-only. }
         members: { type: array, items: { $ref: '#/components/schemas/member' } }
         member_count: { $ref: '#/components/schemas/count' }
         head: { $ref: '#/components/schemas/cursor' }
@@ -1108,6 +1203,26 @@ components:
         role: { type: string, description: 'The user''s role in the room, `owner` or `member`.' }
         blocked: { type: boolean, description: The user has blocked the other user in this direct conversation. }
         unread: { $ref: '#/components/schemas/unread' }
+    room:
+      type: object
+      required: [id, name, member_count]
+      properties:
+        id: { $ref: '#/components/schemas/conv' }
+        name: { type: string }
+        topic: { type: string }
+        zone: { type: string, description: The zone that the room is pinned to. }
+        member_count: { $ref: '#/components/schemas/count' }
+        announcement: { type: boolean, description: Only owners can post. }
+        joined: { type: boolean, description: The user is a member. }
+    server.rooms:
+      type: object
+      required: [t, re, rooms]
+      properties:
+        t: { const: rooms }
+        re: { $ref: '#/components/schemas/id' }
+        rooms: { type: array, items: { $ref: '#/components/schemas/room' } }
+        next: { type: string, description: The `after` of the next page. Absent on the last page. }
+        unreachable: { type: array, items: { $ref: '#/components/schemas/region' }, description: 'Unreachable regions, whose rooms may be missing.' }
     server.members:
       type: object
       required: [t, re, conv, members, more]
@@ -1130,7 +1245,7 @@ components:
         epoch: { $ref: '#/components/schemas/epoch' }
         from: { $ref: '#/components/schemas/user' }
         key: { $ref: '#/components/schemas/key' }
-        kind: { type: string, description: 'A kind that clients can send, or join, leave, rename, topic, role, pin, unpin, dup or lost. Later versions may add more.' }
+        kind: { type: string, description: 'A kind that clients can send, or join, leave, rename, topic, setting, role, pin, unpin, dup or lost. Later versions may add more.' }
         text: { $ref: '#/components/schemas/text' }
         data: { $ref: '#/components/schemas/data' }
         ref: { $ref: '#/components/schemas/eventId' }

@@ -23,6 +23,8 @@ type Create struct {
 	Members []string // without duplicates; the sender is always added
 	Key     string   // the same user and key always result in the same room; "" for none
 	Zone    string   // pins the room to one of Welcome.Zones, for good; "" for none
+	// Public and Announcement are the first settings of a room: see Configure.
+	Public, Announcement bool
 	// DisplayNames means that a person has typed Members, so they may be display names too.
 	DisplayNames bool
 }
@@ -41,6 +43,8 @@ func (f *Create) appendTo(dst []byte) []byte {
 	dst = listField(dst, "members", f.Members, appendString)
 	dst = optStrField(dst, "key", f.Key)
 	dst = optStrField(dst, "zone", f.Zone)
+	dst = optBoolField(dst, "public", f.Public)
+	dst = optBoolField(dst, "announcement", f.Announcement)
 	dst = optBoolField(dst, "display_names", f.DisplayNames)
 	return append(dst, '}')
 }
@@ -51,12 +55,17 @@ func (f *Create) decode(r reader) *Error {
 	f.Name = r.optStr("name", event.MaxName)
 	f.Key = r.checked("key", event.CheckKey)
 	f.Zone = r.checked("zone", event.CheckZone)
+	f.Public = r.boolean("public")
+	f.Announcement = r.boolean("announcement")
 	f.DisplayNames = r.boolean("display_names")
 	switch f.Kind {
 	case event.ConvDM:
 		f.Members = r.names("members", 1, 2, f.DisplayNames)
 		if f.Zone != "" {
 			r.fail("zone", CodeBadRequest, "not allowed with kind dm: only rooms can be pinned to a zone")
+		}
+		if f.Public || f.Announcement {
+			r.fail("kind", CodeBadRequest, `"dm" is not allowed with public or announcement: want "room"`)
 		}
 	case event.ConvRoom:
 		f.Members = r.names("members", 0, MaxUsers, f.DisplayNames)
@@ -108,6 +117,9 @@ type Conversation struct {
 	Role        string       // of this user in a room: event.RoleOwner or event.RoleMember; "" if not sent
 	Blocked     bool         // this user has blocked the other user of a direct conversation
 	Unread      *Unread      // what there is between Read and Head; nil if they are equal, or if not sent
+
+	// The settings of a room: see Configure.
+	Public, Announcement, Archived bool
 }
 
 // Type returns "conversation".
@@ -124,6 +136,9 @@ func (f *Conversation) appendTo(dst []byte) []byte {
 	dst = strField(dst, "name", f.Name)
 	dst = optStrField(dst, "topic", f.Topic)
 	dst = optStrField(dst, "zone", f.Zone)
+	dst = optBoolField(dst, "public", f.Public)
+	dst = optBoolField(dst, "announcement", f.Announcement)
+	dst = optBoolField(dst, "archived", f.Archived)
 	if len(f.Members) > 0 {
 		dst = listField(dst, "members", f.Members, appendMember)
 	}
@@ -148,6 +163,9 @@ func (f *Conversation) decode(r reader) *Error {
 	f.Name = r.optStr("name", anySize)
 	f.Topic = r.optStr("topic", anySize)
 	f.Zone = r.optStr("zone", anySize)
+	f.Public = r.boolean("public")
+	f.Announcement = r.boolean("announcement")
+	f.Archived = r.boolean("archived")
 	f.Members = objects(&r, "members", (*reader).member)
 	f.MemberCount = int(r.number("member_count"))
 	f.Head = r.cursor("head")

@@ -18,11 +18,12 @@ const (
 	KindReaction = "reaction"
 	KindJoin     = "join"
 	KindLeave    = "leave"
-	KindRename   = "rename" // of a room: the text is its new name
-	KindRole     = "role"   // of members of a room: the text is the role and their names
-	KindTopic    = "topic"  // of a room: the text is its new topic
-	KindPin      = "pin"    // the text is the ID of the message that was pinned
-	KindUnpin    = "unpin"  // likewise
+	KindRename   = "rename"  // of a room: the text is its new name
+	KindRole     = "role"    // of members of a room: the text is the role and their names
+	KindTopic    = "topic"   // of a room: the text is its new topic
+	KindPin      = "pin"     // the text is the ID of the message that was pinned
+	KindUnpin    = "unpin"   // likewise
+	KindSetting  = "setting" // of a room: the text is one of the Setting constants
 	KindDup      = "dup"
 	// KindLost replaces an event of a lost log that no region has any more. Logs do not have it. Pages have one
 	// for each lost event, so that sequence numbers have no gaps.
@@ -179,11 +180,11 @@ func (e *Event) ID() ID { return ID{Origin: e.Origin, Seq: e.Seq} }
 // ServerMade reports whether a server created the event (join, leave). Such events are not deduplicated by key.
 func (e *Event) ServerMade() bool { return e.Kind == KindJoin || e.Kind == KindLeave }
 
-// ChangesRoom reports whether the event has a kind by which a server changes a room: its name, its topic, the roles of
-// its members or its pinned messages. Direct conversations have pinned messages too.
+// ChangesRoom reports whether the event has a kind by which a server changes a room: its name, its topic, its
+// settings, the roles of its members or its pinned messages. Direct conversations have pinned messages too.
 func (e *Event) ChangesRoom() bool {
 	switch e.Kind {
-	case KindRename, KindRole, KindTopic, KindPin, KindUnpin:
+	case KindRename, KindRole, KindTopic, KindPin, KindUnpin, KindSetting:
 		return true
 	}
 	return false

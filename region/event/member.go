@@ -14,6 +14,22 @@ const (
 	RoleMember = "member" // can add members and leave
 )
 
+// The texts of events of KindSetting. Each pair turns one setting of a room on and off. A deletion is final.
+const (
+	SettingPublic       = "public" // everybody can find and join the room
+	SettingPrivate      = "private"
+	SettingAnnouncement = "announcement" // only owners can post
+	SettingDiscussion   = "discussion"
+	SettingArchived     = "archived" // the room is read-only
+	SettingUnarchived   = "unarchived"
+	SettingDefault      = "default" // new users join the room while it is public
+	SettingOptional     = "optional"
+	SettingDeleted      = "deleted"
+)
+
+// SelfJoin is the Data of a join whose users have joined a public room. Nobody has added them: the sender is the first.
+const SelfJoin = "public"
+
 // MentionRoom is a mention of all members of a conversation.
 const MentionRoom = "@room"
 

@@ -47,6 +47,10 @@ type FromClient struct {
 	//	*FromClient_Ping
 	//	*FromClient_Rename
 	//	*FromClient_Role
+	//	*FromClient_Rooms
+	//	*FromClient_JoinRoom
+	//	*FromClient_Configure
+	//	*FromClient_DeleteRoom
 	//	*FromClient_Block
 	//	*FromClient_Unblock
 	//	*FromClient_AddBot
@@ -249,6 +253,42 @@ func (x *FromClient) GetRole() *Role {
 	if x != nil {
 		if x, ok := x.Frame.(*FromClient_Role); ok {
 			return x.Role
+		}
+	}
+	return nil
+}
+
+func (x *FromClient) GetRooms() *ListRooms {
+	if x != nil {
+		if x, ok := x.Frame.(*FromClient_Rooms); ok {
+			return x.Rooms
+		}
+	}
+	return nil
+}
+
+func (x *FromClient) GetJoinRoom() *Info {
+	if x != nil {
+		if x, ok := x.Frame.(*FromClient_JoinRoom); ok {
+			return x.JoinRoom
+		}
+	}
+	return nil
+}
+
+func (x *FromClient) GetConfigure() *Configure {
+	if x != nil {
+		if x, ok := x.Frame.(*FromClient_Configure); ok {
+			return x.Configure
+		}
+	}
+	return nil
+}
+
+func (x *FromClient) GetDeleteRoom() *Info {
+	if x != nil {
+		if x, ok := x.Frame.(*FromClient_DeleteRoom); ok {
+			return x.DeleteRoom
 		}
 	}
 	return nil
@@ -511,6 +551,22 @@ type FromClient_Role struct {
 	Role *Role `protobuf:"bytes,61,opt,name=role,proto3,oneof"`
 }
 
+type FromClient_Rooms struct {
+	Rooms *ListRooms `protobuf:"bytes,1400,opt,name=rooms,proto3,oneof"`
+}
+
+type FromClient_JoinRoom struct {
+	JoinRoom *Info `protobuf:"bytes,1401,opt,name=join_room,json=joinRoom,proto3,oneof"`
+}
+
+type FromClient_Configure struct {
+	Configure *Configure `protobuf:"bytes,1402,opt,name=configure,proto3,oneof"`
+}
+
+type FromClient_DeleteRoom struct {
+	DeleteRoom *Info `protobuf:"bytes,1403,opt,name=delete_room,json=deleteRoom,proto3,oneof"`
+}
+
 type FromClient_Block struct {
 	Block *Info `protobuf:"bytes,62,opt,name=block,proto3,oneof"`
 }
@@ -627,6 +683,14 @@ func (*FromClient_Rename) isFromClient_Frame() {}
 
 func (*FromClient_Role) isFromClient_Frame() {}
 
+func (*FromClient_Rooms) isFromClient_Frame() {}
+
+func (*FromClient_JoinRoom) isFromClient_Frame() {}
+
+func (*FromClient_Configure) isFromClient_Frame() {}
+
+func (*FromClient_DeleteRoom) isFromClient_Frame() {}
+
 func (*FromClient_Block) isFromClient_Frame() {}
 
 func (*FromClient_Unblock) isFromClient_Frame() {}
@@ -677,6 +741,7 @@ type FromServer struct {
 	//	*FromServer_Conversations
 	//	*FromServer_Conversation
 	//	*FromServer_Members
+	//	*FromServer_Rooms
 	//	*FromServer_Event
 	//	*FromServer_Sent
 	//	*FromServer_Page
@@ -770,6 +835,15 @@ func (x *FromServer) GetMembers() *Members {
 	if x != nil {
 		if x, ok := x.Frame.(*FromServer_Members); ok {
 			return x.Members
+		}
+	}
+	return nil
+}
+
+func (x *FromServer) GetRooms() *Rooms {
+	if x != nil {
+		if x, ok := x.Frame.(*FromServer_Rooms); ok {
+			return x.Rooms
 		}
 	}
 	return nil
@@ -975,6 +1049,10 @@ type FromServer_Members struct {
 	Members *Members `protobuf:"bytes,4,opt,name=members,proto3,oneof"`
 }
 
+type FromServer_Rooms struct {
+	Rooms *Rooms `protobuf:"bytes,1400,opt,name=rooms,proto3,oneof"`
+}
+
 type FromServer_Event struct {
 	Event *Event `protobuf:"bytes,5,opt,name=event,proto3,oneof"`
 }
@@ -1062,6 +1140,8 @@ func (*FromServer_Conversations) isFromServer_Frame() {}
 func (*FromServer_Conversation) isFromServer_Frame() {}
 
 func (*FromServer_Members) isFromServer_Frame() {}
+
+func (*FromServer_Rooms) isFromServer_Frame() {}
 
 func (*FromServer_Event) isFromServer_Frame() {}
 
@@ -1748,6 +1828,8 @@ type Create struct {
 	Members       []string               `protobuf:"bytes,4,rep,name=members,proto3" json:"members,omitempty"`
 	Key           *string                `protobuf:"bytes,5,opt,name=key,proto3,oneof" json:"key,omitempty"`
 	Zone          *string                `protobuf:"bytes,1000,opt,name=zone,proto3,oneof" json:"zone,omitempty"`
+	Public        *bool                  `protobuf:"varint,1400,opt,name=public,proto3,oneof" json:"public,omitempty"`
+	Announcement  *bool                  `protobuf:"varint,1401,opt,name=announcement,proto3,oneof" json:"announcement,omitempty"`
 	DisplayNames  *bool                  `protobuf:"varint,1210,opt,name=display_names,json=displayNames,proto3,oneof" json:"display_names,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1823,6 +1905,20 @@ func (x *Create) GetZone() string {
 		return *x.Zone
 	}
 	return ""
+}
+
+func (x *Create) GetPublic() bool {
+	if x != nil && x.Public != nil {
+		return *x.Public
+	}
+	return false
+}
+
+func (x *Create) GetAnnouncement() bool {
+	if x != nil && x.Announcement != nil {
+		return *x.Announcement
+	}
+	return false
 }
 
 func (x *Create) GetDisplayNames() bool {
@@ -2148,6 +2244,150 @@ func (x *Topic) GetTopic() string {
 	return ""
 }
 
+type Configure struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Conv          string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
+	Public        *bool                  `protobuf:"varint,3,opt,name=public,proto3,oneof" json:"public,omitempty"`
+	Announcement  *bool                  `protobuf:"varint,4,opt,name=announcement,proto3,oneof" json:"announcement,omitempty"`
+	Archived      *bool                  `protobuf:"varint,5,opt,name=archived,proto3,oneof" json:"archived,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Configure) Reset() {
+	*x = Configure{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Configure) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Configure) ProtoMessage() {}
+
+func (x *Configure) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Configure.ProtoReflect.Descriptor instead.
+func (*Configure) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{17}
+}
+
+func (x *Configure) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *Configure) GetConv() string {
+	if x != nil {
+		return x.Conv
+	}
+	return ""
+}
+
+func (x *Configure) GetPublic() bool {
+	if x != nil && x.Public != nil {
+		return *x.Public
+	}
+	return false
+}
+
+func (x *Configure) GetAnnouncement() bool {
+	if x != nil && x.Announcement != nil {
+		return *x.Announcement
+	}
+	return false
+}
+
+func (x *Configure) GetArchived() bool {
+	if x != nil && x.Archived != nil {
+		return *x.Archived
+	}
+	return false
+}
+
+type ListRooms struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Query         *string                `protobuf:"bytes,2,opt,name=query,proto3,oneof" json:"query,omitempty"`
+	After         *string                `protobuf:"bytes,3,opt,name=after,proto3,oneof" json:"after,omitempty"`
+	Limit         *uint64                `protobuf:"varint,4,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListRooms) Reset() {
+	*x = ListRooms{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[18]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListRooms) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListRooms) ProtoMessage() {}
+
+func (x *ListRooms) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[18]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListRooms.ProtoReflect.Descriptor instead.
+func (*ListRooms) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{18}
+}
+
+func (x *ListRooms) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *ListRooms) GetQuery() string {
+	if x != nil && x.Query != nil {
+		return *x.Query
+	}
+	return ""
+}
+
+func (x *ListRooms) GetAfter() string {
+	if x != nil && x.After != nil {
+		return *x.After
+	}
+	return ""
+}
+
+func (x *ListRooms) GetLimit() uint64 {
+	if x != nil && x.Limit != nil {
+		return *x.Limit
+	}
+	return 0
+}
+
 type Pin struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -2159,7 +2399,7 @@ type Pin struct {
 
 func (x *Pin) Reset() {
 	*x = Pin{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[17]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2171,7 +2411,7 @@ func (x *Pin) String() string {
 func (*Pin) ProtoMessage() {}
 
 func (x *Pin) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[17]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2184,7 +2424,7 @@ func (x *Pin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pin.ProtoReflect.Descriptor instead.
 func (*Pin) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{17}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Pin) GetId() uint64 {
@@ -2220,7 +2460,7 @@ type Pins struct {
 
 func (x *Pins) Reset() {
 	*x = Pins{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[18]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2232,7 +2472,7 @@ func (x *Pins) String() string {
 func (*Pins) ProtoMessage() {}
 
 func (x *Pins) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[18]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2245,7 +2485,7 @@ func (x *Pins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pins.ProtoReflect.Descriptor instead.
 func (*Pins) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{18}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Pins) GetId() uint64 {
@@ -2288,7 +2528,7 @@ type Role struct {
 
 func (x *Role) Reset() {
 	*x = Role{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[19]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2300,7 +2540,7 @@ func (x *Role) String() string {
 func (*Role) ProtoMessage() {}
 
 func (x *Role) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[19]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2313,7 +2553,7 @@ func (x *Role) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Role.ProtoReflect.Descriptor instead.
 func (*Role) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{19}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Role) GetId() uint64 {
@@ -2354,7 +2594,7 @@ type Mark struct {
 
 func (x *Mark) Reset() {
 	*x = Mark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[20]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2366,7 +2606,7 @@ func (x *Mark) String() string {
 func (*Mark) ProtoMessage() {}
 
 func (x *Mark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[20]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2379,7 +2619,7 @@ func (x *Mark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mark.ProtoReflect.Descriptor instead.
 func (*Mark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{20}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Mark) GetConv() string {
@@ -2405,7 +2645,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[21]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2417,7 +2657,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[21]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2430,7 +2670,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{21}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Typing) GetConv() string {
@@ -2450,7 +2690,7 @@ type Watch struct {
 
 func (x *Watch) Reset() {
 	*x = Watch{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[22]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2462,7 +2702,7 @@ func (x *Watch) String() string {
 func (*Watch) ProtoMessage() {}
 
 func (x *Watch) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[22]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2475,7 +2715,7 @@ func (x *Watch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Watch.ProtoReflect.Descriptor instead.
 func (*Watch) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{22}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Watch) GetId() uint64 {
@@ -2504,7 +2744,7 @@ type Ping struct {
 
 func (x *Ping) Reset() {
 	*x = Ping{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2516,7 +2756,7 @@ func (x *Ping) String() string {
 func (*Ping) ProtoMessage() {}
 
 func (x *Ping) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2529,7 +2769,7 @@ func (x *Ping) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ping.ProtoReflect.Descriptor instead.
 func (*Ping) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{23}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Ping) GetId() uint64 {
@@ -2570,7 +2810,7 @@ type Wait struct {
 
 func (x *Wait) Reset() {
 	*x = Wait{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2582,7 +2822,7 @@ func (x *Wait) String() string {
 func (*Wait) ProtoMessage() {}
 
 func (x *Wait) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2595,7 +2835,7 @@ func (x *Wait) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Wait.ProtoReflect.Descriptor instead.
 func (*Wait) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{24}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Wait) GetMs() uint64 {
@@ -2623,7 +2863,7 @@ type RegionRTT struct {
 
 func (x *RegionRTT) Reset() {
 	*x = RegionRTT{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2635,7 +2875,7 @@ func (x *RegionRTT) String() string {
 func (*RegionRTT) ProtoMessage() {}
 
 func (x *RegionRTT) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2648,7 +2888,7 @@ func (x *RegionRTT) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionRTT.ProtoReflect.Descriptor instead.
 func (*RegionRTT) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{25}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *RegionRTT) GetRegion() string {
@@ -2678,7 +2918,7 @@ type AddBot struct {
 
 func (x *AddBot) Reset() {
 	*x = AddBot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2690,7 +2930,7 @@ func (x *AddBot) String() string {
 func (*AddBot) ProtoMessage() {}
 
 func (x *AddBot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2703,7 +2943,7 @@ func (x *AddBot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddBot.ProtoReflect.Descriptor instead.
 func (*AddBot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{26}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *AddBot) GetId() uint64 {
@@ -2750,7 +2990,7 @@ type ListBots struct {
 
 func (x *ListBots) Reset() {
 	*x = ListBots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2762,7 +3002,7 @@ func (x *ListBots) String() string {
 func (*ListBots) ProtoMessage() {}
 
 func (x *ListBots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2775,7 +3015,7 @@ func (x *ListBots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListBots.ProtoReflect.Descriptor instead.
 func (*ListBots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{27}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *ListBots) GetId() uint64 {
@@ -2795,7 +3035,7 @@ type RemoveBot struct {
 
 func (x *RemoveBot) Reset() {
 	*x = RemoveBot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2807,7 +3047,7 @@ func (x *RemoveBot) String() string {
 func (*RemoveBot) ProtoMessage() {}
 
 func (x *RemoveBot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2820,7 +3060,7 @@ func (x *RemoveBot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveBot.ProtoReflect.Descriptor instead.
 func (*RemoveBot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{28}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *RemoveBot) GetId() uint64 {
@@ -2848,7 +3088,7 @@ type SetProfile struct {
 
 func (x *SetProfile) Reset() {
 	*x = SetProfile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2860,7 +3100,7 @@ func (x *SetProfile) String() string {
 func (*SetProfile) ProtoMessage() {}
 
 func (x *SetProfile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2873,7 +3113,7 @@ func (x *SetProfile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetProfile.ProtoReflect.Descriptor instead.
 func (*SetProfile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{29}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *SetProfile) GetId() uint64 {
@@ -2908,7 +3148,7 @@ type Find struct {
 
 func (x *Find) Reset() {
 	*x = Find{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2920,7 +3160,7 @@ func (x *Find) String() string {
 func (*Find) ProtoMessage() {}
 
 func (x *Find) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2933,7 +3173,7 @@ func (x *Find) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Find.ProtoReflect.Descriptor instead.
 func (*Find) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{30}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Find) GetId() uint64 {
@@ -2969,7 +3209,7 @@ type Invite struct {
 
 func (x *Invite) Reset() {
 	*x = Invite{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2981,7 +3221,7 @@ func (x *Invite) String() string {
 func (*Invite) ProtoMessage() {}
 
 func (x *Invite) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2994,7 +3234,7 @@ func (x *Invite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invite.ProtoReflect.Descriptor instead.
 func (*Invite) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{31}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Invite) GetId() uint64 {
@@ -3036,7 +3276,7 @@ type Uninvite struct {
 
 func (x *Uninvite) Reset() {
 	*x = Uninvite{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3048,7 +3288,7 @@ func (x *Uninvite) String() string {
 func (*Uninvite) ProtoMessage() {}
 
 func (x *Uninvite) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3061,7 +3301,7 @@ func (x *Uninvite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Uninvite.ProtoReflect.Descriptor instead.
 func (*Uninvite) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{32}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Uninvite) GetId() uint64 {
@@ -3095,7 +3335,7 @@ type Join struct {
 
 func (x *Join) Reset() {
 	*x = Join{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3107,7 +3347,7 @@ func (x *Join) String() string {
 func (*Join) ProtoMessage() {}
 
 func (x *Join) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3120,7 +3360,7 @@ func (x *Join) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Join.ProtoReflect.Descriptor instead.
 func (*Join) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{33}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Join) GetId() uint64 {
@@ -3152,7 +3392,7 @@ type Search struct {
 
 func (x *Search) Reset() {
 	*x = Search{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3164,7 +3404,7 @@ func (x *Search) String() string {
 func (*Search) ProtoMessage() {}
 
 func (x *Search) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3177,7 +3417,7 @@ func (x *Search) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Search.ProtoReflect.Descriptor instead.
 func (*Search) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{34}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Search) GetId() uint64 {
@@ -3240,7 +3480,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3252,7 +3492,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3265,7 +3505,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{35}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Push) GetId() uint64 {
@@ -3299,7 +3539,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3311,7 +3551,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3324,7 +3564,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{36}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -3351,7 +3591,7 @@ type PushKeys struct {
 
 func (x *PushKeys) Reset() {
 	*x = PushKeys{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3363,7 +3603,7 @@ func (x *PushKeys) String() string {
 func (*PushKeys) ProtoMessage() {}
 
 func (x *PushKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3376,7 +3616,7 @@ func (x *PushKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushKeys.ProtoReflect.Descriptor instead.
 func (*PushKeys) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{37}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *PushKeys) GetP256Dh() string {
@@ -3403,7 +3643,7 @@ type Unpush struct {
 
 func (x *Unpush) Reset() {
 	*x = Unpush{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3415,7 +3655,7 @@ func (x *Unpush) String() string {
 func (*Unpush) ProtoMessage() {}
 
 func (x *Unpush) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3428,7 +3668,7 @@ func (x *Unpush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unpush.ProtoReflect.Descriptor instead.
 func (*Unpush) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{38}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Unpush) GetId() uint64 {
@@ -3461,7 +3701,7 @@ type Notify struct {
 
 func (x *Notify) Reset() {
 	*x = Notify{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3473,7 +3713,7 @@ func (x *Notify) String() string {
 func (*Notify) ProtoMessage() {}
 
 func (x *Notify) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3486,7 +3726,7 @@ func (x *Notify) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notify.ProtoReflect.Descriptor instead.
 func (*Notify) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{39}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Notify) GetId() uint64 {
@@ -3556,7 +3796,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3568,7 +3808,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3581,7 +3821,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{40}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *QuietHours) GetFrom() string {
@@ -3618,7 +3858,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3630,7 +3870,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3643,7 +3883,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{41}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Found) GetRe() uint64 {
@@ -3691,7 +3931,7 @@ type FoundMessage struct {
 
 func (x *FoundMessage) Reset() {
 	*x = FoundMessage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3703,7 +3943,7 @@ func (x *FoundMessage) String() string {
 func (*FoundMessage) ProtoMessage() {}
 
 func (x *FoundMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3716,7 +3956,7 @@ func (x *FoundMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundMessage.ProtoReflect.Descriptor instead.
 func (*FoundMessage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{42}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *FoundMessage) GetEvent() *Event {
@@ -3744,7 +3984,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3756,7 +3996,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3769,7 +4009,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{43}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Span) GetStart() uint64 {
@@ -3803,7 +4043,7 @@ type Notifications struct {
 
 func (x *Notifications) Reset() {
 	*x = Notifications{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3815,7 +4055,7 @@ func (x *Notifications) String() string {
 func (*Notifications) ProtoMessage() {}
 
 func (x *Notifications) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3828,7 +4068,7 @@ func (x *Notifications) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notifications.ProtoReflect.Descriptor instead.
 func (*Notifications) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{44}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Notifications) GetRe() uint64 {
@@ -3905,7 +4145,7 @@ type LevelOfConv struct {
 
 func (x *LevelOfConv) Reset() {
 	*x = LevelOfConv{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3917,7 +4157,7 @@ func (x *LevelOfConv) String() string {
 func (*LevelOfConv) ProtoMessage() {}
 
 func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3930,7 +4170,7 @@ func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LevelOfConv.ProtoReflect.Descriptor instead.
 func (*LevelOfConv) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{45}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *LevelOfConv) GetConv() string {
@@ -3959,7 +4199,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3971,7 +4211,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3984,7 +4224,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{46}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Profile) GetUser() string {
@@ -4025,7 +4265,7 @@ type Profiles struct {
 
 func (x *Profiles) Reset() {
 	*x = Profiles{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4037,7 +4277,7 @@ func (x *Profiles) String() string {
 func (*Profiles) ProtoMessage() {}
 
 func (x *Profiles) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4050,7 +4290,7 @@ func (x *Profiles) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profiles.ProtoReflect.Descriptor instead.
 func (*Profiles) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Profiles) GetRe() uint64 {
@@ -4083,7 +4323,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4095,7 +4335,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4108,7 +4348,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Invitation) GetRe() uint64 {
@@ -4178,7 +4418,7 @@ type Invitations struct {
 
 func (x *Invitations) Reset() {
 	*x = Invitations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4190,7 +4430,7 @@ func (x *Invitations) String() string {
 func (*Invitations) ProtoMessage() {}
 
 func (x *Invitations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4203,7 +4443,7 @@ func (x *Invitations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitations.ProtoReflect.Descriptor instead.
 func (*Invitations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Invitations) GetRe() uint64 {
@@ -4242,7 +4482,7 @@ type Bot struct {
 
 func (x *Bot) Reset() {
 	*x = Bot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4254,7 +4494,7 @@ func (x *Bot) String() string {
 func (*Bot) ProtoMessage() {}
 
 func (x *Bot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4267,7 +4507,7 @@ func (x *Bot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bot.ProtoReflect.Descriptor instead.
 func (*Bot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Bot) GetRe() uint64 {
@@ -4329,7 +4569,7 @@ type Bots struct {
 
 func (x *Bots) Reset() {
 	*x = Bots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4341,7 +4581,7 @@ func (x *Bots) String() string {
 func (*Bots) ProtoMessage() {}
 
 func (x *Bots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4354,7 +4594,7 @@ func (x *Bots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bots.ProtoReflect.Descriptor instead.
 func (*Bots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Bots) GetRe() uint64 {
@@ -4394,7 +4634,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4406,7 +4646,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4419,7 +4659,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Welcome) GetRe() uint64 {
@@ -4541,7 +4781,7 @@ type Limits struct {
 
 func (x *Limits) Reset() {
 	*x = Limits{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4553,7 +4793,7 @@ func (x *Limits) String() string {
 func (*Limits) ProtoMessage() {}
 
 func (x *Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4566,7 +4806,7 @@ func (x *Limits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limits.ProtoReflect.Descriptor instead.
 func (*Limits) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Limits) GetFrameBytes() uint64 {
@@ -4621,7 +4861,7 @@ type Place struct {
 
 func (x *Place) Reset() {
 	*x = Place{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4633,7 +4873,7 @@ func (x *Place) String() string {
 func (*Place) ProtoMessage() {}
 
 func (x *Place) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4646,7 +4886,7 @@ func (x *Place) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Place.ProtoReflect.Descriptor instead.
 func (*Place) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Place) GetName() string {
@@ -4675,7 +4915,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4687,7 +4927,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4700,7 +4940,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Conversations) GetRe() uint64 {
@@ -4747,13 +4987,16 @@ type Conversation struct {
 	Unread        *Unread                `protobuf:"bytes,800,opt,name=unread,proto3,oneof" json:"unread,omitempty"`
 	Topic         *string                `protobuf:"bytes,830,opt,name=topic,proto3,oneof" json:"topic,omitempty"`
 	Zone          *string                `protobuf:"bytes,1000,opt,name=zone,proto3,oneof" json:"zone,omitempty"`
+	Public        *bool                  `protobuf:"varint,1400,opt,name=public,proto3,oneof" json:"public,omitempty"`
+	Announcement  *bool                  `protobuf:"varint,1401,opt,name=announcement,proto3,oneof" json:"announcement,omitempty"`
+	Archived      *bool                  `protobuf:"varint,1402,opt,name=archived,proto3,oneof" json:"archived,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4765,7 +5008,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4778,7 +5021,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Conversation) GetRe() uint64 {
@@ -4879,6 +5122,187 @@ func (x *Conversation) GetZone() string {
 	return ""
 }
 
+func (x *Conversation) GetPublic() bool {
+	if x != nil && x.Public != nil {
+		return *x.Public
+	}
+	return false
+}
+
+func (x *Conversation) GetAnnouncement() bool {
+	if x != nil && x.Announcement != nil {
+		return *x.Announcement
+	}
+	return false
+}
+
+func (x *Conversation) GetArchived() bool {
+	if x != nil && x.Archived != nil {
+		return *x.Archived
+	}
+	return false
+}
+
+type Rooms struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Re            uint64                 `protobuf:"varint,1,opt,name=re,proto3" json:"re,omitempty"`
+	Rooms         []*Room                `protobuf:"bytes,2,rep,name=rooms,proto3" json:"rooms,omitempty"`
+	Next          *string                `protobuf:"bytes,3,opt,name=next,proto3,oneof" json:"next,omitempty"`
+	Unreachable   []string               `protobuf:"bytes,4,rep,name=unreachable,proto3" json:"unreachable,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Rooms) Reset() {
+	*x = Rooms{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Rooms) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Rooms) ProtoMessage() {}
+
+func (x *Rooms) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Rooms.ProtoReflect.Descriptor instead.
+func (*Rooms) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
+}
+
+func (x *Rooms) GetRe() uint64 {
+	if x != nil {
+		return x.Re
+	}
+	return 0
+}
+
+func (x *Rooms) GetRooms() []*Room {
+	if x != nil {
+		return x.Rooms
+	}
+	return nil
+}
+
+func (x *Rooms) GetNext() string {
+	if x != nil && x.Next != nil {
+		return *x.Next
+	}
+	return ""
+}
+
+func (x *Rooms) GetUnreachable() []string {
+	if x != nil {
+		return x.Unreachable
+	}
+	return nil
+}
+
+type Room struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Name          string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	Topic         *string                `protobuf:"bytes,3,opt,name=topic,proto3,oneof" json:"topic,omitempty"`
+	Zone          *string                `protobuf:"bytes,4,opt,name=zone,proto3,oneof" json:"zone,omitempty"`
+	MemberCount   uint64                 `protobuf:"varint,5,opt,name=member_count,json=memberCount,proto3" json:"member_count,omitempty"`
+	Announcement  *bool                  `protobuf:"varint,6,opt,name=announcement,proto3,oneof" json:"announcement,omitempty"`
+	Joined        *bool                  `protobuf:"varint,7,opt,name=joined,proto3,oneof" json:"joined,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Room) Reset() {
+	*x = Room{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Room) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Room) ProtoMessage() {}
+
+func (x *Room) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Room.ProtoReflect.Descriptor instead.
+func (*Room) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
+}
+
+func (x *Room) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *Room) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Room) GetTopic() string {
+	if x != nil && x.Topic != nil {
+		return *x.Topic
+	}
+	return ""
+}
+
+func (x *Room) GetZone() string {
+	if x != nil && x.Zone != nil {
+		return *x.Zone
+	}
+	return ""
+}
+
+func (x *Room) GetMemberCount() uint64 {
+	if x != nil {
+		return x.MemberCount
+	}
+	return 0
+}
+
+func (x *Room) GetAnnouncement() bool {
+	if x != nil && x.Announcement != nil {
+		return *x.Announcement
+	}
+	return false
+}
+
+func (x *Room) GetJoined() bool {
+	if x != nil && x.Joined != nil {
+		return *x.Joined
+	}
+	return false
+}
+
 type Unread struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Messages      uint64                 `protobuf:"varint,1,opt,name=messages,proto3" json:"messages,omitempty"`
@@ -4891,7 +5315,7 @@ type Unread struct {
 
 func (x *Unread) Reset() {
 	*x = Unread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4903,7 +5327,7 @@ func (x *Unread) String() string {
 func (*Unread) ProtoMessage() {}
 
 func (x *Unread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4916,7 +5340,7 @@ func (x *Unread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unread.ProtoReflect.Descriptor instead.
 func (*Unread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Unread) GetMessages() uint64 {
@@ -4958,7 +5382,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4970,7 +5394,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4983,7 +5407,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Member) GetUser() string {
@@ -5019,7 +5443,7 @@ type Members struct {
 
 func (x *Members) Reset() {
 	*x = Members{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5031,7 +5455,7 @@ func (x *Members) String() string {
 func (*Members) ProtoMessage() {}
 
 func (x *Members) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5044,7 +5468,7 @@ func (x *Members) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Members.ProtoReflect.Descriptor instead.
 func (*Members) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Members) GetRe() uint64 {
@@ -5100,7 +5524,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5112,7 +5536,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5125,7 +5549,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Event) GetConv() string {
@@ -5262,7 +5686,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5274,7 +5698,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5287,7 +5711,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *File) GetId() string {
@@ -5355,7 +5779,7 @@ type Sent struct {
 
 func (x *Sent) Reset() {
 	*x = Sent{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5367,7 +5791,7 @@ func (x *Sent) String() string {
 func (*Sent) ProtoMessage() {}
 
 func (x *Sent) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5380,7 +5804,7 @@ func (x *Sent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sent.ProtoReflect.Descriptor instead.
 func (*Sent) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Sent) GetRe() uint64 {
@@ -5451,7 +5875,7 @@ type Page struct {
 
 func (x *Page) Reset() {
 	*x = Page{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5463,7 +5887,7 @@ func (x *Page) String() string {
 func (*Page) ProtoMessage() {}
 
 func (x *Page) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5476,7 +5900,7 @@ func (x *Page) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Page.ProtoReflect.Descriptor instead.
 func (*Page) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Page) GetRe() uint64 {
@@ -5517,7 +5941,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5529,7 +5953,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5542,7 +5966,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Gap) GetConv() string {
@@ -5572,7 +5996,7 @@ type MarkNotice struct {
 
 func (x *MarkNotice) Reset() {
 	*x = MarkNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5584,7 +6008,7 @@ func (x *MarkNotice) String() string {
 func (*MarkNotice) ProtoMessage() {}
 
 func (x *MarkNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5597,7 +6021,7 @@ func (x *MarkNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MarkNotice.ProtoReflect.Descriptor instead.
 func (*MarkNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *MarkNotice) GetConv() string {
@@ -5645,7 +6069,7 @@ type DmSettings struct {
 
 func (x *DmSettings) Reset() {
 	*x = DmSettings{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5657,7 +6081,7 @@ func (x *DmSettings) String() string {
 func (*DmSettings) ProtoMessage() {}
 
 func (x *DmSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5670,7 +6094,7 @@ func (x *DmSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DmSettings.ProtoReflect.Descriptor instead.
 func (*DmSettings) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *DmSettings) GetLeft() bool {
@@ -5697,7 +6121,7 @@ type MemberMark struct {
 
 func (x *MemberMark) Reset() {
 	*x = MemberMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5709,7 +6133,7 @@ func (x *MemberMark) String() string {
 func (*MemberMark) ProtoMessage() {}
 
 func (x *MemberMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5722,7 +6146,7 @@ func (x *MemberMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberMark.ProtoReflect.Descriptor instead.
 func (*MemberMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *MemberMark) GetFrom() string {
@@ -5749,7 +6173,7 @@ type TypingNotice struct {
 
 func (x *TypingNotice) Reset() {
 	*x = TypingNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5761,7 +6185,7 @@ func (x *TypingNotice) String() string {
 func (*TypingNotice) ProtoMessage() {}
 
 func (x *TypingNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5774,7 +6198,7 @@ func (x *TypingNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingNotice.ProtoReflect.Descriptor instead.
 func (*TypingNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *TypingNotice) GetConv() string {
@@ -5803,7 +6227,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5815,7 +6239,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5828,7 +6252,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Presence) GetUser() string {
@@ -5869,7 +6293,7 @@ type OK struct {
 
 func (x *OK) Reset() {
 	*x = OK{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5881,7 +6305,7 @@ func (x *OK) String() string {
 func (*OK) ProtoMessage() {}
 
 func (x *OK) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5894,7 +6318,7 @@ func (x *OK) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OK.ProtoReflect.Descriptor instead.
 func (*OK) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *OK) GetRe() uint64 {
@@ -5924,7 +6348,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5936,7 +6360,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5949,7 +6373,7 @@ func (x *Error) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Error.ProtoReflect.Descriptor instead.
 func (*Error) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Error) GetRe() uint64 {
@@ -5998,7 +6422,7 @@ type Goaway struct {
 
 func (x *Goaway) Reset() {
 	*x = Goaway{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6010,7 +6434,7 @@ func (x *Goaway) String() string {
 func (*Goaway) ProtoMessage() {}
 
 func (x *Goaway) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6023,7 +6447,7 @@ func (x *Goaway) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goaway.ProtoReflect.Descriptor instead.
 func (*Goaway) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Goaway) GetReason() string {
@@ -6056,7 +6480,7 @@ type Outage struct {
 
 func (x *Outage) Reset() {
 	*x = Outage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6068,7 +6492,7 @@ func (x *Outage) String() string {
 func (*Outage) ProtoMessage() {}
 
 func (x *Outage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6081,7 +6505,7 @@ func (x *Outage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outage.ProtoReflect.Descriptor instead.
 func (*Outage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Outage) GetConvs() []string {
@@ -6095,7 +6519,7 @@ var File_edge_wire_wirepb_wire_proto protoreflect.FileDescriptor
 
 const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
-	"\x1bedge/wire/wirepb/wire.proto\x12\x10parley.client.v1\"\xfa\x0e\n" +
+	"\x1bedge/wire/wirepb/wire.proto\x12\x10parley.client.v1\"\xe2\x10\n" +
 	"\n" +
 	"FromClient\x12/\n" +
 	"\x05hello\x18\x01 \x01(\v2\x17.parley.client.v1.HelloH\x00R\x05hello\x12,\n" +
@@ -6114,7 +6538,16 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\aunwatch\x18\r \x01(\v2\x17.parley.client.v1.WatchH\x00R\aunwatch\x12,\n" +
 	"\x04ping\x18\x0e \x01(\v2\x16.parley.client.v1.PingH\x00R\x04ping\x122\n" +
 	"\x06rename\x18< \x01(\v2\x18.parley.client.v1.RenameH\x00R\x06rename\x12,\n" +
-	"\x04role\x18= \x01(\v2\x16.parley.client.v1.RoleH\x00R\x04role\x12.\n" +
+	"\x04role\x18= \x01(\v2\x16.parley.client.v1.RoleH\x00R\x04role\x124\n" +
+	"\x05rooms\x18\xf8\n" +
+	" \x01(\v2\x1b.parley.client.v1.ListRoomsH\x00R\x05rooms\x126\n" +
+	"\tjoin_room\x18\xf9\n" +
+	" \x01(\v2\x16.parley.client.v1.InfoH\x00R\bjoinRoom\x12<\n" +
+	"\tconfigure\x18\xfa\n" +
+	" \x01(\v2\x1b.parley.client.v1.ConfigureH\x00R\tconfigure\x12:\n" +
+	"\vdelete_room\x18\xfb\n" +
+	" \x01(\v2\x16.parley.client.v1.InfoH\x00R\n" +
+	"deleteRoom\x12.\n" +
 	"\x05block\x18> \x01(\v2\x16.parley.client.v1.InfoH\x00R\x05block\x122\n" +
 	"\aunblock\x18? \x01(\v2\x16.parley.client.v1.InfoH\x00R\aunblock\x124\n" +
 	"\aadd_bot\x18\xca\x02 \x01(\v2\x18.parley.client.v1.AddBotH\x00R\x06addBot\x12:\n" +
@@ -6137,14 +6570,16 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x03pin\x18\xbf\x06 \x01(\v2\x15.parley.client.v1.PinH\x00R\x03pin\x12.\n" +
 	"\x05unpin\x18\xc0\x06 \x01(\v2\x15.parley.client.v1.PinH\x00R\x05unpin\x12-\n" +
 	"\x04pins\x18\xc1\x06 \x01(\v2\x16.parley.client.v1.PinsH\x00R\x04pinsB\a\n" +
-	"\x05frame\"\xa1\n" +
+	"\x05frame\"\xd3\n" +
 	"\n" +
 	"\n" +
 	"FromServer\x125\n" +
 	"\awelcome\x18\x01 \x01(\v2\x19.parley.client.v1.WelcomeH\x00R\awelcome\x12G\n" +
 	"\rconversations\x18\x02 \x01(\v2\x1f.parley.client.v1.ConversationsH\x00R\rconversations\x12D\n" +
 	"\fconversation\x18\x03 \x01(\v2\x1e.parley.client.v1.ConversationH\x00R\fconversation\x125\n" +
-	"\amembers\x18\x04 \x01(\v2\x19.parley.client.v1.MembersH\x00R\amembers\x12/\n" +
+	"\amembers\x18\x04 \x01(\v2\x19.parley.client.v1.MembersH\x00R\amembers\x120\n" +
+	"\x05rooms\x18\xf8\n" +
+	" \x01(\v2\x17.parley.client.v1.RoomsH\x00R\x05rooms\x12/\n" +
 	"\x05event\x18\x05 \x01(\v2\x17.parley.client.v1.EventH\x00R\x05event\x12,\n" +
 	"\x04sent\x18\x06 \x01(\v2\x16.parley.client.v1.SentH\x00R\x04sent\x12,\n" +
 	"\x04page\x18\a \x01(\v2\x16.parley.client.v1.PageH\x00R\x04page\x12)\n" +
@@ -6239,18 +6674,24 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\b_partial\"*\n" +
 	"\x04Info\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
-	"\x04conv\x18\x02 \x01(\tR\x04conv\"\xe7\x01\n" +
+	"\x04conv\x18\x02 \x01(\tR\x04conv\"\xcb\x02\n" +
 	"\x06Create\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x17\n" +
 	"\x04name\x18\x03 \x01(\tH\x00R\x04name\x88\x01\x01\x12\x18\n" +
 	"\amembers\x18\x04 \x03(\tR\amembers\x12\x15\n" +
 	"\x03key\x18\x05 \x01(\tH\x01R\x03key\x88\x01\x01\x12\x18\n" +
-	"\x04zone\x18\xe8\a \x01(\tH\x02R\x04zone\x88\x01\x01\x12)\n" +
-	"\rdisplay_names\x18\xba\t \x01(\bH\x03R\fdisplayNames\x88\x01\x01B\a\n" +
+	"\x04zone\x18\xe8\a \x01(\tH\x02R\x04zone\x88\x01\x01\x12\x1c\n" +
+	"\x06public\x18\xf8\n" +
+	" \x01(\bH\x03R\x06public\x88\x01\x01\x12(\n" +
+	"\fannouncement\x18\xf9\n" +
+	" \x01(\bH\x04R\fannouncement\x88\x01\x01\x12)\n" +
+	"\rdisplay_names\x18\xba\t \x01(\bH\x05R\fdisplayNames\x88\x01\x01B\a\n" +
 	"\x05_nameB\x06\n" +
 	"\x04_keyB\a\n" +
-	"\x05_zoneB\x10\n" +
+	"\x05_zoneB\t\n" +
+	"\a_publicB\x0f\n" +
+	"\r_announcementB\x10\n" +
 	"\x0e_display_names\"~\n" +
 	"\x0eMembersRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
@@ -6276,7 +6717,24 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x05Topic\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x14\n" +
-	"\x05topic\x18\x03 \x01(\tR\x05topic\";\n" +
+	"\x05topic\x18\x03 \x01(\tR\x05topic\"\xbf\x01\n" +
+	"\tConfigure\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
+	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x1b\n" +
+	"\x06public\x18\x03 \x01(\bH\x00R\x06public\x88\x01\x01\x12'\n" +
+	"\fannouncement\x18\x04 \x01(\bH\x01R\fannouncement\x88\x01\x01\x12\x1f\n" +
+	"\barchived\x18\x05 \x01(\bH\x02R\barchived\x88\x01\x01B\t\n" +
+	"\a_publicB\x0f\n" +
+	"\r_announcementB\v\n" +
+	"\t_archived\"\x8a\x01\n" +
+	"\tListRooms\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x19\n" +
+	"\x05query\x18\x02 \x01(\tH\x00R\x05query\x88\x01\x01\x12\x19\n" +
+	"\x05after\x18\x03 \x01(\tH\x01R\x05after\x88\x01\x01\x12\x19\n" +
+	"\x05limit\x18\x04 \x01(\x04H\x02R\x05limit\x88\x01\x01B\b\n" +
+	"\x06_queryB\b\n" +
+	"\x06_afterB\b\n" +
+	"\x06_limit\";\n" +
 	"\x03Pin\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x10\n" +
@@ -6535,7 +6993,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
 	"incomplete\x18\xcc\b \x01(\bH\x00R\n" +
 	"incomplete\x88\x01\x01B\r\n" +
-	"\v_incomplete\"\xf5\x03\n" +
+	"\v_incomplete\"\x88\x05\n" +
 	"\fConversation\x12\x13\n" +
 	"\x02re\x18\x01 \x01(\x04H\x00R\x02re\x88\x01\x01\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x12\n" +
@@ -6550,7 +7008,13 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\ablocked\x18= \x01(\bH\x03R\ablocked\x88\x01\x01\x126\n" +
 	"\x06unread\x18\xa0\x06 \x01(\v2\x18.parley.client.v1.UnreadH\x04R\x06unread\x88\x01\x01\x12\x1a\n" +
 	"\x05topic\x18\xbe\x06 \x01(\tH\x05R\x05topic\x88\x01\x01\x12\x18\n" +
-	"\x04zone\x18\xe8\a \x01(\tH\x06R\x04zone\x88\x01\x01B\x05\n" +
+	"\x04zone\x18\xe8\a \x01(\tH\x06R\x04zone\x88\x01\x01\x12\x1c\n" +
+	"\x06public\x18\xf8\n" +
+	" \x01(\bH\aR\x06public\x88\x01\x01\x12(\n" +
+	"\fannouncement\x18\xf9\n" +
+	" \x01(\bH\bR\fannouncement\x88\x01\x01\x12 \n" +
+	"\barchived\x18\xfa\n" +
+	" \x01(\bH\tR\barchived\x88\x01\x01B\x05\n" +
 	"\x03_reB\a\n" +
 	"\x05_lastB\a\n" +
 	"\x05_roleB\n" +
@@ -6558,7 +7022,28 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\b_blockedB\t\n" +
 	"\a_unreadB\b\n" +
 	"\x06_topicB\a\n" +
-	"\x05_zone\"\x96\x01\n" +
+	"\x05_zoneB\t\n" +
+	"\a_publicB\x0f\n" +
+	"\r_announcementB\v\n" +
+	"\t_archived\"\x89\x01\n" +
+	"\x05Rooms\x12\x0e\n" +
+	"\x02re\x18\x01 \x01(\x04R\x02re\x12,\n" +
+	"\x05rooms\x18\x02 \x03(\v2\x16.parley.client.v1.RoomR\x05rooms\x12\x17\n" +
+	"\x04next\x18\x03 \x01(\tH\x00R\x04next\x88\x01\x01\x12 \n" +
+	"\vunreachable\x18\x04 \x03(\tR\vunreachableB\a\n" +
+	"\x05_next\"\xf6\x01\n" +
+	"\x04Room\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12\x19\n" +
+	"\x05topic\x18\x03 \x01(\tH\x00R\x05topic\x88\x01\x01\x12\x17\n" +
+	"\x04zone\x18\x04 \x01(\tH\x01R\x04zone\x88\x01\x01\x12!\n" +
+	"\fmember_count\x18\x05 \x01(\x04R\vmemberCount\x12'\n" +
+	"\fannouncement\x18\x06 \x01(\bH\x02R\fannouncement\x88\x01\x01\x12\x1b\n" +
+	"\x06joined\x18\a \x01(\bH\x03R\x06joined\x88\x01\x01B\b\n" +
+	"\x06_topicB\a\n" +
+	"\x05_zoneB\x0f\n" +
+	"\r_announcementB\t\n" +
+	"\a_joined\"\x96\x01\n" +
 	"\x06Unread\x12\x1a\n" +
 	"\bmessages\x18\x01 \x01(\x04R\bmessages\x12\x1f\n" +
 	"\bmentions\x18\x02 \x01(\x04H\x00R\bmentions\x88\x01\x01\x12\x17\n" +
@@ -6694,7 +7179,7 @@ func file_edge_wire_wirepb_wire_proto_rawDescGZIP() []byte {
 	return file_edge_wire_wirepb_wire_proto_rawDescData
 }
 
-var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 74)
+var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 78)
 var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*FromClient)(nil),       // 0: parley.client.v1.FromClient
 	(*FromServer)(nil),       // 1: parley.client.v1.FromServer
@@ -6713,63 +7198,67 @@ var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*Users)(nil),            // 14: parley.client.v1.Users
 	(*Rename)(nil),           // 15: parley.client.v1.Rename
 	(*Topic)(nil),            // 16: parley.client.v1.Topic
-	(*Pin)(nil),              // 17: parley.client.v1.Pin
-	(*Pins)(nil),             // 18: parley.client.v1.Pins
-	(*Role)(nil),             // 19: parley.client.v1.Role
-	(*Mark)(nil),             // 20: parley.client.v1.Mark
-	(*Typing)(nil),           // 21: parley.client.v1.Typing
-	(*Watch)(nil),            // 22: parley.client.v1.Watch
-	(*Ping)(nil),             // 23: parley.client.v1.Ping
-	(*Wait)(nil),             // 24: parley.client.v1.Wait
-	(*RegionRTT)(nil),        // 25: parley.client.v1.RegionRTT
-	(*AddBot)(nil),           // 26: parley.client.v1.AddBot
-	(*ListBots)(nil),         // 27: parley.client.v1.ListBots
-	(*RemoveBot)(nil),        // 28: parley.client.v1.RemoveBot
-	(*SetProfile)(nil),       // 29: parley.client.v1.SetProfile
-	(*Find)(nil),             // 30: parley.client.v1.Find
-	(*Invite)(nil),           // 31: parley.client.v1.Invite
-	(*Uninvite)(nil),         // 32: parley.client.v1.Uninvite
-	(*Join)(nil),             // 33: parley.client.v1.Join
-	(*Search)(nil),           // 34: parley.client.v1.Search
-	(*Push)(nil),             // 35: parley.client.v1.Push
-	(*PushSubscription)(nil), // 36: parley.client.v1.PushSubscription
-	(*PushKeys)(nil),         // 37: parley.client.v1.PushKeys
-	(*Unpush)(nil),           // 38: parley.client.v1.Unpush
-	(*Notify)(nil),           // 39: parley.client.v1.Notify
-	(*QuietHours)(nil),       // 40: parley.client.v1.QuietHours
-	(*Found)(nil),            // 41: parley.client.v1.Found
-	(*FoundMessage)(nil),     // 42: parley.client.v1.FoundMessage
-	(*Span)(nil),             // 43: parley.client.v1.Span
-	(*Notifications)(nil),    // 44: parley.client.v1.Notifications
-	(*LevelOfConv)(nil),      // 45: parley.client.v1.LevelOfConv
-	(*Profile)(nil),          // 46: parley.client.v1.Profile
-	(*Profiles)(nil),         // 47: parley.client.v1.Profiles
-	(*Invitation)(nil),       // 48: parley.client.v1.Invitation
-	(*Invitations)(nil),      // 49: parley.client.v1.Invitations
-	(*Bot)(nil),              // 50: parley.client.v1.Bot
-	(*Bots)(nil),             // 51: parley.client.v1.Bots
-	(*Welcome)(nil),          // 52: parley.client.v1.Welcome
-	(*Limits)(nil),           // 53: parley.client.v1.Limits
-	(*Place)(nil),            // 54: parley.client.v1.Place
-	(*Conversations)(nil),    // 55: parley.client.v1.Conversations
-	(*Conversation)(nil),     // 56: parley.client.v1.Conversation
-	(*Unread)(nil),           // 57: parley.client.v1.Unread
-	(*Member)(nil),           // 58: parley.client.v1.Member
-	(*Members)(nil),          // 59: parley.client.v1.Members
-	(*Event)(nil),            // 60: parley.client.v1.Event
-	(*File)(nil),             // 61: parley.client.v1.File
-	(*Sent)(nil),             // 62: parley.client.v1.Sent
-	(*Page)(nil),             // 63: parley.client.v1.Page
-	(*Gap)(nil),              // 64: parley.client.v1.Gap
-	(*MarkNotice)(nil),       // 65: parley.client.v1.MarkNotice
-	(*DmSettings)(nil),       // 66: parley.client.v1.DmSettings
-	(*MemberMark)(nil),       // 67: parley.client.v1.MemberMark
-	(*TypingNotice)(nil),     // 68: parley.client.v1.TypingNotice
-	(*Presence)(nil),         // 69: parley.client.v1.Presence
-	(*OK)(nil),               // 70: parley.client.v1.OK
-	(*Error)(nil),            // 71: parley.client.v1.Error
-	(*Goaway)(nil),           // 72: parley.client.v1.Goaway
-	(*Outage)(nil),           // 73: parley.client.v1.Outage
+	(*Configure)(nil),        // 17: parley.client.v1.Configure
+	(*ListRooms)(nil),        // 18: parley.client.v1.ListRooms
+	(*Pin)(nil),              // 19: parley.client.v1.Pin
+	(*Pins)(nil),             // 20: parley.client.v1.Pins
+	(*Role)(nil),             // 21: parley.client.v1.Role
+	(*Mark)(nil),             // 22: parley.client.v1.Mark
+	(*Typing)(nil),           // 23: parley.client.v1.Typing
+	(*Watch)(nil),            // 24: parley.client.v1.Watch
+	(*Ping)(nil),             // 25: parley.client.v1.Ping
+	(*Wait)(nil),             // 26: parley.client.v1.Wait
+	(*RegionRTT)(nil),        // 27: parley.client.v1.RegionRTT
+	(*AddBot)(nil),           // 28: parley.client.v1.AddBot
+	(*ListBots)(nil),         // 29: parley.client.v1.ListBots
+	(*RemoveBot)(nil),        // 30: parley.client.v1.RemoveBot
+	(*SetProfile)(nil),       // 31: parley.client.v1.SetProfile
+	(*Find)(nil),             // 32: parley.client.v1.Find
+	(*Invite)(nil),           // 33: parley.client.v1.Invite
+	(*Uninvite)(nil),         // 34: parley.client.v1.Uninvite
+	(*Join)(nil),             // 35: parley.client.v1.Join
+	(*Search)(nil),           // 36: parley.client.v1.Search
+	(*Push)(nil),             // 37: parley.client.v1.Push
+	(*PushSubscription)(nil), // 38: parley.client.v1.PushSubscription
+	(*PushKeys)(nil),         // 39: parley.client.v1.PushKeys
+	(*Unpush)(nil),           // 40: parley.client.v1.Unpush
+	(*Notify)(nil),           // 41: parley.client.v1.Notify
+	(*QuietHours)(nil),       // 42: parley.client.v1.QuietHours
+	(*Found)(nil),            // 43: parley.client.v1.Found
+	(*FoundMessage)(nil),     // 44: parley.client.v1.FoundMessage
+	(*Span)(nil),             // 45: parley.client.v1.Span
+	(*Notifications)(nil),    // 46: parley.client.v1.Notifications
+	(*LevelOfConv)(nil),      // 47: parley.client.v1.LevelOfConv
+	(*Profile)(nil),          // 48: parley.client.v1.Profile
+	(*Profiles)(nil),         // 49: parley.client.v1.Profiles
+	(*Invitation)(nil),       // 50: parley.client.v1.Invitation
+	(*Invitations)(nil),      // 51: parley.client.v1.Invitations
+	(*Bot)(nil),              // 52: parley.client.v1.Bot
+	(*Bots)(nil),             // 53: parley.client.v1.Bots
+	(*Welcome)(nil),          // 54: parley.client.v1.Welcome
+	(*Limits)(nil),           // 55: parley.client.v1.Limits
+	(*Place)(nil),            // 56: parley.client.v1.Place
+	(*Conversations)(nil),    // 57: parley.client.v1.Conversations
+	(*Conversation)(nil),     // 58: parley.client.v1.Conversation
+	(*Rooms)(nil),            // 59: parley.client.v1.Rooms
+	(*Room)(nil),             // 60: parley.client.v1.Room
+	(*Unread)(nil),           // 61: parley.client.v1.Unread
+	(*Member)(nil),           // 62: parley.client.v1.Member
+	(*Members)(nil),          // 63: parley.client.v1.Members
+	(*Event)(nil),            // 64: parley.client.v1.Event
+	(*File)(nil),             // 65: parley.client.v1.File
+	(*Sent)(nil),             // 66: parley.client.v1.Sent
+	(*Page)(nil),             // 67: parley.client.v1.Page
+	(*Gap)(nil),              // 68: parley.client.v1.Gap
+	(*MarkNotice)(nil),       // 69: parley.client.v1.MarkNotice
+	(*DmSettings)(nil),       // 70: parley.client.v1.DmSettings
+	(*MemberMark)(nil),       // 71: parley.client.v1.MemberMark
+	(*TypingNotice)(nil),     // 72: parley.client.v1.TypingNotice
+	(*Presence)(nil),         // 73: parley.client.v1.Presence
+	(*OK)(nil),               // 74: parley.client.v1.OK
+	(*Error)(nil),            // 75: parley.client.v1.Error
+	(*Goaway)(nil),           // 76: parley.client.v1.Goaway
+	(*Outage)(nil),           // 77: parley.client.v1.Outage
 }
 var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	2,  // 0: parley.client.v1.FromClient.hello:type_name -> parley.client.v1.Hello
@@ -6781,92 +7270,98 @@ var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	12, // 6: parley.client.v1.FromClient.members:type_name -> parley.client.v1.MembersRequest
 	13, // 7: parley.client.v1.FromClient.add:type_name -> parley.client.v1.Add
 	14, // 8: parley.client.v1.FromClient.remove:type_name -> parley.client.v1.Users
-	20, // 9: parley.client.v1.FromClient.mark:type_name -> parley.client.v1.Mark
-	21, // 10: parley.client.v1.FromClient.typing:type_name -> parley.client.v1.Typing
-	22, // 11: parley.client.v1.FromClient.watch:type_name -> parley.client.v1.Watch
-	22, // 12: parley.client.v1.FromClient.unwatch:type_name -> parley.client.v1.Watch
-	23, // 13: parley.client.v1.FromClient.ping:type_name -> parley.client.v1.Ping
+	22, // 9: parley.client.v1.FromClient.mark:type_name -> parley.client.v1.Mark
+	23, // 10: parley.client.v1.FromClient.typing:type_name -> parley.client.v1.Typing
+	24, // 11: parley.client.v1.FromClient.watch:type_name -> parley.client.v1.Watch
+	24, // 12: parley.client.v1.FromClient.unwatch:type_name -> parley.client.v1.Watch
+	25, // 13: parley.client.v1.FromClient.ping:type_name -> parley.client.v1.Ping
 	15, // 14: parley.client.v1.FromClient.rename:type_name -> parley.client.v1.Rename
-	19, // 15: parley.client.v1.FromClient.role:type_name -> parley.client.v1.Role
-	10, // 16: parley.client.v1.FromClient.block:type_name -> parley.client.v1.Info
-	10, // 17: parley.client.v1.FromClient.unblock:type_name -> parley.client.v1.Info
-	26, // 18: parley.client.v1.FromClient.add_bot:type_name -> parley.client.v1.AddBot
-	27, // 19: parley.client.v1.FromClient.list_bots:type_name -> parley.client.v1.ListBots
-	28, // 20: parley.client.v1.FromClient.remove_bot:type_name -> parley.client.v1.RemoveBot
-	7,  // 21: parley.client.v1.FromClient.file:type_name -> parley.client.v1.OpenFile
-	29, // 22: parley.client.v1.FromClient.profile:type_name -> parley.client.v1.SetProfile
-	22, // 23: parley.client.v1.FromClient.users:type_name -> parley.client.v1.Watch
-	30, // 24: parley.client.v1.FromClient.find:type_name -> parley.client.v1.Find
-	31, // 25: parley.client.v1.FromClient.invite:type_name -> parley.client.v1.Invite
-	10, // 26: parley.client.v1.FromClient.invitations:type_name -> parley.client.v1.Info
-	32, // 27: parley.client.v1.FromClient.uninvite:type_name -> parley.client.v1.Uninvite
-	33, // 28: parley.client.v1.FromClient.join:type_name -> parley.client.v1.Join
-	34, // 29: parley.client.v1.FromClient.search:type_name -> parley.client.v1.Search
-	35, // 30: parley.client.v1.FromClient.push:type_name -> parley.client.v1.Push
-	38, // 31: parley.client.v1.FromClient.unpush:type_name -> parley.client.v1.Unpush
-	39, // 32: parley.client.v1.FromClient.notify:type_name -> parley.client.v1.Notify
-	16, // 33: parley.client.v1.FromClient.topic:type_name -> parley.client.v1.Topic
-	17, // 34: parley.client.v1.FromClient.pin:type_name -> parley.client.v1.Pin
-	17, // 35: parley.client.v1.FromClient.unpin:type_name -> parley.client.v1.Pin
-	18, // 36: parley.client.v1.FromClient.pins:type_name -> parley.client.v1.Pins
-	52, // 37: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
-	55, // 38: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
-	56, // 39: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
-	59, // 40: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
-	60, // 41: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
-	62, // 42: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
-	63, // 43: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
-	64, // 44: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
-	65, // 45: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
-	68, // 46: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
-	69, // 47: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
-	70, // 48: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
-	70, // 49: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
-	71, // 50: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
-	72, // 51: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
-	73, // 52: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
-	50, // 53: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
-	51, // 54: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
-	46, // 55: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
-	47, // 56: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
-	48, // 57: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
-	49, // 58: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
-	41, // 59: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
-	44, // 60: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
-	3,  // 61: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
-	6,  // 62: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
-	5,  // 63: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
-	25, // 64: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
-	24, // 65: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
-	36, // 66: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
-	37, // 67: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
-	40, // 68: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
-	42, // 69: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
-	60, // 70: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
-	43, // 71: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
-	45, // 72: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
-	40, // 73: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
-	46, // 74: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
-	48, // 75: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
-	50, // 76: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
-	56, // 77: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
-	53, // 78: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
-	54, // 79: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
-	56, // 80: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
-	58, // 81: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
-	60, // 82: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
-	57, // 83: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
-	58, // 84: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
-	61, // 85: parley.client.v1.Event.files:type_name -> parley.client.v1.File
-	60, // 86: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
-	67, // 87: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
-	66, // 88: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
-	54, // 89: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
-	90, // [90:90] is the sub-list for method output_type
-	90, // [90:90] is the sub-list for method input_type
-	90, // [90:90] is the sub-list for extension type_name
-	90, // [90:90] is the sub-list for extension extendee
-	0,  // [0:90] is the sub-list for field type_name
+	21, // 15: parley.client.v1.FromClient.role:type_name -> parley.client.v1.Role
+	18, // 16: parley.client.v1.FromClient.rooms:type_name -> parley.client.v1.ListRooms
+	10, // 17: parley.client.v1.FromClient.join_room:type_name -> parley.client.v1.Info
+	17, // 18: parley.client.v1.FromClient.configure:type_name -> parley.client.v1.Configure
+	10, // 19: parley.client.v1.FromClient.delete_room:type_name -> parley.client.v1.Info
+	10, // 20: parley.client.v1.FromClient.block:type_name -> parley.client.v1.Info
+	10, // 21: parley.client.v1.FromClient.unblock:type_name -> parley.client.v1.Info
+	28, // 22: parley.client.v1.FromClient.add_bot:type_name -> parley.client.v1.AddBot
+	29, // 23: parley.client.v1.FromClient.list_bots:type_name -> parley.client.v1.ListBots
+	30, // 24: parley.client.v1.FromClient.remove_bot:type_name -> parley.client.v1.RemoveBot
+	7,  // 25: parley.client.v1.FromClient.file:type_name -> parley.client.v1.OpenFile
+	31, // 26: parley.client.v1.FromClient.profile:type_name -> parley.client.v1.SetProfile
+	24, // 27: parley.client.v1.FromClient.users:type_name -> parley.client.v1.Watch
+	32, // 28: parley.client.v1.FromClient.find:type_name -> parley.client.v1.Find
+	33, // 29: parley.client.v1.FromClient.invite:type_name -> parley.client.v1.Invite
+	10, // 30: parley.client.v1.FromClient.invitations:type_name -> parley.client.v1.Info
+	34, // 31: parley.client.v1.FromClient.uninvite:type_name -> parley.client.v1.Uninvite
+	35, // 32: parley.client.v1.FromClient.join:type_name -> parley.client.v1.Join
+	36, // 33: parley.client.v1.FromClient.search:type_name -> parley.client.v1.Search
+	37, // 34: parley.client.v1.FromClient.push:type_name -> parley.client.v1.Push
+	40, // 35: parley.client.v1.FromClient.unpush:type_name -> parley.client.v1.Unpush
+	41, // 36: parley.client.v1.FromClient.notify:type_name -> parley.client.v1.Notify
+	16, // 37: parley.client.v1.FromClient.topic:type_name -> parley.client.v1.Topic
+	19, // 38: parley.client.v1.FromClient.pin:type_name -> parley.client.v1.Pin
+	19, // 39: parley.client.v1.FromClient.unpin:type_name -> parley.client.v1.Pin
+	20, // 40: parley.client.v1.FromClient.pins:type_name -> parley.client.v1.Pins
+	54, // 41: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
+	57, // 42: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
+	58, // 43: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
+	63, // 44: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
+	59, // 45: parley.client.v1.FromServer.rooms:type_name -> parley.client.v1.Rooms
+	64, // 46: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
+	66, // 47: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
+	67, // 48: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
+	68, // 49: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
+	69, // 50: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
+	72, // 51: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
+	73, // 52: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
+	74, // 53: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
+	74, // 54: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
+	75, // 55: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
+	76, // 56: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
+	77, // 57: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
+	52, // 58: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
+	53, // 59: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
+	48, // 60: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
+	49, // 61: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
+	50, // 62: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
+	51, // 63: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
+	43, // 64: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
+	46, // 65: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
+	3,  // 66: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
+	6,  // 67: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
+	5,  // 68: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
+	27, // 69: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
+	26, // 70: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
+	38, // 71: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
+	39, // 72: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
+	42, // 73: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
+	44, // 74: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
+	64, // 75: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
+	45, // 76: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
+	47, // 77: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
+	42, // 78: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
+	48, // 79: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
+	50, // 80: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
+	52, // 81: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
+	58, // 82: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
+	55, // 83: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
+	56, // 84: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
+	58, // 85: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
+	62, // 86: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
+	64, // 87: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
+	61, // 88: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
+	60, // 89: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
+	62, // 90: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
+	65, // 91: parley.client.v1.Event.files:type_name -> parley.client.v1.File
+	64, // 92: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
+	71, // 93: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
+	70, // 94: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
+	56, // 95: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
+	96, // [96:96] is the sub-list for method output_type
+	96, // [96:96] is the sub-list for method input_type
+	96, // [96:96] is the sub-list for extension type_name
+	96, // [96:96] is the sub-list for extension extendee
+	0,  // [0:96] is the sub-list for field type_name
 }
 
 func init() { file_edge_wire_wirepb_wire_proto_init() }
@@ -6891,6 +7386,10 @@ func file_edge_wire_wirepb_wire_proto_init() {
 		(*FromClient_Ping)(nil),
 		(*FromClient_Rename)(nil),
 		(*FromClient_Role)(nil),
+		(*FromClient_Rooms)(nil),
+		(*FromClient_JoinRoom)(nil),
+		(*FromClient_Configure)(nil),
+		(*FromClient_DeleteRoom)(nil),
 		(*FromClient_Block)(nil),
 		(*FromClient_Unblock)(nil),
 		(*FromClient_AddBot)(nil),
@@ -6918,6 +7417,7 @@ func file_edge_wire_wirepb_wire_proto_init() {
 		(*FromServer_Conversations)(nil),
 		(*FromServer_Conversation)(nil),
 		(*FromServer_Members)(nil),
+		(*FromServer_Rooms)(nil),
 		(*FromServer_Event)(nil),
 		(*FromServer_Sent)(nil),
 		(*FromServer_Page)(nil),
@@ -6946,42 +7446,46 @@ func file_edge_wire_wirepb_wire_proto_init() {
 	file_edge_wire_wirepb_wire_proto_msgTypes[11].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[12].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[13].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[17].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[18].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[23].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[24].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[20].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[25].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[26].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[29].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[30].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[28].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[31].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[34].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[35].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[39].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[40].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[32].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[33].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[36].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[37].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[41].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[44].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[42].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[43].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[46].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[48].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[50].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[52].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[53].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[54].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[55].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[56].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[57].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[58].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[59].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[60].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[61].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[62].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[64].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[65].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[66].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[69].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[70].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[71].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[73].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[74].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[75].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_edge_wire_wirepb_wire_proto_rawDesc), len(file_edge_wire_wirepb_wire_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   74,
+			NumMessages:   78,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
