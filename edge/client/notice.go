@@ -7,8 +7,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// RoomChange describes in words how an event has changed a room's name, topic, owners or pinned messages. It returns "" for any other
-// event. The name and the topic are as their author wrote them, including control characters.
+// RoomChange describes in words how an event has changed a room's name, topic, settings, owners or pinned messages. It
+// returns "" for any other event. The name and the topic are as their author wrote them, including control characters.
 func RoomChange(e *event.Event) string {
 	switch e.Kind {
 	case event.KindRename:
@@ -21,6 +21,8 @@ func RoomChange(e *event.Event) string {
 			return e.From + " cleared the topic"
 		}
 		return e.From + " set the topic to " + e.Text
+	case event.KindSetting:
+		return settingChange(e.From, e.Text)
 	case event.KindPin:
 		return e.From + " pinned a message"
 	case event.KindUnpin:
@@ -44,4 +46,19 @@ func RoomChange(e *event.Event) string {
 		return e.From + " removed " + who + " as owners"
 	}
 	return ""
+}
+
+// settingChange describes an event of event.KindSetting. It returns "" for an unknown setting.
+func settingChange(who, setting string) string {
+	return map[string]string{
+		event.SettingPublic:       who + " made this room public",
+		event.SettingPrivate:      who + " made this room private",
+		event.SettingAnnouncement: who + " limited posting to owners",
+		event.SettingDiscussion:   who + " allowed all members to post",
+		event.SettingArchived:     who + " archived this room",
+		event.SettingUnarchived:   who + " unarchived this room",
+		event.SettingDeleted:      who + " deleted this room",
+		event.SettingDefault:      "New users now join this room automatically",
+		event.SettingOptional:     "New users no longer join this room automatically",
+	}[setting]
 }

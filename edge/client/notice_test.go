@@ -22,6 +22,8 @@ func TestRoomChangeInPlainWords(t *testing.T) {
 		{event.KindRole, "member ann", "ann is no longer an owner"},
 		{event.KindRole, "member ben", "ann removed ben as an owner"},
 		{event.KindRole, "member ben cyd", "ann removed ben, cyd as owners"},
+		{event.KindSetting, event.SettingArchived, "ann archived this room"},
+		{event.KindSetting, "a later one", ""},
 		{event.KindMessage, "hello", ""},
 	} {
 		require.Equal(t, test.want, RoomChange(&event.Event{From: "ann", Kind: test.kind, Text: test.text}))

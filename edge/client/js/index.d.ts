@@ -62,9 +62,51 @@ export interface Create {
   key?: string;
   /** Pins a room to one of the `zones` in `welcome`, permanently: only the regions of that zone store it. */
   zone?: string;
+  public?: boolean;
+  announcement?: boolean;
 }
 
-export interface Conversation extends Frame {
+/** The settings of a room. */
+export interface Settings {
+  /** Anyone can find and join the room. */
+  public?: boolean;
+  /** Only owners can post. */
+  announcement?: boolean;
+  /** The room is read-only. */
+  archived?: boolean;
+}
+
+/** The request for a page of the public rooms of all regions, sorted by name. */
+export interface ListRooms {
+  t: 'rooms';
+  /** Words that must all occur in the name or topic. */
+  query?: string;
+  /** `next` of the previous page. */
+  after?: string;
+  limit?: number;
+}
+
+export interface Rooms {
+  rooms: Room[];
+  /** Absent on the last page. */
+  next?: string;
+  /** The regions that didn't respond, and whose rooms may be missing. */
+  unreachable?: string[];
+}
+
+/** An entry of the directory of public rooms. */
+export interface Room {
+  id: string;
+  name: string;
+  topic?: string;
+  zone?: string;
+  member_count: number;
+  announcement?: true;
+  /** This user is a member. */
+  joined?: true;
+}
+
+export interface Conversation extends Frame, Settings {
   id: string;
   kind: string;
   name?: string;
@@ -118,6 +160,14 @@ export class Client {
   send(message: Message): Promise<Sent>;
   /** Creates a conversation. After a lost connection, retry with the same `key`. */
   request(frame: Create): Promise<Conversation>;
+  /** Lists or searches public rooms. */
+  request(frame: ListRooms): Promise<Rooms>;
+  /** Joins a public room. It is idempotent. */
+  request(frame: { t: 'join_room'; conv: string }): Promise<Conversation>;
+  /** Changes the given settings of a room that this user owns. */
+  request(frame: { t: 'configure'; conv: string } & Settings): Promise<Frame>;
+  /** Irreversibly deletes a room that this user owns. */
+  request(frame: { t: 'delete_room'; conv: string }): Promise<Frame>;
   /** Sends a request and resolves with its response. After a lost connection it fails with the code `lost`: the outcome is unknown. */
   request(frame: Frame): Promise<any>;
   /** Sends a frame that has no response, such as `typing`. Returns false if disconnected. */

@@ -12,6 +12,11 @@ const { zones = [] } = await client.connected();
 const room = await client.request({ t: 'create', kind: 'room', name: 'Payroll', zone: zones[0] });
 // @ts-expect-error A room may have no zone.
 console.log(room.zone.length);
+const { rooms } = await client.request({ t: 'rooms', query: 'tea' });
+const joined = await client.request({ t: 'join_room', conv: rooms[0].id });
+await client.request({ t: 'configure', conv: joined.id, archived: !joined.archived });
+// @ts-expect-error A room may have no topic.
+console.log(rooms[0].topic.length);
 // @ts-expect-error A message needs a conversation.
 await client.send({ text: 'hello' });
 // @ts-expect-error A frame needs a type.

@@ -1,0 +1,33 @@
+package client
+
+import (
+	"context"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// Rooms returns a page of the public rooms of all regions, sorted by name. For the next page, set After to the
+// response's Next.
+func (c *Client) Rooms(ctx context.Context, f wire.ListRooms) (*wire.Rooms, error) {
+	f.ID = c.newID()
+	return replyAs[*wire.Rooms](c.roundTrip(ctx, &f))
+}
+
+// JoinRoom joins a public room. It is idempotent.
+func (c *Client) JoinRoom(ctx context.Context, conv event.Conv) (*wire.Conversation, error) {
+	return replyAs[*wire.Conversation](c.roundTrip(ctx, &wire.JoinRoom{ID: c.newID(), Conv: conv}))
+}
+
+// Configure changes whether a room is public, for announcements, or archived. Only its owners may do that.
+func (c *Client) Configure(ctx context.Context, f wire.Configure) error {
+	f.ID = c.newID()
+	_, err := replyAs[*wire.OK](c.roundTrip(ctx, &f))
+	return err
+}
+
+// DeleteRoom irreversibly deletes a room with its messages and files. Only its owners may do that.
+func (c *Client) DeleteRoom(ctx context.Context, conv event.Conv) error {
+	_, err := replyAs[*wire.OK](c.roundTrip(ctx, &wire.DeleteRoom{ID: c.newID(), Conv: conv}))
+	return err
+}
