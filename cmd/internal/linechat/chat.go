@@ -236,11 +236,17 @@ func (c *Chat) printEvent(e *event.Event) {
 			c.noteEcho(e.ID())
 		}
 	case event.KindJoin:
+		if string(e.Data) == event.SelfJoin {
+			c.print("%s  %s joined\n", at, escape.Line(strings.ReplaceAll(e.Text, " ", ", ")))
+			return
+		}
 		c.print("%s  %s added %s\n", at, e.From, escape.Line(otherMembers(e)))
 	case event.KindLeave:
 		c.print("%s  %s removed %s\n", at, e.From, escape.Line(e.Text))
-	case event.KindRename, event.KindTopic, event.KindRole, event.KindPin:
-		c.print("%s  %s\n", at, escape.Line(client.RoomChange(e)))
+	case event.KindRename, event.KindTopic, event.KindRole, event.KindPin, event.KindSetting:
+		if change := client.RoomChange(e); change != "" {
+			c.print("%s  %s\n", at, escape.Line(change))
+		}
 	}
 }
 

@@ -22,6 +22,8 @@ type command struct {
 func commands() []command {
 	return []command{
 		{"room", "NAME [USER...]", "Create a room", 1, (*model).makeRoom},
+		{"rooms", "[QUERY]", "Browse public rooms", 0, (*model).browseRooms},
+		{"join", "NAME", "Join a public room", 1, (*model).joinRoom},
 		{"add", "USER...", "Add people to this room", 1, func(m *model, words []string) (tea.Cmd, error) {
 			names := namesIn(words)
 			return m.change(names, "Added "+strings.Join(names, ", ")+".", m.client.AddByName)
@@ -44,6 +46,16 @@ func commands() []command {
 		{"member", "USER...", "Demote owners to members", 1, func(m *model, users []string) (tea.Cmd, error) {
 			return m.change(users, "Demoted "+strings.Join(users, ", ")+" to member.", m.role(event.RoleMember))
 		}},
+		{"public", "", "Let anyone find and join this room", 0,
+			configure(wire.Configure{Public: new(true)}, "Anyone can now join this room and read its history.")},
+		{"private", "", "Make this room private", 0,
+			configure(wire.Configure{Public: new(false)}, "This room is now private.")},
+		{"announce", "on|off", "Let only owners post", 1, (*model).setAnnouncement},
+		{"archive", "", "Make this room read-only", 0,
+			configure(wire.Configure{Archived: new(true)}, "Room archived. Use /unarchive to undo this.")},
+		{"unarchive", "", "Restore an archived room", 0,
+			configure(wire.Configure{Archived: new(false)}, "Room unarchived.")},
+		{"delete-room", "NAME", "Delete this room permanently", 0, (*model).deleteRoom},
 		{"members", "", "List members", 0, (*model).showMembers},
 		{"pins", "", "Show pinned messages", 0, (*model).showPins},
 		{"search", "QUERY", "Search messages (try from:bob)", 1, (*model).search},

@@ -7,6 +7,7 @@
 //     or is shown as deleted.
 //   - A sent message is shown at once, with a mark until it is answered. Without a connection it waits for the next one.
 //     Run names messages that were refused or not answered, and unsent text, on Config.Notes, and returns ErrNotSent.
+//     Those of a deleted room are dropped with it.
 //   - The visible part of a conversation does not move when events are added above or below it.
 //   - Control and format characters in received text never reach the terminal. Each screen has exactly the size of the
 //     terminal.

@@ -29,6 +29,8 @@ type fake struct {
 	watched []string
 	named   []string // in the latest request to add or remove members
 	blocked map[event.Conv]bool
+
+	directory fakeDirectory
 }
 
 // post is something said, and what waits for its answer.

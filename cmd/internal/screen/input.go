@@ -157,6 +157,9 @@ func (m *model) inputChanged(before string) {
 		strings.HasPrefix(text, "/") && !strings.HasPrefix(text, "//") || time.Since(m.typingSentAt) < typingInterval {
 		return
 	}
+	if t.checkWritable(event.KindMessage) != nil {
+		return
+	}
 	m.typingSentAt = time.Now()
 	_ = m.client.Typing(t.conv) // losing one does not matter
 }

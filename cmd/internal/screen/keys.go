@@ -163,9 +163,7 @@ func (m *model) paste(p tea.PasteMsg) tea.Cmd {
 	case m.ending.isWaiting || m.panel != nil && m.panel.kind == panelWaiting:
 		return nil
 	case m.panel != nil && m.panel.kind == panelSwitcher:
-		m.panel.filter += oneLine(p.Content)
-		m.find(m.panel)
-		return nil
+		return m.setFilter(m.panel, m.panel.filter+oneLine(p.Content))
 	}
 	m.panel = nil
 	p.Content = strings.ReplaceAll(p.Content, "\r\n", "\n") // one line break, not two

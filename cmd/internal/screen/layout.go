@@ -115,6 +115,9 @@ func (m *model) look(r *row) rowLook {
 	v := rowLook{at: m.localTime(r.saidAt).Format("15:04"), width: m.threadWidth(), cells: m.cells, chosen: r.ID() == m.chosen, isDark: m.dark}
 	who := oneLine(r.From)
 	switch {
+	case r.Kind == event.KindJoin && string(r.Data) == event.SelfJoin:
+		v.text = oneLine(strings.ReplaceAll(r.text, " ", ", ")) + " joined"
+		return v
 	case r.Kind == event.KindJoin:
 		v.text = memberChangeText(who, r.text, "joined", "added")
 		return v

@@ -24,6 +24,11 @@ type clientAPI interface {
 	Members(context.Context, wire.Members) (*wire.MembersReply, error)
 	Pins(context.Context, wire.ListPins) (*wire.Page, error)
 	Search(context.Context, wire.Search) (*wire.Found, error)
+	Find(ctx context.Context, text string, limit int) ([]wire.Profile, error)
+	Rooms(context.Context, wire.ListRooms) (*wire.Rooms, error)
+	JoinRoom(context.Context, event.Conv) (*wire.Conversation, error)
+	Configure(context.Context, wire.Configure) error
+	DeleteRoom(context.Context, event.Conv) error
 	AddByName(context.Context, event.Conv, ...string) error
 	Remove(context.Context, event.Conv, ...string) error
 	Block(context.Context, event.Conv) error
@@ -62,6 +67,8 @@ type model struct {
 	open           event.Conv   // zero if none is open
 	hasOpenedFirst bool         // the first conversation to open was selected
 	maxOpenEvents  int          // maximum number of events of the open conversation while its end is visible
+
+	deleted map[event.Conv]bool // rooms whose late events and errors are ignored
 
 	chosen       event.ID // the message to which keys apply; zero if they apply to the input
 	input        textarea.Model
@@ -102,6 +109,7 @@ func newModel(cfg Config, in *inbox) *model {
 	m := &model{
 		ctx: context.Background(), cfg: cfg, inbox: in, maxOpenEvents: maxOpen, dark: true, cells: cells{ansi.WcWidth}, styles: newStyles(true),
 		threads: make(map[event.Conv]*thread), presence: newPresence(), input: newInput(), lastKeyAt: time.Now(), width: 80, height: 24,
+		deleted: make(map[event.Conv]bool),
 	}
 	m.resize()
 	return m
@@ -200,6 +208,9 @@ func (m *model) handle(msg tea.Msg) tea.Cmd {
 func (m *model) handleClientMsg(msg tea.Msg) tea.Cmd {
 	switch msg := msg.(type) {
 	case *event.Event:
+		if m.deleted[msg.Conv] || msg.Kind == event.KindSetting && msg.Text == event.SettingDeleted {
+			return m.forgetRoom(msg.Conv, msg.From)
+		}
 		m.handleEvent(msg)
 	case client.State:
 		return m.handleState(msg)
@@ -216,7 +227,9 @@ func (m *model) handleClientMsg(msg tea.Msg) tea.Cmd {
 			m.showNote("You're no longer a member of %s.", m.title(t.conv))
 			return nil
 		}
-		m.showError(msg)
+		if !m.deleted[msg.Conv] {
+			m.showError(msg)
+		}
 	case *wire.Outage:
 		m.outage.Convs = msg.Convs
 	case *wire.MarkNotice:
@@ -243,6 +256,7 @@ func (m *model) handleEvent(e *event.Event) {
 		switch {
 		case t == m.thread() && t.hasLeft:
 			m.showNote("You're no longer a member of %s.", m.title(t.conv))
+		case string(e.Data) == event.SelfJoin:
 		case t != m.thread() && t.lastOwnChange == e && !t.hasLeft && e.From != m.user && m.directPartner(t) == "":
 			m.showNote("%s added you to %s.", e.From, m.title(t.conv))
 		}
@@ -288,6 +302,9 @@ func (m *model) threadOf(conv event.Conv) *thread {
 
 // updateConversation applies the server's description of a conversation.
 func (m *model) updateConversation(about *wire.Conversation) {
+	if m.deleted[about.ID] {
+		return
+	}
 	m.threadOf(about.ID).describe(about)
 	m.moveInOrder(about.ID)
 }

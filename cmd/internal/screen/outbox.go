@@ -1,6 +1,7 @@
 package screen
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -19,7 +20,7 @@ func (m *model) post(kind, text string, ref event.ID) error {
 	if t == nil {
 		return errNoConversation
 	}
-	if err := m.tooLong(text); err != nil {
+	if err := cmp.Or(t.checkWritable(kind), m.tooLong(text)); err != nil {
 		return err
 	}
 	o := &outgoing{Send: wire.Send{Conv: t.conv, Key: uuid.NewString(), Kind: kind, Text: text, Ref: ref}, at: time.Now()}
@@ -45,6 +46,9 @@ func (m *model) send(o *outgoing) error {
 func (m *model) handleOutcome(o outcomeMsg) tea.Cmd {
 	m.ending.lastAnswerAt = time.Now()
 	t := m.threads[o.conv]
+	if t == nil { // the room was deleted
+		return m.quitIfAnswered()
+	}
 	i := slices.IndexFunc(t.outgoing, func(x *outgoing) bool { return x.Key == o.key })
 	if i < 0 {
 		return m.quitIfAnswered() // the event was received before its answer

@@ -18,8 +18,8 @@ type panel struct {
 	top   int
 
 	filter   string // for the switcher
-	found    []event.Conv
-	user     string // another user to write to, listed below found
+	matches  matches
+	choices  []choice
 	selected int
 
 	id       event.ID          // the message to delete, in a confirmation
@@ -42,7 +42,7 @@ func help() *panel {
 	p := &panel{kind: panelText, title: "Help"}
 	put := func(what, means string) { p.lines = append(p.lines, fmt.Sprintf("%-20s  %s", what, means)) }
 	for _, k := range [][2]string{
-		{"Ctrl-K", "Find or start a conversation"},
+		{"Ctrl-K", "Find conversations, people and rooms"},
 		{"Alt-Up, Alt-Down", "Previous or next conversation"},
 		{"Alt-Enter, Ctrl-J", "Insert a new line"},
 		{"Up, Down", "Browse your input history"},
@@ -90,7 +90,7 @@ func (p *panel) body(width int, c cells) []string {
 // move scrolls the panel, or moves the selection.
 func (m *model) move(p *panel, by int) {
 	if p.kind == panelSwitcher {
-		p.selected = max(min(p.selected+by, p.choices()-1), 0)
+		p.selected = max(min(p.selected+by, len(p.choices)-1), 0)
 		return
 	}
 	p.top = max(min(p.top+by, len(p.body(m.threadWidth(), m.cells))-m.threadHeight()+1), 0)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -89,6 +90,10 @@ func rowsOf(events []*event.Event) []*row {
 			rows = append(rows, r)
 		case event.KindJoin, event.KindLeave, event.KindRename, event.KindTopic, event.KindRole, event.KindPin:
 			rows = append(rows, &row{Event: e, saidAt: times[i], text: e.Text})
+		case event.KindSetting:
+			if client.RoomChange(e) != "" {
+				rows = append(rows, &row{Event: e, saidAt: times[i], text: e.Text})
+			}
 		}
 	}
 	reactionRows := make(map[event.ID]*row) // the row of each reaction, by the reaction's ID

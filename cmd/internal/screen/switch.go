@@ -1,57 +1,84 @@
 package screen
 
 import (
+	"context"
+	"slices"
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
 )
 
-// switcher returns the panel for selecting a conversation, or a user for a new one.
+// choice is an entry of the switcher: one of the user's conversations, a user to write to, or a public room.
+type choice struct {
+	conv event.Conv // zero for a user
+	user string
+	text string // the line of a user or a public room; empty for one of the user's conversations
+}
+
+// switcher returns the panel for selecting a conversation, a user or a public room.
 func (m *model) switcher() *panel {
 	p := &panel{kind: panelSwitcher, title: "To:"}
-	m.find(p)
+	m.listChoices(p)
 	return p
 }
 
-// find selects the conversations whose names contain the filter.
-func (m *model) find(p *panel) {
-	p.found, p.user, p.selected = nil, "", 0
-	name := strings.TrimSpace(p.filter)
-	known := false
-	for _, conv := range m.order {
-		if title := m.title(conv); strings.Contains(strings.ToLower(title), strings.ToLower(name)) {
-			p.found = append(p.found, conv)
-		}
-		known = known || m.directPartner(m.threads[conv]) == name
-	}
-	if !known && name != "" && name[0] != '#' && len(name) <= event.MaxDisplayName {
-		p.user = name
-	}
+// setFilter changes the filter of the switcher, and searches the server's directories for it.
+func (m *model) setFilter(p *panel, filter string) tea.Cmd {
+	p.filter, p.selected, p.matches = filter, 0, matches{}
+	m.listChoices(p)
+	return m.lookUpSoon(p)
 }
 
-// choices returns the number of entries.
-func (p *panel) choices() int {
-	if p.user != "" {
-		return len(p.found) + 1
+// listChoices lists the conversations whose names contain the filter, and then what the server has found. Rooms to
+// join come last, so that a late response never puts one under the Enter that was meant for a user.
+func (m *model) listChoices(p *panel) {
+	p.choices = nil
+	name := strings.TrimSpace(p.filter)
+	partners := make(map[string]bool)
+	for _, conv := range m.order {
+		if strings.Contains(strings.ToLower(m.title(conv)), strings.ToLower(name)) {
+			p.choices = append(p.choices, choice{conv: conv})
+			partners[m.directPartner(m.threads[conv])] = true
+		}
 	}
-	return len(p.found)
+	for _, person := range p.matches.people {
+		if !partners[person.User] {
+			p.choices = append(p.choices, choice{user: person.User, text: personText(person)})
+			partners[person.User] = true
+		}
+	}
+	if !partners[name] && name != "" && name[0] != '#' && len(name) <= event.MaxDisplayName {
+		p.choices = append(p.choices, choice{user: name, text: "New message to " + name})
+	}
+	for _, room := range p.matches.rooms {
+		if !slices.Contains(p.choices, choice{conv: room.ID}) {
+			p.choices = append(p.choices, choice{conv: room.ID, text: roomText(room)})
+		}
+	}
 }
 
 func (m *model) choicesView(p *panel, width int) (out []string) {
-	for i, conv := range p.found {
-		out = append(out, m.entry(conv, width, i == p.selected))
-	}
-	if p.user != "" {
-		text := m.cells.fit(" + New message to "+p.user, width)
-		if p.selected == len(p.found) {
+	for i, c := range p.choices {
+		text := m.cells.fit(m.cells.clip(" + "+oneLine(c.text), width), width)
+		switch {
+		case c.text == "":
+			text = m.entry(c.conv, width, i == p.selected)
+		case i == p.selected:
 			text = m.styles.chosen.Render(text)
 		}
 		out = append(out, text)
 	}
-	if len(out) == 0 {
-		out = []string{m.styles.dim.Render(m.cells.clip(" No matches", width))}
+	remark := p.matches.remark
+	if remark == "" && len(out) == 0 {
+		remark = "No matches"
+	}
+	if remark != "" {
+		for _, text := range m.cells.wrap(remark, width-1) {
+			out = append(out, " "+m.styles.dim.Render(text))
+		}
 	}
 	return out
 }
@@ -60,26 +87,31 @@ func (m *model) switchKey(p *panel, name string, k tea.KeyPressMsg) tea.Cmd {
 	switch {
 	case name == "ctrl+k":
 		m.panel = nil
-	case name == "enter" || name == "tab":
-		switch {
-		case p.selected < len(p.found):
-			return m.openConversation(p.found[p.selected])
-		case p.user != "":
-			return m.openNamed(p.user, func(m *model, err error) tea.Cmd {
-				m.showError(err)
-				return nil
-			})
-		}
+	case (name == "enter" || name == "tab") && p.selected < len(p.choices):
+		return m.openChoice(p.choices[p.selected])
 	case name == "backspace" && p.filter != "":
 		runes := []rune(p.filter)
-		p.filter = string(runes[:len(runes)-1])
-		m.find(p)
+		return m.setFilter(p, string(runes[:len(runes)-1]))
 	case name == "ctrl+u":
-		p.filter = ""
-		m.find(p)
+		return m.setFilter(p, "")
 	case k.Text != "":
-		p.filter += withoutControls(k.Text)
-		m.find(p)
+		return m.setFilter(p, p.filter+withoutControls(k.Text))
 	}
 	return nil
+}
+
+func (m *model) openChoice(c choice) tea.Cmd {
+	failed := func(m *model, err error) tea.Cmd {
+		m.showError(err)
+		return nil
+	}
+	switch {
+	case c.text == "":
+		return m.openConversation(c.conv)
+	case c.user != "":
+		return m.openNamed(c.user, failed)
+	}
+	return m.openFound("the room", func(ctx context.Context) (*wire.Conversation, error) {
+		return m.client.JoinRoom(ctx, c.conv)
+	}, failed)
 }

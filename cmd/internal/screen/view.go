@@ -122,6 +122,13 @@ func (m *model) header(width int) string {
 	case t.info != nil:
 		right = count(t.info.MemberCount, "member")
 	}
+	switch {
+	case t.info == nil:
+	case t.info.Archived:
+		right = "archived · " + right
+	case t.info.Public:
+		right = "public · " + right
+	}
 	if t.info != nil && t.info.Zone != "" {
 		right = "stored in " + t.info.Zone + " · " + right
 	}
@@ -153,7 +160,7 @@ func (m *model) threadView(width, height int) []string {
 			out = slices.Concat(make([]string, above-1), []string{m.styles.dim.Render(text)}, out)
 		}
 	} else if m.user != "" && (len(m.order) > 0 || !m.outage.Incomplete) {
-		text := "No conversations yet. Press Ctrl-K to start one, or F1 for help."
+		text := "No conversations yet. Press Ctrl-K to start one, or F1 for help. Enter /rooms to find a room."
 		if len(m.order) > 0 {
 			text = "Press Ctrl-K to open a conversation."
 		}
@@ -226,6 +233,9 @@ func (m *model) hint(width int) string {
 		case len(who) > 1:
 			text = oneLine(strings.Join(who, ", ")) + " are typing…"
 		case t.scroll.follow:
+			if err := t.checkWritable(event.KindMessage); err != nil && !t.hasLeft {
+				text = err.Error()
+			}
 		case n > 0:
 			text = fmt.Sprintf("%d unread below · End to jump to latest", n)
 		default:

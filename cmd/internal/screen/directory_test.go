@@ -1,0 +1,109 @@
+package screen
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// fakeDirectory has the users and public rooms of a fake, and records the requests about them.
+type fakeDirectory struct {
+	people      []wire.Profile
+	rooms       []wire.Room
+	unreachable []string
+
+	queries  []string
+	settings []wire.Configure
+	deleted  []event.Conv
+}
+
+func (f *fake) Find(_ context.Context, text string, _ int) ([]wire.Profile, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	differs := func(p wire.Profile) bool { return !strings.HasPrefix(p.User, text) }
+	return slices.DeleteFunc(slices.Clone(f.directory.people), differs), nil
+}
+
+func (f *fake) Rooms(_ context.Context, q wire.ListRooms) (*wire.Rooms, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.directory.queries = append(f.directory.queries, q.Query)
+	differs := func(r wire.Room) bool { return !strings.Contains(strings.ToLower(r.Name), q.Query) }
+	rooms := slices.DeleteFunc(slices.Clone(f.directory.rooms), differs)
+	return &wire.Rooms{Rooms: rooms, Unreachable: f.directory.unreachable}, nil
+}
+
+func (f *fake) JoinRoom(_ context.Context, conv event.Conv) (*wire.Conversation, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	r := f.directory.rooms[slices.IndexFunc(f.directory.rooms, func(r wire.Room) bool { return r.ID == conv })]
+	return &wire.Conversation{ID: conv, Kind: event.ConvRoom, Name: r.Name, Public: true, MemberCount: 5}, nil
+}
+
+var publicRooms = []wire.Room{
+	{ID: event.Conv{1}, Name: "Books", Topic: "What we\x1b[2J read", MemberCount: 4},
+	{ID: event.Conv{2}, Name: "books", MemberCount: 1},
+	{ID: event.Conv{3}, Name: "Team lunch", MemberCount: 4},
+	{ID: room.ID, Name: room.Name, MemberCount: 3, Joined: true},
+}
+
+// awaitLookUp lets the virtual time pass after which the switcher asks the server.
+func awaitLookUp() { <-time.After(lookUpAfter) }
+
+func TestSwitcherFindsPeopleAndPublicRooms(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		p.directory.rooms = publicRooms
+		p.directory.people = []wire.Profile{{User: "bob"}, {User: "boris", Name: "Boris Lee"}}
+		p.join(room, dm)
+		p.keys("ctrl+k")
+		p.write("bo")
+		p.keys("down")
+		awaitLookUp()
+		p.golden("directory")
+		require.Equal(t, []string{"bo"}, p.directory.queries, "one request after the last key")
+		p.keys("down", "enter") // from the name as typed, which has moved down
+		require.Regexp(t, `#Books +public · 5 members`, p.screen())
+	})
+}
+
+func TestRoomsCommandListsEachRoomOnceAndSaysWhatIsMissing(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		p.directory.rooms, p.directory.unreachable = publicRooms, []string{"ap-south"}
+		p.join(room)
+		p.enter("/rooms")
+		awaitLookUp()
+		require.Contains(t, p.screen(), "+ Join #Team lunch · 4 members")
+		require.NotContains(t, p.screen(), "Open #plans")
+		require.Contains(t, p.screen(), "Some rooms may be missing because ap-south")
+	})
+}
+
+func TestJoinCommandAsksIfTheNameIsAmbiguous(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		p.directory.rooms = publicRooms
+		p.join(room)
+		p.enter("/join #team lunch")
+		require.Regexp(t, `#Team lunch +public`, p.screen())
+		p.enter("/join books")
+		awaitLookUp()
+		require.Contains(t, p.screen(), "+ Join #Books")
+		require.Contains(t, p.screen(), "+ Join #books")
+	})
+}
+
+func TestPeopleWhoJoinTogetherHaveNotAddedEachOther(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		p.join(room)
+		join := by(bob(room.ID, 1, "bob carol"), "bob", event.KindJoin, event.ID{})
+		join.Data = []byte(event.SelfJoin)
+		p.deliver(join)
+		require.Contains(t, p.screen(), "bob, carol joined")
+	})
+}

@@ -1,0 +1,101 @@
+package screen
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/event"
+)
+
+const (
+	errArchived     = userError("This room is archived.")
+	errAnnouncement = userError("Only owners can post in this room.")
+)
+
+// configure returns a command that changes settings of the open room, and then shows done.
+func configure(settings wire.Configure, done string) func(*model, []string) (tea.Cmd, error) {
+	return func(m *model, _ []string) (tea.Cmd, error) {
+		return m.change(nil, done, func(ctx context.Context, conv event.Conv, _ ...string) error {
+			f := settings
+			f.Conv = conv
+			return m.client.Configure(ctx, f)
+		})
+	}
+}
+
+func (m *model) setAnnouncement(words []string) (tea.Cmd, error) {
+	switch strings.Join(words, " ") {
+	case "on":
+		return configure(wire.Configure{Announcement: new(true)}, "Only owners can post now.")(m, nil)
+	case "off":
+		return configure(wire.Configure{Announcement: new(false)}, "All members can post now.")(m, nil)
+	}
+	return nil, userError("Usage: /announce on|off")
+}
+
+// deleteRoom deletes the open room if words are its name, which confirms it.
+func (m *model) deleteRoom(words []string) (tea.Cmd, error) {
+	t := m.thread()
+	switch {
+	case t == nil:
+		return nil, errNoConversation
+	case m.directPartner(t) != "":
+		return nil, errNotARoom
+	}
+	title := m.title(t.conv)
+	if len(words) == 0 || !strings.EqualFold(roomName(words), roomName(strings.Fields(title))) {
+		return nil, userError("This permanently deletes all messages and files in " + title +
+			" for everyone. To confirm, enter /delete-room " + title)
+	}
+	return m.request(func(ctx context.Context) answerMsg {
+		err := m.client.DeleteRoom(ctx, t.conv)
+		return func(m *model) tea.Cmd {
+			if err != nil {
+				m.showFailure("delete the room", err)
+				return nil
+			}
+			return m.forgetRoom(t.conv, m.user)
+		}
+	}), nil
+}
+
+// forgetRoom drops a deleted room with its messages and unsent text, and says who has deleted it.
+func (m *model) forgetRoom(conv event.Conv, by string) tea.Cmd {
+	if m.deleted[conv] {
+		return nil
+	}
+	if by == m.user {
+		by = "You"
+	}
+	m.showNote("%s deleted %s.", by, m.title(conv))
+	m.deleted[conv] = true
+	delete(m.threads, conv)
+	m.order = slices.DeleteFunc(m.order, func(c event.Conv) bool { return c == conv })
+	if p := m.panel; p != nil && p.kind == panelSwitcher {
+		m.showMatches(p, p.matches)
+	} else if m.open == conv {
+		m.panel = nil
+	}
+	if m.open != conv {
+		return nil
+	}
+	m.open, m.target, m.savedDraft = event.Conv{}, target{}, nil
+	m.input.Reset()
+	return m.focusInput()
+}
+
+// checkWritable returns why the room's settings don't let this user send an event of a kind, or nil.
+func (t *thread) checkWritable(kind string) error {
+	switch {
+	case t.info == nil || kind == event.KindDelete:
+	case t.info.Archived:
+		return errArchived
+	case t.info.Announcement && t.info.Role != event.RoleOwner && kind != event.KindReaction:
+		return errAnnouncement
+	}
+	return nil
+}
