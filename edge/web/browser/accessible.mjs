@@ -26,6 +26,7 @@ export async function check(page, what, colorSchemes = ['light']) {
 export async function touch(page, what) {
   const small = await page.evaluate(() => [...document.querySelectorAll('button, a, input, textarea, [role=menuitem]')]
     .filter((e) => e.checkVisibility({ visibilityProperty: true }) && getComputedStyle(e).clipPath === 'none')
+    .map((e) => (e.type === 'checkbox' ? e.labels[0] : e)) // a tap on the label toggles it
     .map((e) => [e.getAttribute('aria-label') || e.textContent, e.getBoundingClientRect(), e.matches('.chip') ? 33.5 : 43.5])
     .filter(([, box, least]) => Math.min(box.width, box.height) < least)
     .map(([name, box]) => `${name.slice(0, 30)}: ${box.width.toFixed()}x${box.height.toFixed()}`));

@@ -91,6 +91,14 @@ export class Person {
       c.firstChild.textContent, Number(c.lastChild.textContent), c.getAttribute('aria-pressed') === 'true']));
   }
 
+  // editRoom fills in a field of the open room's settings, and saves them.
+  async editRoom(label, text) {
+    await this.page.getByRole('button', { name: 'Room settings' }).click();
+    await this.page.getByRole('textbox', { name: label }).fill(text);
+    await this.page.getByRole('button', { name: 'Save' }).click();
+    await this.page.getByRole('dialog').waitFor({ state: 'detached' });
+  }
+
   // start makes a conversation.
   async start(people, room = '') {
     await this.page.getByRole('button', { name: 'New conversation' }).click();

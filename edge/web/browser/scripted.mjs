@@ -22,6 +22,7 @@ export class Scripted {
     this.zones = undefined; // to which rooms can be pinned
     this.notified = new Map(); // user -> their settings
     this.subscriptions = new Map(); // endpoint -> user
+    this.unreachable = []; // regions that don't answer for the directory of rooms
     this.gate = null; // a promise that pages of history wait for
   }
 
@@ -35,7 +36,7 @@ export class Scripted {
     };
   }
 
-  create(by, { kind, name = '', members = [], key = randomUUID(), zone }) {
+  create(by, { kind, name = '', members = [], key = randomUUID(), zone, ...settings }) {
     const users = [...new Set([by, ...members])];
     const unknown = users.find((user) => !this.homes[user]);
     if (unknown) throw refusal('not_found', `user ${unknown} is not registered`);
@@ -43,6 +44,7 @@ export class Scripted {
     const id = uuid5(pair);
     if (this.conversations.has(id)) return this.conversations.get(id);
     const conv = { id, kind, name, zone, owner: by, users: [], heads: new Map(), events: [], reads: new Map() };
+    conv.settings = { public: settings.public, announcement: settings.announcement };
     this.conversations.set(id, conv);
     this.#join(conv, by, users);
     return conv;
@@ -61,6 +63,28 @@ export class Scripted {
     this.send(by, id, { kind: 'leave', text: users.join(' ') });
     const conv = this.conversations.get(id);
     conv.users = conv.users.filter((user) => !users.includes(user));
+  }
+
+  // configure changes the settings of a room.
+  configure(by, id, settings) {
+    for (const [name, off] of [['public', 'private'], ['announcement', 'discussion'], ['archived', 'unarchived']]) {
+      if (settings[name] === undefined) continue;
+      this.conversations.get(id).settings[name] = settings[name];
+      this.send(by, id, { kind: 'setting', text: settings[name] ? name : off });
+    }
+  }
+
+  // rooms returns a page of the directory.
+  #rooms(user, { query = '', after = '0', limit }) {
+    const found = [...this.conversations.values()]
+      .filter(({ settings }) => settings.public && !settings.archived)
+      .filter(({ name, topic = '' }) => `${name}\n${topic}`.toLowerCase().includes(query.toLowerCase()))
+      .sort((a, b) => a.name.localeCompare(b.name))
+      .map(({ id, name, topic, zone, users, settings: { announcement } }) => (
+        { id, name, topic, zone, announcement, member_count: users.length, joined: users.includes(user) }));
+    const end = Number(after) + limit;
+    const next = found.length > end ? String(end) : undefined;
+    return { t: 'rooms', rooms: found.slice(Number(after), end), next, unreachable: this.unreachable };
   }
 
   // send appends an event and delivers it. late is how long ago it was accepted.
@@ -101,7 +125,7 @@ export class Scripted {
     const read = conv.reads.get(user) ?? '';
     const news = conv.events.filter((e) => e.kind === 'message' && e.from !== user && e.seq > (parse(read).get(e.origin) ?? 0));
     const unread = { messages: news.length, mentions: news.filter((e) => e.text.includes(`@${user}`)).length };
-    return { id: conv.id, kind: conv.kind, name: conv.name, topic: conv.topic, zone: conv.zone, role: conv.kind === 'dm' ? undefined : user === conv.owner ? 'owner' : 'member', member_count: conv.users.length, head, read, unread, last, ...members };
+    return { id: conv.id, kind: conv.kind, name: conv.name, topic: conv.topic, zone: conv.zone, role: conv.kind === 'dm' ? undefined : user === conv.owner ? 'owner' : 'member', member_count: conv.users.length, head, read, unread, last, ...members, ...conv.settings };
   }
 
   #receive(session, { t, id, ...frame }) {
@@ -120,6 +144,12 @@ export class Scripted {
       return;
     }
     const conv = this.conversations.get(frame.conv);
+    if (t === 'join_room') {
+      if (!conv?.settings.public) throw refusal('not_found', 'no such public room');
+      this.#join(conv, session.user, [session.user]);
+      answer({ t: 'conversation', ...this.#frame(conv, session.user) });
+      return;
+    }
     if (frame.conv && !conv?.users.includes(session.user)) throw refusal('not_found', 'no such conversation of yours');
     switch (t) {
       case 'ping': answer({ t: 'pong', now: this.now() }); break;
@@ -131,6 +161,19 @@ export class Scripted {
         this.send(session.user, conv.id, { kind: t, text: frame.topic ?? frame.name });
         answer({ t: 'ok' });
         break;
+      case 'rooms': answer(this.#rooms(session.user, frame)); break;
+      case 'configure': this.configure(session.user, conv.id, frame); answer({ t: 'ok' }); break;
+      case 'delete_room':
+        this.send(session.user, conv.id, { kind: 'setting', text: 'deleted' });
+        this.remove(session.user, conv.id, conv.users);
+        conv.settings = {};
+        answer({ t: 'ok' });
+        break;
+      case 'find': {
+        const users = Object.keys(this.homes).filter((user) => user.startsWith(frame.text.toLowerCase()));
+        answer({ t: 'profiles', users: users.map((user) => ({ user, name: '', bot: user.includes(':') })) });
+        break;
+      }
       case 'pin': case 'unpin':
         conv.pins = (conv.pins ?? []).filter((ref) => ref !== frame.ref);
         if (t === 'pin') conv.pins.unshift(frame.ref);

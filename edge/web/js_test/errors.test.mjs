@@ -11,7 +11,8 @@ const CODES = [
 ];
 
 test('every error is a sentence, and none repeats a message for developers', () => {
-  const types = 'history create add remove rename topic role pin unpin invite uninvite join profile search push block';
+  const types = 'history create add remove rename topic role pin unpin invite uninvite join profile search push block'
+    + ' rooms join_room configure delete_room';
   const requests = [
     ...types.split(' ').map((t) => ({ t })),
     ...['message', 'edit', 'delete', 'reaction'].map((kind) => ({ t: 'send', kind })),

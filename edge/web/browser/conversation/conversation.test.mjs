@@ -324,11 +324,8 @@ test('a room has a topic and pinned messages, and a message can be forwarded', a
   read();
   const { page } = alice;
   await alice.choose('Plans');
-  await page.getByRole('button', { name: 'Members' }).click();
-  await page.getByRole('textbox', { name: 'Topic' }).fill('<b>All</b> plans');
-  await page.getByRole('button', { name: 'Set topic' }).click();
+  await alice.editRoom('Topic', '<b>All</b> plans');
   await page.locator('.conversation-title .topic', { hasText: '<b>All</b> plans' }).waitFor();
-  await page.keyboard.press('Escape');
 
   await page.locator('.scroller').evaluate((scroller) => { scroller.scrollTop = 0; });
   await alice.act('the plan', 'Pin message');

@@ -201,8 +201,8 @@ test('everything can be done with the keyboard', async () => {
   await alice.choose('Keys');
   await alice.receives('message 30');
   await check(page, 'a conversation');
-  const stops = (await order(page, 13)).filter((stop) => !/^(Turn on|No thanks)$/.test(stop)); // without the offer of notifications, which may be decided
-  const want = [/^New conversation$/, /^Search conversations and messages$/, /Keys/, /^More options for Keys$/, /alice/, /^Search this conversation$/, /^Mute$/, /^Members$/, /^Messages$/, /^Message$/, /^Insert emoji$/];
+  const stops = (await order(page, 15)).filter((stop) => !/^(Turn on|No thanks)$/.test(stop)); // without the offer of notifications, which may be decided
+  const want = [/^Browse rooms$/, /^New conversation$/, /^Search people, rooms, and messages$/, /Keys/, /^More options for Keys$/, /alice/, /^Search this conversation$/, /^Mute$/, /^Members$/, /^Room settings$/, /^Messages$/, /^Message$/, /^Insert emoji$/];
   want.forEach((stop, i) => assert.match(stops[i], stop));
   const focused = () => page.evaluate(() => document.activeElement.querySelector('.bubble > p')?.innerText ?? document.activeElement.getAttribute('aria-label'));
   const press = async (key, want) => {

@@ -54,11 +54,8 @@ await picture(alice, 'chat');
 
 await page.setViewportSize({ width: 1440, height: 800 });
 await set('Network view', 'uncheck');
-await page.getByRole('button', { name: 'Members' }).click();
-await page.getByRole('textbox', { name: 'Topic' }).fill('Rollout of 2.4: Dublin, Mumbai, then Virginia');
-await page.getByRole('button', { name: 'Set topic' }).click();
+await alice.editRoom('Topic', 'Rollout of 2.4: Dublin, Mumbai, then Virginia');
 await page.locator('.conversation-title .topic', { hasText: 'Rollout' }).waitFor();
-await closed();
 await chat(
   [bob, 'Started. The first node was back in 4 seconds, and everyone reconnected.', 'The first node'],
   [bob, 'Here’s what I’m running on each node:\n```\nsudo apt-get install parley\nsudo systemctl reload parley\n```\n- wait for `/readyz`\n- then move on to the next one', 'move on to the next one'],

@@ -73,11 +73,8 @@ async function late() {
   await alice.choose('bob');
   await alice.page.getByText('eu-west is unreachable. Your messages will be delivered later.').waitFor();
   await alice.choose('Late');
-  await members(alice, async (page) => {
-    await page.getByRole('textbox', { name: 'Room name' }).fill('Delayed');
-    await page.getByRole('button', { name: 'Rename' }).click();
-    await page.getByRole('heading', { name: 'Delayed' }).first().waitFor({ state: 'attached' });
-  });
+  await alice.editRoom('Room name', 'Delayed');
+  await alice.page.getByRole('heading', { name: 'Delayed' }).waitFor();
   await wan('--reset');
   await carol.conv('Delayed').locator('.number', { hasText: /^1$/ }).waitFor();
   await carol.conv('Delayed').locator('.called').waitFor();
@@ -219,11 +216,7 @@ async function rooms() {
     await page.getByRole('button', { name: 'Make member' }).waitFor();
   });
   await bob.page.locator('.notice', { hasText: 'alice made bob an owner' }).waitFor();
-  await members(bob, async (page) => {
-    await page.getByRole('textbox', { name: 'Topic' }).fill('All plans');
-    await page.getByRole('button', { name: 'Set topic' }).click();
-    await page.locator('.conversation-title .topic', { hasText: 'All plans' }).waitFor();
-  });
+  await bob.editRoom('Topic', 'All plans');
   await all((p) => p.page.locator('.conversation-title .topic', { hasText: 'All plans' }).waitFor());
   await bob.act('the plan', 'Pin message');
   await carol.page.getByRole('button', { name: 'Pinned messages' }).click();

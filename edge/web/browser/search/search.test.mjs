@@ -4,11 +4,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { check, touch } from '../accessible.mjs';
 import { eventually, PHONE } from '../person.mjs';
-import { open, room, stay } from '../shared.mjs';
+import { open, room, stay, world } from '../shared.mjs';
 
 const alice = await stay('alice');
 const { page } = alice;
-const field = page.getByRole('searchbox', { name: 'Search conversations and messages' });
+const field = page.getByRole('searchbox', { name: 'Search people, rooms, and messages' });
 const found = () => page.locator('.result .excerpt').allTextContents();
 const focused = () => page.evaluate(() => document.activeElement.querySelector('.bubble > p')?.innerText);
 
@@ -59,6 +59,22 @@ test('the search can be limited to one conversation, and by operators', async ()
   await page.keyboard.press('Escape');
   assert.equal(await field.inputValue(), '');
   assert.equal(await page.getByText('Search filters').isVisible(), false);
+});
+
+test('the search finds people and public rooms, and Enter waits for them', async () => {
+  world.create('bob', { kind: 'room', name: 'Gardening', public: true });
+  const find = async (query) => {
+    await page.keyboard.press('Control+k');
+    await page.keyboard.type(query);
+    await page.keyboard.press('Enter');
+  };
+  await find('car');
+  await page.getByRole('heading', { name: 'carol' }).waitFor();
+  await find('garden');
+  await page.getByRole('dialog', { name: 'Join Gardening?' }).waitFor();
+  await page.keyboard.press('Enter');
+  await page.locator('.notice', { hasText: 'alice joined the room' }).waitFor();
+  assert.equal(await field.inputValue(), '');
 });
 
 test('on a phone the search of a conversation fills the window, and Back returns to each earlier view', async () => {

@@ -20,6 +20,7 @@ import { isControl, shortcuts } from './views/view_keys.mjs';
 import { ListView } from './views/view_list.mjs';
 import { me } from './views/view_me.mjs';
 import { members, newConversation } from './views/view_people.mjs';
+import { RoomBrowser } from './views/view_rooms.mjs';
 import { hasAccounts, loadFailure, question, restoreAddress, signIn, single } from './views/view_signin.mjs';
 import { ConversationView } from './views/view_conversation.mjs';
 
@@ -311,11 +312,16 @@ function start(token) {
 
   let panel = null; // the dialog that was opened last
   const begin = () => newConversation(client, open);
+  const browse = () => {
+    panel = new RoomBrowser(client, { open: go, create: () => newConversation(client, open, true) });
+  };
   const list = new ListView(client, {
     onOpen: open,
     onGo: go,
     onNew: begin,
     onInvite: hasAccounts && invite,
+    onBrowse: browse,
+    onWrite: write,
     onMe: () => {
       panel = me(client, async (everywhere) => {
         await unsubscribe(client);
@@ -335,7 +341,7 @@ function start(token) {
       }, hasAccounts && account);
     },
   });
-  const conversation = new ConversationView(client, store, { onBack: back, onNew: begin, onGo: go, onThread: openThread, onSearch: () => find(client.open), onWrite: write, onMembers: () => { panel = members(client, client.get(client.open), { onLeft: close, onWrite: write }); } });
+  const conversation = new ConversationView(client, store, { onBack: back, onNew: begin, onBrowse: browse, onGo: go, onThread: openThread, onSearch: () => find(client.open), onWrite: write, onMembers: () => { panel = members(client, client.get(client.open), { onLeft: close, onWrite: write }); } });
   const alerts = new Alerts(client, { looking: (conv) => document.visibilityState === 'visible' && document.hasFocus() && client.open === conv, open });
   const why = h('span', {});
   const offline = h('div', { class: 'offline', role: 'status', hidden: true }, why,
@@ -351,6 +357,11 @@ function start(token) {
     shell.dataset.state = state;
     offline.hidden = state === 'online' || !reason;
     setText(why, explainDisconnect(client.connection));
+    if (client.open && !client.get(client.open)) { // it was deleted
+      for (const box of document.querySelectorAll('dialog')) box.close();
+      list.update();
+      close();
+    }
     follow();
     list.update();
     conversation.update();

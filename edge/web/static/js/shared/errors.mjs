@@ -34,7 +34,9 @@ const MESSAGE_GONE = 'The message was deleted, or you no longer have access to i
 const RECOVERING = 'This room is being restored. Try again in a few minutes.';
 
 /** The actions that a room's zone can forbid. Only the server knows the zone and the regions involved. */
-const ZONED_ACTIONS = ['create', 'add', 'join', 'attach', 'forward'];
+const ZONED_ACTIONS = ['create', 'add', 'join', 'join_room', 'attach', 'forward'];
+/** The other actions that an archived room or an announcement room can forbid. The server says which it is. */
+const RESTRICTED_ACTIONS = ['message', 'edit', 'reaction', 'pin', 'unpin', 'rename', 'topic', 'invite'];
 
 const USER = /^@?[A-Za-z0-9._:@-]{1,64}$/;
 const DATE = /^\d{4}-\d\d-\d\d(T.+)?$/;
@@ -74,7 +76,19 @@ const BY_ACTION = {
     too_large: TOO_MANY_PEOPLE,
   },
   remove: { forbidden: 'Only room owners can remove people. Ask an owner for help.' },
-  rename: { forbidden: 'Only room owners can rename the room. Ask an owner for help.', conflict: RECOVERING },
+  rename: {
+    forbidden: 'Only room owners can rename the room. Ask an owner for help.',
+    bad_request: serverSentenceOr('Enter another room name.'),
+    conflict: RECOVERING,
+  },
+  configure: {
+    forbidden: 'Only room owners can change these settings. Ask an owner for help.',
+    bad_request: 'A public room needs a name. Enter one and try again.',
+    conflict: RECOVERING,
+  },
+  delete_room: { forbidden: 'Only room owners can delete the room. Ask an owner for help.', conflict: RECOVERING },
+  rooms: { too_large: 'Your search is too long. Try fewer words.' },
+  join_room: { not_found: 'This room was deleted or is no longer public. Ask a member for an invite link.' },
   topic: { forbidden: 'Only room owners can change the topic. Ask an owner for help.', conflict: RECOVERING },
   role: {
     forbidden: serverSentenceOr('Only room owners can change roles, and a room needs at least one owner.'),
@@ -132,6 +146,7 @@ export function explain({ code = '', message = '' }, request = {}, blocked = nul
   const canBeAboutZone = code === 'unavailable' || (code === 'forbidden' && ZONED_ACTIONS.includes(action));
   if (canBeAboutZone && isForUsers(message)) return message;
   if (code === 'forbidden' && blocked && ['send', 'pin', 'unpin'].includes(request.t ?? '')) return blocked;
+  if (code === 'forbidden' && RESTRICTED_ACTIONS.includes(action) && isForUsers(message)) return message;
   const sentence = BY_ACTION[action]?.[code] ?? GENERAL[code] ?? UNEXPECTED;
   return typeof sentence === 'function' ? sentence(request, message) : sentence;
 }

@@ -16,6 +16,7 @@ import { Pages } from './pages.mjs';
 import { Pins } from './pins.mjs';
 import { Profiles } from './profiles.mjs';
 import { countReply } from './replies.mjs';
+import { Rooms } from './rooms.mjs';
 import { Search } from './search.mjs';
 import { Sender } from './sender.mjs';
 import { Signals } from './signals.mjs';
@@ -26,7 +27,7 @@ const SCROLLED = 5000; // events held of one that the user has scrolled back and
 const LISTED = 200; // members that one answer lists
 const NEARBY = 50; // of the list, as many others of direct conversations are watched
 const CURSOR_EXTRA = 48; // bytes of an entry of hello besides the cursor
-const ROOM_CHANGES = new Set(['rename', 'topic', 'role']);
+const ROOM_CHANGES = new Set(['rename', 'topic', 'role', 'setting']);
 const WORDED = new Set(['message', 'edit']); // what can mention users
 
 export class Client {
@@ -60,6 +61,7 @@ export class Client {
     this.search = new Search(this);
     this.notify = new Notify(this);
     this.pins = new Pins(this);
+    this.rooms = new Rooms(this);
     this.connection = new Connection({
       url,
       token,
@@ -125,12 +127,20 @@ export class Client {
     return other ? this.profiles.name(other.user) : c.title(this.me);
   }
 
-  // list is what is shown: the favourites and then the others, the latest active first. One that the user has left stays while it is
+  // list is what is shown: section by section, the latest active first. One that the user has left stays while it is
   // open, or has words for it that were not sent.
   list() {
     const shown = this.#latestFirst().filter((c) => c.member || c.id === this.open || this.outbox.of(c.id).length > 0);
-    const isFavourite = (c) => this.notify.isFavourite(c);
-    return [...shown.filter(isFavourite), ...shown.filter((c) => !isFavourite(c))];
+    return shown.sort((a, b) => this.sectionOf(a) - this.sectionOf(b));
+  }
+
+  /**
+   * Returns where a conversation is listed: 0 among the favorites, 1 among the others, and 2 among archived rooms.
+   * @param {Conversation} c
+   */
+  sectionOf(c) {
+    if (c.isArchived) return 2;
+    return this.notify.isFavourite(c) ? 0 : 1;
   }
 
   #latestFirst() {
@@ -270,8 +280,8 @@ export class Client {
   }
 
   // create makes a conversation, or finds the one that there is. The same key is the same room. zone pins a room.
-  async create({ kind, name, members, key, zone }) {
-    const frame = await this.request({ t: 'create', kind, name, members, key, zone, display_names: true });
+  async create(fields) {
+    const frame = await this.request({ t: 'create', ...fields, display_names: true });
     return this.directory.take(frame).id;
   }
 
@@ -447,7 +457,8 @@ export class Client {
     }
   }
 
-  #error(c, { code, message }) {
+  #error(c, { code, message, conv }) {
+    if (code === 'not_found' && conv && !c) return; // a deleted room
     if (code === 'not_found' && c) c.member = false; // removed while this tab was away
     else if (code !== 'rate_limited') this.on.notice(explain({ code, message }));
   }

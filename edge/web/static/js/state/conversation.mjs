@@ -31,6 +31,7 @@ export class Conversation {
   // record is what the archive keeps: the conversation with its latest events. mark changes with it. Deleted texts are left out.
   record(most) {
     const { id, kind, name, topic, zone, people, count, role, blocked, last, log } = this;
+    const settings = { public: this.isPublic, announcement: this.isAnnouncement, archived: this.isArchived };
     const loaded = log.loaded && !log.ahead;
     const held = loaded ? log.events.slice(-most) : [];
     const deleted = new Set(held.filter((event) => event.kind === 'delete').map(({ ref }) => ref));
@@ -39,8 +40,9 @@ export class Conversation {
     const unread = { ...this.counter.total, upto: Cursor.format(Cursor.max(this.head, log.cursor)) };
     return {
       id, kind, name, topic, zone, members: people, member_count: count, role, blocked, last, head: Cursor.format(this.head), read, unread,
-      cursor, events, more: log.more || held.length < log.events.length, loaded,
-      mark: [read, cursor, events.length, name, topic, count, role, people.length, last && `${idOf(last)} ${last.text?.length}`].join(' '),
+      cursor, events, more: log.more || held.length < log.events.length, loaded, ...settings,
+      mark: [read, cursor, events.length, name, topic, count, role, people.length, last && `${idOf(last)} ${last.text?.length}`]
+        .concat(Object.values(settings)).join(' '),
     };
   }
 
@@ -62,6 +64,9 @@ export class Conversation {
     this.name = name;
     this.topic = topic;
     this.zone = zone; // to which the room is pinned
+    this.isPublic = Boolean(frame.public);
+    this.isAnnouncement = Boolean(frame.announcement); // only owners post
+    this.isArchived = Boolean(frame.archived);
     this.people = members ?? this.people;
     this.count = count;
     this.head = Cursor.parse(head); // the latest one from the server
@@ -96,6 +101,21 @@ export class Conversation {
     const other = this.other(me);
     if (!other) return null;
     return this.blocked ? `You blocked ${other.user}. Unblock them to continue.` : `${other.user} can’t receive messages from you.`;
+  }
+
+  /** Whether this user is an owner of the room. */
+  get isOwned() {
+    return this.member && !this.direct && this.role === 'owner';
+  }
+
+  /** Whether this user can react, add people, and make the changes that their role allows. */
+  get isActive() {
+    return this.member && !this.isArchived;
+  }
+
+  /** Whether this user can post, reply and edit. */
+  get canPost() {
+    return this.isActive && (!this.isAnnouncement || this.isOwned);
   }
 
   owner(user) {

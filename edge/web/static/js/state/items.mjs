@@ -11,6 +11,21 @@ import { repliesTo } from './replies.mjs';
 
 const GROUP_WITHIN = 5 * 60_000;
 const NOTICES = new Set(['join', 'leave', 'rename', 'topic', 'role', 'pin']); // what the server makes to say who is in a room, and what it is
+/** What a `setting` event says, by its text. Events with other texts aren't shown. */
+const SETTINGS = new Map([
+  ['public', 'made this room public'],
+  ['private', 'made this room private'],
+  ['announcement', 'limited posting to owners'],
+  ['discussion', 'allowed all members to post'],
+  ['archived', 'archived this room'],
+  ['unarchived', 'unarchived this room'],
+]);
+/** Likewise for the settings that operators change. */
+const OPERATOR_SETTINGS = new Map([
+  ['default', 'New users now join this room automatically'],
+  ['optional', 'New users no longer join this room automatically'],
+]);
+const SELF_JOIN = btoa('public'); // the data of a join whose users have added themselves
 const NONE = new Map(); // what most messages have of reactions
 
 // timesOf returns when sorted events were said, as far as their order tells: what a wrong clock has
@@ -39,7 +54,7 @@ export function itemsOf(events, nameOf, direct = false) {
     const id = idOf(event);
     const ts = times[i];
     if (event.kind === 'topic' && deleted.has(id)) continue; // its author was erased
-    if (NOTICES.has(event.kind)) {
+    if (NOTICES.has(event.kind) || (event.kind === 'setting' && notice(event))) {
       items.push({ type: 'notice', key: id, event, ts, text: notice(event, nameOf, direct) });
       continue;
     }
@@ -122,9 +137,11 @@ export function reactionOf(text) {
 }
 
 // notice is what a join or leave says, whose text names the users, or a change of the room's name, topic or owners.
-export function notice({ kind, from, text = '' }, nameOf = (user) => user, direct = false) {
+export function notice({ kind, from, text = '', data }, nameOf = (user) => user, direct = false) {
   const by = nameOf(from);
   if (kind === 'rename') return text ? `${by} renamed the room to “${text}”` : `${by} removed the room name`;
+  if (kind === 'setting') return SETTINGS.has(text) ? `${by} ${SETTINGS.get(text)}` : OPERATOR_SETTINGS.get(text) ?? '';
+  if (kind === 'join' && data === SELF_JOIN) return `${listed(text.split(' ').map(nameOf))} joined the room`;
   if (kind === 'pin') return `${by} pinned a message`;
   if (kind === 'topic') return text ? `${by} set the topic to “${text}”` : `${by} cleared the topic`;
   if (kind === 'join' && direct) return `${by} started this conversation`;

@@ -21,7 +21,7 @@ export class Pins {
 
   // may reports whether the user may change the pinned messages of c.
   may(c) {
-    return this.isSupported && c.member && (c.direct || c.role === 'owner' || c.owner(this.client.me));
+    return this.isSupported && c.isActive && (c.direct || c.role === 'owner' || c.owner(this.client.me));
   }
 
   has(c, id) {

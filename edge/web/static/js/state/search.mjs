@@ -53,6 +53,11 @@ export class Search {
     if (this.more && this.state === '') this.#ask();
   }
 
+  /** @param {string} conv a deleted conversation, whose messages leave the results */
+  forget(conv) {
+    this.results = this.results.filter(({ event }) => event.conv !== conv);
+  }
+
   // wordsOf returns the words for which a message was found.
   wordsOf(id) {
     const { event, spans = [] } = this.results.find((result) => idOf(result.event) === id) ?? {};

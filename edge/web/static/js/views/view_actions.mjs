@@ -22,8 +22,8 @@ export class Actions {
     this.pointerActions = h('span', { class: 'pointer-actions', 'aria-hidden': 'true', onmousedown: (event) => event.preventDefault() },
       h('button', { type: 'button', class: 'icon-button', title: `React with ${first}`, tabindex: -1, onclick: of((id) => this.react(id, first)) }, first),
       iconButton('smile', 'Add reaction', of((id) => this.with(id, (item) => this.#choose(item))), { tabindex: -1 }),
-      iconButton('reply', 'Reply', of((id) => this.reply(id)), { tabindex: -1 }),
-      view.openThread && iconButton('thread', 'Reply in thread', of((id) => view.openThread(id)), { tabindex: -1 }));
+      iconButton('reply', 'Reply', of((id) => this.reply(id)), { tabindex: -1, class: 'posts' }),
+      view.openThread && iconButton('thread', 'Reply in thread', of((id) => view.openThread(id)), { tabindex: -1, class: 'posts' }));
     view.list.addEventListener('pointerover', (event) => this.#hover(event));
   }
 
@@ -36,14 +36,15 @@ export class Actions {
   // with calls f with a message that can be acted on.
   with(id, f) {
     const item = this.view.items.find((i) => i.id === id);
-    if (item && !item.deleted && this.view.conversation.member) f(item);
+    if (item && !item.deleted && this.view.conversation.isActive) f(item);
   }
 
   reply(id) {
-    this.with(id, (item) => this.view.composer.reply(item));
+    this.with(id, (item) => { if (this.view.conversation.canPost) this.view.composer.reply(item); });
   }
 
   edit(id) {
+    if (!this.view.conversation.canPost) return;
     this.with(id, (item) => { if (item.event.from === this.client.me && item.text && !item.forwarded) this.view.composer.edit(item); });
   }
 
@@ -59,19 +60,20 @@ export class Actions {
     const item = view.items.find((i) => i.id === id);
     const c = view.conversation;
     const can = c.member && !item.deleted;
+    const canPost = can && c.canPost;
     const mine = item.event.from === client.me;
     const entries = [
-      can && ['Reply', () => view.composer.reply(item)],
-      view.openThread && (can || item.replies > 0) && [item.replies > 0 || item.root ? 'View thread' : 'Reply in thread', () => view.openThread(id)],
+      canPost && ['Reply', () => view.composer.reply(item)],
+      view.openThread && (canPost || item.replies > 0 || (can && item.root)) && [item.replies > 0 || item.root ? 'View thread' : 'Reply in thread', () => view.openThread(id)],
       can && (item.text || item.files) && client.pins.isSupported && ['Forward…', () => forward(client, c, item)], // a server without pins does not forward either
       item.text && ['Copy text', () => this.#copy(item.text)],
       ['Copy link', () => this.#copy(`${location.origin}/${addressOf(c.id, id)}`)],
       can && client.pins.may(c) && this.#pin(item),
       !c.direct && !mine && [`Message ${client.profiles.name(item.event.from)}`, () => view.write(item.event.from)],
-      can && mine && item.text && !item.forwarded && ['Edit message', () => view.composer.edit(item)],
+      canPost && mine && item.text && !item.forwarded && ['Edit message', () => view.composer.edit(item)],
       can && (mine || c.owner(client.me)) && ['Delete message…', () => this.#delete(item), undefined, 'danger'],
     ].filter(Boolean);
-    const quick = can ? [...REACTIONS.map((text) => [text, () => this.react(id, text), `React with ${text}`]), [icon('plus'), () => this.#choose(item), 'Add reaction']] : [];
+    const quick = can && c.isActive ? [...REACTIONS.map((text) => [text, () => this.react(id, text), `React with ${text}`]), [icon('plus'), () => this.#choose(item), 'Add reaction']] : [];
     menu(beside, { quick, entries, details: details(item), after: () => view.update() });
   }
 

@@ -10,6 +10,7 @@ import { Completion } from './view_complete.mjs';
 import { chooseEmoji } from './view_emoji.mjs';
 import { isControl } from './view_keys.mjs';
 import { AddedFiles, measure } from './view_files.mjs';
+import { ReadOnlyView } from './view_read_only.mjs';
 
 const TALLEST = 180; // px
 const MARKS = { b: '**', i: '*', e: '`' }; // by the key that is pressed with Ctrl or ⌘
@@ -58,7 +59,8 @@ export class ComposerView {
     this.waits = h('p', { class: 'hint', role: 'status' }); // says that the message waits for its files
     this.input = h('input', { type: 'file', multiple: true, hidden: true, onchange: () => this.#add([...this.input.files]) });
     this.attach = iconButton('clip', 'Attach files', () => this.input.click(), { class: 'attach' });
-    this.el = h('div', { class: 'composer' }, this.completion.el, this.aboutLine, this.problem, this.added.el, this.waits, h('div', { class: 'composer-line' }, this.input, this.attach, this.field, this.smile, this.button));
+    this.readOnly = new ReadOnlyView(client, on.leave);
+    this.el = h('div', { class: 'composer' }, this.readOnly.el, this.completion.el, this.aboutLine, this.problem, this.added.el, this.waits, h('div', { class: 'composer-line' }, this.input, this.attach, this.field, this.smile, this.button));
   }
 
   // show switches to a conversation, or to the thread of one of its messages, and its draft.
@@ -73,7 +75,10 @@ export class ComposerView {
     }
     this.attach.hidden = !this.#takesFiles;
     this.#uploaded();
-    for (const part of [this.field, this.smile, this.button, this.attach]) part.disabled = !c.member;
+    const [hadFocus, wasReadOnly] = [this.el.contains(document.activeElement), !this.readOnly.el.hidden];
+    this.readOnly.show(c);
+    for (const part of [this.field, this.smile, this.button, this.attach]) part.disabled = !c.canPost;
+    if (hadFocus && wasReadOnly === this.readOnly.el.hidden) this.focus();
     this.field.placeholder = c.member ? thread ? 'Reply…' : `Message ${brief(this.client.title(c))}` : 'You’re no longer a member';
   }
 
@@ -194,7 +199,7 @@ export class ComposerView {
   }
 
   focus() {
-    this.field.focus({ preventScroll: true });
+    (this.readOnly.el.hidden ? this.field : this.readOnly.el).focus({ preventScroll: true });
   }
 
   reply({ id, root, event, text, forwarded }) {

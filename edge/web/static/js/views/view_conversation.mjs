@@ -12,6 +12,7 @@ import { ComposerView } from './view_composer.mjs';
 import { draw, face } from './view_message.mjs';
 import { chooseLevel } from './view_notify.mjs';
 import { pinned } from './view_pins.mjs';
+import { roomSettings } from './view_room_settings.mjs';
 import { ThreadView } from './view_thread.mjs';
 
 const NEAR = 2000; // px from the oldest message held where older ones are fetched
@@ -23,7 +24,7 @@ const SEEN_EVERY = 300; // ms between checks of what is in view
 const DATE_FOR = 1500; // ms after scrolling
 
 export class ConversationView {
-  constructor(client, store, { onBack, onMembers, onNew, onGo, onThread, onSearch, onWrite }) {
+  constructor(client, store, { onBack, onMembers, onNew, onBrowse, onGo, onThread, onSearch, onWrite }) {
     Object.assign(this, { client, store, write: onWrite });
     this.items = [];
     this.stick = true; // the end is in view, and stays there
@@ -33,8 +34,11 @@ export class ConversationView {
     this.where = h('span', { class: 'net' });
     this.topic = h('span', { class: 'topic', dir: 'auto' });
     this.zone = h('span', { class: 'zone', hidden: true });
-    this.subtitle = h('p', { class: 'meta' }, this.zone, this.about, this.topic, this.where);
+    this.badge = h('span', { class: 'badge', hidden: true });
+    this.subtitle = h('p', { class: 'meta' }, this.badge, this.zone, this.about, this.topic, this.where);
     this.people = iconButton('people', 'Members', onMembers);
+    const configure = () => roomSettings(client, this.conversation);
+    this.settings = iconButton('sliders', 'Room settings', configure, { class: 'room-settings' });
     this.mute = iconButton('bell', 'Mute', () => chooseLevel(client, this.conversation, this.mute), { class: 'mute' });
     this.find = iconButton('search', 'Search this conversation', onSearch);
     this.pins = iconButton('pin', 'Pinned messages', () => { this.pinned = pinned(client, this.conversation, onGo); });
@@ -54,9 +58,11 @@ export class ConversationView {
     this.composer = new ComposerView(client, store, { id: 'message', label: 'Message', sent: () => this.toEnd(), editLast: () => this.actions.editLast(), leave: onBack });
     this.openThread = (id) => onThread(this.items.find((item) => item.id === id)?.root ?? id);
     this.actions = new Actions(client, store, this);
-    this.none = h('p', { class: 'none' }, 'Select a conversation or ', h('button', { class: 'link', type: 'button', onclick: onNew }, 'start a new one'), '.');
+    const link = (label, onclick) => h('button', { class: 'link', type: 'button', onclick }, label);
+    this.none = h('p', { class: 'none' },
+      'Select a conversation, ', link('start a new one', onNew), ', or ', link('find a room to join', onBrowse), '.');
     this.body = h('div', { class: 'conversation-body' },
-      h('header', {}, iconButton('back', 'Back to conversations', onBack, { class: 'back' }), h('div', { class: 'conversation-title', onclick: () => { if (!this.people.hidden) onMembers(); } }, this.title, this.subtitle), this.pins, this.find, this.mute, this.people),
+      h('header', {}, iconButton('back', 'Back to conversations', onBack, { class: 'back' }), h('div', { class: 'conversation-title', onclick: () => { if (!this.people.hidden) onMembers(); } }, this.title, this.subtitle), this.pins, this.find, this.mute, this.people, this.settings),
       h('div', { class: 'scroll-area' }, this.scroller, this.date, this.jump, this.announcer.el),
       this.outage,
       this.composer.el);
@@ -207,6 +213,11 @@ export class ConversationView {
     setText(this.about, c.direct ? [other && this.client.profiles.of(other.user).name && other.user, this.#status(other)].filter(Boolean).join(' · ') : cut || members);
     setText(this.topic, c.topic);
     this.topic.title = c.topic;
+    this.badge.hidden = !c.isArchived && !c.isPublic;
+    setText(this.badge, c.isArchived ? 'Archived' : 'Public');
+    this.settings.hidden = !c.isOwned;
+    this.el.classList.toggle('no-posts', !c.canPost);
+    this.el.classList.toggle('archived', c.isArchived);
     this.zone.hidden = !c.zone;
     setText(this.zone, c.zone && `Stored in ${c.zone}`);
     setText(this.where, other && !this.client.signals.isUnreachable(other.user) ? other.home : '');

@@ -38,7 +38,7 @@ export function forward(client, c, item) {
     const words = search.input.value.toLowerCase().split(/\s+/).filter(Boolean);
     const found = client.list().filter((to) => {
       const names = `${client.title(to)}\n${to.title(client.me)}`.toLowerCase();
-      return to.member && !to.blocked && (!c.zone || to.zone === c.zone) && words.every((word) => names.includes(word));
+      return to.canPost && !to.blocked && (!c.zone || to.zone === c.zone) && words.every((word) => names.includes(word));
     });
     for (const to of client.list()) if (!order.has(to.id)) order.set(to.id, order.size);
     found.sort((a, b) => order.get(a.id) - order.get(b.id));

@@ -7,23 +7,33 @@ import { clip, count, duration, few, hue, when, writing } from '../shared/format
 import * as settings from '../state/settings.mjs';
 import { lastWords } from '../state/items.mjs';
 import { arrows, menu } from './view_dialog.mjs';
+import { MatchesView } from './view_matches.mjs';
 import { chooseLevel } from './view_notify.mjs';
+import { roomSettings } from './view_room_settings.mjs';
 import { SearchView } from './view_search.mjs';
 
 const FEW = 5; // conversations above the messages that a search has found
+const RESULTS = '.conv, .match, .result'; // what the arrow keys and Enter reach
 const HELD = 500; // ms that a finger rests on a conversation for its menu
 
 export class ListView {
-  constructor(client, { onOpen, onGo, onNew, onInvite, onMe }) {
+  constructor(client, { onOpen, onGo, onNew, onInvite, onBrowse, onWrite, onMe }) {
     this.client = client;
-    this.headings = ['Favorites', 'Conversations'].map((name, i) => h('h2', { id: `list-${i}`, hidden: true }, name));
+    this.headings = ['Favorites', 'Conversations', 'Archived'].map((name, i) => h('h2', { id: `list-${i}`, hidden: true }, name));
     this.lists = this.headings.map(({ id }) => h('ul', { 'aria-labelledby': id }));
     this.list = h('div', {}, this.headings.flatMap((heading, i) => [heading, this.lists[i]]));
     this.within = null; // id of the conversation to which the search is limited
     this.found = new SearchView(client, { onOpen: onGo, onOperator: (text) => this.#narrow(text), onAll: () => this.find() });
+    const chosen = (f) => (id) => {
+      this.#clear();
+      f(id);
+    };
+    this.matches = new MatchesView(client, { write: chosen(onWrite), open: chosen(onGo) });
+    this.isEnterPending = false; // Enter was pressed, and waits for the first result
     this.search = h('input', {
-      type: 'search', 'aria-label': 'Search conversations and messages', placeholder: matchMedia('(hover: hover)').matches ? `Search (${/Mac/.test(navigator.platform) ? '⌘' : 'Ctrl+'}K)` : 'Search', autocomplete: 'off', spellcheck: 'false', dir: 'auto',
+      type: 'search', 'aria-label': 'Search people, rooms, and messages', placeholder: matchMedia('(hover: hover)').matches ? `Search (${/Mac/.test(navigator.platform) ? '⌘' : 'Ctrl+'}K)` : 'Search', autocomplete: 'off', spellcheck: 'false', dir: 'auto',
       oninput: () => this.#searched(), onkeydown: (event) => this.#key(event),
+      onblur: () => { this.isEnterPending = false; },
     });
     this.empty = h('p', { class: 'hint', role: 'status' });
     this.outage = h('p', { class: 'outage', role: 'status' });
@@ -44,9 +54,11 @@ export class ListView {
       h('button', { class: 'link', type: 'button', onclick: decide(() => allow(client)) }, 'Turn on'), h('button', { class: 'link', type: 'button', onclick: decide(async () => settings.set('notify', 'off')) }, 'No thanks'));
     this.el = h('nav', { class: 'side', 'aria-label': 'Conversations' },
       h('header', {}, h('p', { class: 'brand', 'aria-hidden': 'true' }, 'Parley'),
-        onInvite && iconButton('invite', 'Invite people', onInvite), iconButton('plus', 'New conversation', onNew)),
+        onInvite && iconButton('invite', 'Invite people', onInvite),
+        iconButton('hash', 'Browse rooms', onBrowse), iconButton('plus', 'New conversation', onNew)),
       h('div', { class: 'search' }, this.search, this.found.within),
-      h('div', { class: 'convs', onkeydown: (event) => this.#move(event) }, this.list, this.empty, this.more, this.found.el),
+      h('div', { class: 'convs', onkeydown: (event) => this.#move(event) },
+        this.list, this.empty, this.more, this.matches.el, this.found.el),
       this.outage,
       this.offer,
       this.regions,
@@ -71,7 +83,7 @@ export class ListView {
       return;
     }
     if (event.target.matches('.conv-more') && event.key.startsWith('Arrow')) event.target.previousSibling.focus();
-    arrows(event, '.conv, .result', event.currentTarget);
+    arrows(event, RESULTS, event.currentTarget);
   }
 
   // menu shows what can be done with a conversation.
@@ -89,6 +101,7 @@ export class ListView {
         notify.settings && [isFavourite ? 'Remove from favorites' : 'Add to favorites', favour],
         client.isUnread(c) ? ['Mark as read', () => client.markRead(c)] : notify.settings && ['Mark as unread', () => notify.markUnread(c, true)],
         [level, () => chooseLevel(client, c, row())],
+        c.isOwned && ['Room settings…', () => roomSettings(client, c)],
       ].filter(Boolean),
     });
   }
@@ -103,7 +116,9 @@ export class ListView {
     const { value } = this.search;
     if (value.trim() && !this.within) this.client.directory.listAll();
     this.client.search.look(value, this.within);
+    this.matches.search(this.within ? '' : value);
     this.isLong = false;
+    this.isEnterPending = false;
     this.update();
     this.list.parentElement.scrollTop = 0;
   }
@@ -132,24 +147,42 @@ export class ListView {
   }
 
   #key(event) {
-    const first = this.el.querySelector('.conv, .result');
-    if (event.key === 'Enter') first?.click();
-    else if (event.key === 'ArrowDown') first?.focus();
-    else if (event.key !== 'Escape' || !(this.search.value || this.within)) return;
+    if (event.key === 'Enter') this.isEnterPending = true;
+    else if (event.key === 'ArrowDown') this.el.querySelector(RESULTS)?.focus();
+    else if (event.key === 'Escape' && (this.search.value || this.within)) this.#clear();
+    else return;
     event.preventDefault();
-    if (event.key === 'ArrowDown' || first?.matches('.result') && event.key === 'Enter') return; // the other results stay
+    if (this.isEnterPending) this.update();
+  }
+
+  /** Opens the first result of the present query, unless the server has yet to send it. */
+  #openFirst() {
+    const first = this.el.querySelector(RESULTS);
+    const isConversation = first?.matches('.conv');
+    const awaitsMessages = this.matches.isEmpty && this.client.search.state === 'waiting';
+    this.isEnterPending = !isConversation && (!this.matches.isFirstFinal || awaitsMessages);
+    if (this.isEnterPending) return;
+    first?.click();
+    if (isConversation) this.#clear();
+  }
+
+  #clear() {
     this.search.value = '';
     this.within = null;
     this.#searched();
   }
 
-  // found are the conversations whose name, or a member's, has all words of the search.
+  // found are the conversations whose name, or that of the other person, has all words of the search.
   #found() {
     const { me } = this.client;
     if (this.within) return [];
-    const words = this.search.value.toLowerCase().split(/\s+/).filter(Boolean);
+    const query = this.search.value.trim().toLowerCase();
+    const words = query.replace(/^[@#]/, '').split(/\s+/).filter(Boolean);
     return this.client.list().filter((c) => {
-      const names = [c.title(me), ...c.people.flatMap(({ user }) => [user, this.client.profiles.of(user).name])].join('\n').toLowerCase();
+      if (query.startsWith(c.direct ? '#' : '@')) return false;
+      const people = c.direct ? c.people.filter(({ user }) => user !== me || !c.other(me)) : [];
+      const names = [c.title(me), ...people.flatMap(({ user }) => [user, this.client.profiles.of(user).name])]
+        .join('\n').toLowerCase();
       return words.every((word) => names.includes(word));
     });
   }
@@ -157,15 +190,19 @@ export class ListView {
   update() {
     const { client } = this;
     const { connection } = client;
+    if (this.within && !client.get(this.within)) this.#clear(); // it was deleted
     const all = this.#found();
     this.stop = all.includes(client.get(client.open)) ? client.get(client.open) : all[0]; // the list is one stop of the Tab key; arrows go on from there
     const isSearch = this.search.value.trim() !== '';
     const hidden = isSearch && client.search.isSupported && !this.isLong ? all.length - FEW : 0;
-    this.#showRows(hidden > 0 ? all.slice(0, FEW) : all, isSearch);
+    const shown = hidden > 0 ? all.slice(0, FEW) : all;
+    this.#showRows(shown, isSearch);
+    this.matches.update(shown);
     this.found.update(this.within);
     this.offer.hidden = !isOpen();
-    this.empty.hidden = all.length > 0 || (connection.hasOutage && !isSearch) || Boolean(this.within) || client.search.results.length > 0;
-    const none = isSearch ? 'No conversations found' : 'No conversations yet. Select + to start one.';
+    this.empty.hidden = all.length > 0 || (connection.hasOutage && !isSearch) || Boolean(this.within) || client.search.results.length > 0
+      || this.matches.isLoading || !this.matches.isEmpty;
+    const none = isSearch ? 'No conversations found' : 'No conversations yet. Select + to start one, or # to browse rooms.';
     setText(this.empty, connection.welcome && !client.directory.listing ? none : 'Loading…');
     setText(this.outage, connection.hasOutage ? 'Some conversations are temporarily unavailable.' : '');
     this.more.hidden = !(isSearch ? hidden > 0 : client.directory.more);
@@ -180,16 +217,17 @@ export class ListView {
     this.state.className = `meta spot ${online ? 'on' : 'off'}`;
     setText(this.where, online ? `${region}${rtt === null ? '' : ` · ${duration(rtt)}`}` : '');
     this.links.update(online ? connection.places.others : []);
+    if (this.isEnterPending) this.#openFirst();
   }
 
-  // showRows lists conversations, with headings if there are favourites. The focus follows a conversation to the other list.
+  // showRows lists conversations, with headings if there are several sections. The focus follows a conversation to the other list.
   #showRows(shown, isSearch) {
     const focused = this.list.contains(document.activeElement) && document.activeElement.closest('[data-conv]')?.dataset.conv;
-    const isFavourite = (c) => !isSearch && this.client.notify.isFavourite(c);
-    const parts = [shown.filter(isFavourite), shown.filter((c) => !isFavourite(c))];
+    const sectionOf = (c) => (isSearch && !c.isArchived ? 1 : this.client.sectionOf(c));
+    const parts = this.lists.map((_, i) => shown.filter((c) => sectionOf(c) === i));
     for (const [i, part] of parts.entries()) {
       this.rows[i].update(part);
-      this.headings[i].hidden = parts[0].length === 0 || part.length === 0;
+      this.headings[i].hidden = parts[1].length === shown.length || part.length === 0;
     }
     if (focused && !this.list.contains(document.activeElement)) this.list.querySelector(`[data-conv="${focused}"] .conv`)?.focus();
   }

@@ -3,25 +3,17 @@
 import { avatar, h, setText } from '../shared/dom.mjs';
 import { hue } from '../shared/format.mjs';
 import { uuid } from '../shared/random.mjs';
-import { tooLong } from './view_composer.mjs';
 import { dialog, field, form, select, twice } from './view_dialog.mjs';
 import { invitations } from './view_invitations.mjs';
 import { people } from './view_profile.mjs';
+import { accessToggles, entered, roomSettings } from './view_room_settings.mjs';
 
-const ROOM_NAME = 256; // bytes at most
-const TOPIC = 1024; // likewise
-
-// entered is the name or topic that a user has entered. It throws if that is too long.
-function entered({ input }, most, what) {
-  const text = input.value.trim();
-  const long = tooLong(text, most, what);
-  if (long) throw new Error(long);
-  return text;
-}
-
-export function newConversation(client, onOpen) {
-  const whom = people(client, 'To', 'Separate names with commas. For notes to self, enter your own name.', { autofocus: true });
-  const name = field('Room name', 'Leave blank to start a direct message.', { dir: 'auto', autocapitalize: 'sentences' });
+// newConversation starts a direct conversation or a room. isPublic starts with the choice of a public room.
+export function newConversation(client, onOpen, isPublic = false) {
+  const whom = people(client, 'To', 'Separate names with commas. For notes to self, enter your own name.', { autofocus: !isPublic });
+  const nameProps = { dir: 'auto', autocapitalize: 'sentences', autofocus: isPublic };
+  const name = field('Room name', 'Leave blank to start a direct message.', nameProps);
+  const { toggles, changes } = accessToggles({ isPublic });
   const zones = client.connection.welcome?.zones ?? [];
   const residency = select('Data residency', 'Only people whose home region is in the zone can join. You can’t change this later.',
     [['', 'No restriction'], ...zones.map((zone) => [zone, `Store only in ${zone}`])]);
@@ -31,14 +23,17 @@ export function newConversation(client, onOpen) {
   changed();
   const box = dialog('New conversation', form('Create', async () => {
     const members = await client.profiles.namesIn(whom.input.value);
-    const room = entered(name, ROOM_NAME, 'name');
+    const room = entered(name, 'name');
+    const access = { public: isPublic || undefined, ...changes };
     const zone = residency.input.value || undefined;
     if (!room && zone) throw new Error('Enter a room name. Direct messages can’t be restricted to a zone.');
+    if (!room && (access.public || access.announcement)) throw new Error('Enter a room name.');
     if (!room && members.length !== 1) throw new Error(members.length === 0 ? 'Add at least one person, or enter a room name.' : 'Enter a room name to chat with more than one person.');
-    const id = await client.create(room ? { kind: 'room', name: room, members, key, zone } : { kind: 'dm', members });
+    const fields = room ? { kind: 'room', name: room, key, zone, ...access } : { kind: 'dm' };
+    const id = await client.create({ ...fields, members });
     box.close();
     onOpen(id);
-  }, whom.el, name.el, zones.length > 0 && residency.el));
+  }, whom.el, name.el, ...toggles, zones.length > 0 && residency.el));
   box.addEventListener('input', changed);
 }
 
@@ -121,21 +116,22 @@ export function members(client, c, { onLeft, onWrite }) {
     }
   }
 
-  const name = field('Room name', '', { dir: 'auto', value: c.name, autocapitalize: 'sentences' });
-  const topic = field('Topic', 'Let people know what this room is about.', { dir: 'auto', value: c.topic, autocapitalize: 'sentences' });
+  const settings = () => {
+    box.close();
+    roomSettings(client, c);
+  };
   const names = people(client, 'Add people', 'Separate names with commas.', { required: true });
   const box = dialog(c.direct ? 'Members' : c.title(client.me), c.topic && h('p', { class: 'topic', dir: 'auto' }, c.topic),
     c.zone && h('p', { class: 'hint' }, `Messages and files are stored only in the ${c.zone} zone. `,
       'Only people whose home region is there can join, and push and email notifications don’t show previews.'),
     list, more, problem,
-    !c.direct && c.member && form('Add', async () => {
+    !c.direct && c.isActive && form('Add', async () => {
       await client.add(c.id, await client.profiles.namesIn(names.input.value));
       names.input.value = '';
       await load();
     }, names.el),
-    !c.direct && c.member && invitations(client, c),
-    owns() && form('Rename', () => client.rename(c.id, entered(name, ROOM_NAME, 'name')), name.el),
-    owns() && form('Set topic', () => client.setTopic(c.id, entered(topic, TOPIC, 'topic')), topic.el));
+    !c.direct && c.isActive && invitations(client, c),
+    owns() && h('button', { class: 'secondary', type: 'button', onclick: settings }, 'Room settings'));
   if (c.direct) box.append(h('button', { class: 'secondary', type: 'button', onclick: twice(() => remove(client.me)) }, 'Hide conversation'));
   if (c.direct && c.other(client.me)) {
     box.append(form(c.blocked ? 'Unblock' : 'Block', async () => {

@@ -1,0 +1,99 @@
+// The directory of public rooms, and what owners can do with a room as a whole.
+
+/** @import { Client } from './client.mjs' */
+/** @import { Conversation } from './conversation.mjs' */
+/** @import { Page } from './lookup.mjs' */
+
+/**
+ * @typedef {object} Room an entry of the directory
+ * @property {string} id
+ * @property {string} name
+ * @property {string} [topic]
+ * @property {string} [zone]
+ * @property {number} member_count
+ * @property {boolean} [announcement]
+ * @property {boolean} [joined]
+ */
+
+export class Rooms {
+  #client;
+
+  /** @param {Client} client */
+  constructor(client) {
+    this.#client = client;
+    client.onFrame('event', this.#onEvent.bind(this));
+  }
+
+  /**
+   * Returns a page of the public rooms whose name or topic matches a query.
+   * @param {string} query
+   * @param {number} limit
+   * @param {string} [after]
+   * @returns {Promise<Page<Room>>}
+   */
+  async list(query, limit, after) {
+    const page = await this.#client.request({ t: 'rooms', query: query || undefined, after, limit });
+    return { results: page.rooms ?? [], next: page.next || undefined, unreachable: page.unreachable };
+  }
+
+  /**
+   * Reports whether the user is a member of a room in the directory.
+   * @param {Room} room
+   * @returns {boolean}
+   */
+  isJoined({ id, joined = false }) {
+    return this.#client.get(id)?.member ?? joined;
+  }
+
+  /**
+   * Joins a public room.
+   * @param {string} conv
+   */
+  async join(conv) {
+    this.#client.directory.take(await this.#client.request({ t: 'join_room', conv }));
+  }
+
+  /**
+   * Changes the settings of a room. Those that are undefined keep their value.
+   * @param {Conversation} c
+   * @param {{public?: boolean, announcement?: boolean, archived?: boolean}} settings
+   */
+  async configure(c, settings) {
+    await this.#client.request({ t: 'configure', conv: c.id, ...settings });
+    await this.#client.directory.refresh(c);
+  }
+
+  /**
+   * Deletes a room for all of its members.
+   * @param {Conversation} c
+   */
+  async delete(c) {
+    await this.#client.request({ t: 'delete_room', conv: c.id });
+    this.#forget(c, this.#client.me);
+  }
+
+  /**
+   * @param {{kind: string, from: string, text?: string}} event
+   * @param {Conversation | null} c
+   */
+  #onEvent({ kind, from, text }, c) {
+    if (c && kind === 'setting' && text === 'deleted') this.#forget(c, from);
+  }
+
+  /**
+   * Removes everything that this browser has of a deleted room, and tells the user.
+   * @param {Conversation} c
+   * @param {string} by who deleted it
+   */
+  #forget(c, by) {
+    const client = this.#client;
+    const { me, outbox, search } = client;
+    if (!client.conversations.delete(c.id)) return;
+    c.member = false; // for requests that are still to be sent
+    for (const { key } of outbox.of(c.id)) outbox.settle(key);
+    client.store.clear(`draft.${me}/${c.id}`);
+    search.forget(c.id);
+    client.on.notice(`${by === me ? 'You' : client.profiles.name(by)} deleted “${c.title(me)}”.`);
+    client.on.changed();
+  }
+}

@@ -1,0 +1,36 @@
+// What takes the place of the message field where a member can't post, and says why.
+
+import { h, setText } from '../shared/dom.mjs';
+
+/** @import { Client } from '../state/client.mjs' */
+/** @import { Conversation } from '../state/conversation.mjs' */
+
+export class ReadOnlyView {
+  /** @type {Conversation | null} */
+  #conversation = null;
+  #reason = h('span', {});
+  #unarchive;
+
+  /**
+   * @param {Client} client
+   * @param {() => void} onEscape
+   */
+  constructor(client, onEscape) {
+    const unarchive = () => this.#conversation && client.rooms.configure(this.#conversation, { archived: false })
+      .catch((error) => client.on.notice(error.message));
+    this.#unarchive = h('button', { class: 'link', type: 'button', onclick: unarchive }, 'Unarchive');
+    const onkeydown = (/** @type {KeyboardEvent} */ { key }) => key === 'Escape' && onEscape();
+    /** @type {HTMLElement} It takes the focus whenever the field would. */
+    this.el = h('p', { class: 'read-only', role: 'status', tabindex: -1, hidden: true, onkeydown },
+      this.#reason, ' ', this.#unarchive);
+  }
+
+  /** @param {Conversation} c */
+  show(c) {
+    this.#conversation = c;
+    this.el.hidden = !c.member || c.canPost;
+    this.#unarchive.hidden = !(c.isArchived && c.isOwned);
+    const archived = 'This room is archived. You can read and search it, but not post.';
+    if (!this.el.hidden) setText(this.#reason, c.isArchived ? archived : 'Only owners can post in this room.');
+  }
+}

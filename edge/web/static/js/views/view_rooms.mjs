@@ -1,0 +1,187 @@
+// The directory of public rooms, and the question before joining one from a search.
+
+import { avatar, h, Rows, setText } from '../shared/dom.mjs';
+import { count } from '../shared/format.mjs';
+import { listed } from '../state/items.mjs';
+import { Lookup } from '../state/lookup.mjs';
+import { arrows, dialog, field, form } from './view_dialog.mjs';
+
+/** @import { Client } from '../state/client.mjs' */
+/** @import { Room } from '../state/rooms.mjs' */
+
+const PAGE = 50; // rooms
+
+/**
+ * Returns the facts of a room in one line.
+ * @param {Room} room
+ * @param {boolean} isJoined
+ */
+export function describeRoom({ member_count: members, announcement, zone }, isJoined) {
+  const facts = [isJoined && 'Joined', count(members, 'member'), announcement && 'Announcements'];
+  return [...facts, zone && `Stored in ${zone}`].filter(Boolean).join(' · ');
+}
+
+/**
+ * Says that the directory is incomplete, or returns an empty string.
+ * @param {string[]} unreachable regions
+ */
+export function describeMissingRooms(unreachable) {
+  if (unreachable.length === 0) return '';
+  return `Some rooms may be missing because ${listed(unreachable)} can’t be reached.`;
+}
+
+/**
+ * Asks whether to join a room, because its members are told.
+ * @param {Client} client
+ * @param {Room} room
+ * @param {(conv: string) => void} onJoined
+ */
+export function confirmJoin(client, room, onJoined) {
+  const join = async () => {
+    await client.rooms.join(room.id);
+    box.close();
+    onJoined(room.id);
+  };
+  const box = dialog(`Join ${room.name}?`,
+    room.topic && h('p', { class: 'topic', dir: 'auto' }, room.topic),
+    h('p', { class: 'hint' }, describeRoom(room, false)),
+    form('Join', join));
+  box.querySelector('.primary').focus();
+}
+
+/** The dialog that lists and searches public rooms. */
+export class RoomBrowser {
+  #client;
+  #on;
+  #lookup;
+  #rows;
+  #isJoining = false;
+  #list = h('ul', { class: 'members rooms', 'aria-label': 'Public rooms' });
+  #status = h('p', { class: 'hint', role: 'status' });
+  #problem = h('p', { class: 'problem', role: 'alert' });
+  #search = field('Search rooms', '', {
+    type: 'search',
+    placeholder: 'Name or topic',
+    autofocus: true,
+    dir: 'auto',
+  });
+  #more = h('button', { class: 'link', type: 'button', onclick: () => this.#showMore() }, 'Show more');
+  #retry = h('button', { class: 'link', type: 'button', onclick: () => this.#reload() }, 'Try again');
+
+  /**
+   * @param {Client} client
+   * @param {{open: (conv: string) => void, create: () => void}} on
+   */
+  constructor(client, on) {
+    this.#client = client;
+    this.#on = on;
+    this.#lookup = new Lookup(client, (query, after) => client.rooms.list(query, PAGE, after));
+    this.#rows = new Rows(this.#list, {
+      face: (/** @type {Room} */ room) => ({ key: room.id, room, isJoined: client.rooms.isJoined(room) }),
+      make: this.#row.bind(this),
+    });
+    const create = () => {
+      this.box.close();
+      on.create();
+    };
+    /** @type {HTMLDialogElement} */
+    this.box = dialog('Browse rooms',
+      this.#search.el,
+      h('div', { class: 'room-results' }, this.#status, this.#retry, this.#list, this.#more),
+      this.#problem,
+      h('button', { class: 'secondary', type: 'button', onclick: create }, 'Create a public room'));
+    this.box.classList.add('room-browser');
+    this.box.addEventListener('input', () => this.#searched());
+    this.box.addEventListener('keydown', (event) => this.#key(event));
+    this.box.addEventListener('close', () => this.#lookup.search(null));
+    this.#searched();
+  }
+
+  update() {
+    const { results, unreachable, isLoading, hasMore, error, query } = this.#lookup;
+    this.#rows.update([...new Map(results.map((room) => [room.id, room])).values()]); // a renamed one can come twice
+    const missing = describeMissingRooms(unreachable);
+    const none = query ? 'No rooms found' : 'No public rooms yet';
+    const empty = results.length === 0 ? none : '';
+    setText(this.#status, isLoading ? empty && 'Loading…' : error || missing || empty);
+    this.#more.hidden = !hasMore;
+    this.#retry.hidden = isLoading || !(error || missing);
+  }
+
+  /** @param {{room: Room, isJoined: boolean}} face */
+  #row({ room, isJoined }) {
+    const action = isJoined ? 'Open' : 'Join';
+    return h('li', {},
+      avatar(room.name, 'room'),
+      h('span', { class: 'member' },
+        h('strong', {}, h('bdi', {}, room.name)),
+        h('span', { class: 'meta' }, describeRoom(room, isJoined)),
+        room.topic && h('span', { class: 'quoted' }, h('bdi', {}, room.topic))),
+      h('button', {
+        class: isJoined ? 'secondary' : 'primary',
+        type: 'button',
+        'aria-label': `${action} ${room.name}`,
+        onclick: () => this.#enter(room),
+      }, action));
+  }
+
+  /** @returns {HTMLElement[]} the button of each room */
+  get #buttons() {
+    return [...this.#list.querySelectorAll('button')];
+  }
+
+  #searched() {
+    setText(this.#problem, '');
+    this.#lookup.search(this.#search.input.value.trim());
+    this.#list.parentElement.scrollTop = 0;
+    this.update();
+  }
+
+  #reload() {
+    this.#search.input.focus(); // the button disappears
+    this.#lookup.reload();
+  }
+
+  async #showMore() {
+    const shown = this.#buttons.length;
+    await this.#lookup.loadMore();
+    const hasFocus = document.activeElement === this.#more;
+    this.update();
+    if (hasFocus) (this.#buttons[shown] ?? this.#buttons.at(-1))?.focus();
+  }
+
+  /** @param {KeyboardEvent} event */
+  #key(event) {
+    const { input } = this.#search;
+    const [first] = this.#buttons;
+    if (event.target === input && (event.key === 'ArrowDown' || event.key === 'Enter')) {
+      event.preventDefault();
+      first?.focus();
+    } else if (event.target === first && event.key === 'ArrowUp') {
+      event.preventDefault();
+      input.focus();
+    } else if (this.#list.contains(event.target)) {
+      arrows(event, 'button', this.#list);
+    }
+  }
+
+  /**
+   * Opens a room, after joining it if necessary.
+   * @param {Room} room
+   */
+  async #enter(room) {
+    if (this.#isJoining) return;
+    this.#isJoining = true;
+    setText(this.#problem, '');
+    try {
+      if (!this.#client.rooms.isJoined(room)) await this.#client.rooms.join(room.id);
+      if (!this.box.open) return; // the user has moved on
+      this.box.close();
+      this.#on.open(room.id);
+    } catch (error) {
+      setText(this.#problem, /** @type {Error} */ (error).message);
+    } finally {
+      this.#isJoining = false;
+    }
+  }
+}
