@@ -64,8 +64,9 @@ test('a room that is archived moves to the end of the list', async () => {
 });
 
 test('a change of a setting is a notice, unless the setting is unknown', () => {
-  const items = itemsOf([setting(1, 'public'), setting(2, 'constructor'), setting(3, 'archived')], (user) => user);
-  assert.deepEqual(items.map(({ text }) => text), ['bob made this room public', 'bob archived this room']);
+  const events = [setting(1, 'public'), setting(2, 'constructor'), { ...setting(3, 'archived'), from: '@admin' }];
+  const notices = itemsOf(events, (user) => user).map(({ text }) => text);
+  assert.deepEqual(notices, ['bob made this room public', 'An administrator archived this room']);
 });
 
 test('people who join a public room at the same time have not added each other', () => {

@@ -138,7 +138,7 @@ export function reactionOf(text) {
 
 // notice is what a join or leave says, whose text names the users, or a change of the room's name, topic or owners.
 export function notice({ kind, from, text = '', data }, nameOf = (user) => user, direct = false) {
-  const by = nameOf(from);
+  const by = actorOf(from, nameOf);
   if (kind === 'rename') return text ? `${by} renamed the room to “${text}”` : `${by} removed the room name`;
   if (kind === 'setting') return SETTINGS.has(text) ? `${by} ${SETTINGS.get(text)}` : OPERATOR_SETTINGS.get(text) ?? '';
   if (kind === 'join' && data === SELF_JOIN) return `${listed(text.split(' ').map(nameOf))} joined the room`;
@@ -152,6 +152,13 @@ export function notice({ kind, from, text = '', data }, nameOf = (user) => user,
   if (kind === 'leave') return `${by} removed ${listed(others)}`;
   return `${by} ${users.length > others.length ? 'created this room and added' : 'added'} ${listed(others)}`;
 }
+
+/**
+ * Returns the name of whoever has changed a room, at the start of a sentence.
+ * @param {string} from
+ * @param {(user: string) => string} nameOf
+ */
+export const actorOf = (from, nameOf) => (from === '@admin' ? 'An administrator' : nameOf(from));
 
 // ownership says who owns a room now, or does no more.
 function ownership(from, role, others) {

@@ -1,5 +1,7 @@
 // The directory of public rooms, and what owners can do with a room as a whole.
 
+import { actorOf } from './items.mjs';
+
 /** @import { Client } from './client.mjs' */
 /** @import { Conversation } from './conversation.mjs' */
 /** @import { Page } from './lookup.mjs' */
@@ -93,7 +95,8 @@ export class Rooms {
     for (const { key } of outbox.of(c.id)) outbox.settle(key);
     client.store.clear(`draft.${me}/${c.id}`);
     search.forget(c.id);
-    client.on.notice(`${by === me ? 'You' : client.profiles.name(by)} deleted “${c.title(me)}”.`);
+    const who = by === me ? 'You' : actorOf(by, (user) => client.profiles.name(user));
+    client.on.notice(`${who} deleted “${c.title(me)}”.`);
     client.on.changed();
   }
 }

@@ -23,7 +23,8 @@ export class Actions {
       h('button', { type: 'button', class: 'icon-button', title: `React with ${first}`, tabindex: -1, onclick: of((id) => this.react(id, first)) }, first),
       iconButton('smile', 'Add reaction', of((id) => this.with(id, (item) => this.#choose(item))), { tabindex: -1 }),
       iconButton('reply', 'Reply', of((id) => this.reply(id)), { tabindex: -1, class: 'posts' }),
-      view.openThread && iconButton('thread', 'Reply in thread', of((id) => view.openThread(id)), { tabindex: -1, class: 'posts' }));
+      view.openThread
+        && iconButton('thread', 'Reply in thread', of((id) => view.openThread(id)), { tabindex: -1, class: 'posts' }));
     view.list.addEventListener('pointerover', (event) => this.#hover(event));
   }
 
@@ -64,7 +65,8 @@ export class Actions {
     const mine = item.event.from === client.me;
     const entries = [
       canPost && ['Reply', () => view.composer.reply(item)],
-      view.openThread && (canPost || item.replies > 0 || (can && item.root)) && [item.replies > 0 || item.root ? 'View thread' : 'Reply in thread', () => view.openThread(id)],
+      view.openThread && (canPost || item.replies > 0 || (can && item.root))
+        && [item.replies > 0 || item.root ? 'View thread' : 'Reply in thread', () => view.openThread(id)],
       can && (item.text || item.files) && client.pins.isSupported && ['Forward…', () => forward(client, c, item)], // a server without pins does not forward either
       item.text && ['Copy text', () => this.#copy(item.text)],
       ['Copy link', () => this.#copy(`${location.origin}/${addressOf(c.id, id)}`)],

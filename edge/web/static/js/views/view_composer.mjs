@@ -60,7 +60,9 @@ export class ComposerView {
     this.input = h('input', { type: 'file', multiple: true, hidden: true, onchange: () => this.#add([...this.input.files]) });
     this.attach = iconButton('clip', 'Attach files', () => this.input.click(), { class: 'attach' });
     this.readOnly = new ReadOnlyView(client, on.leave);
-    this.el = h('div', { class: 'composer' }, this.readOnly.el, this.completion.el, this.aboutLine, this.problem, this.added.el, this.waits, h('div', { class: 'composer-line' }, this.input, this.attach, this.field, this.smile, this.button));
+    this.el = h('div', { class: 'composer' },
+      this.readOnly.el, this.completion.el, this.aboutLine, this.problem, this.added.el, this.waits,
+      h('div', { class: 'composer-line' }, this.input, this.attach, this.field, this.smile, this.button));
   }
 
   // show switches to a conversation, or to the thread of one of its messages, and its draft.

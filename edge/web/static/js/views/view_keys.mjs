@@ -11,7 +11,8 @@ export const isControl = (event) => (isMac ? event.metaKey : event.ctrlKey);
 
 const KEYS = {
   Navigation: [
-    [`${CTRL}K`, 'Find people, rooms, and messages'], ['Alt+↑ ↓', 'Previous or next conversation'], ['Alt+Shift+↑ ↓', 'Previous or next unread conversation'], [`${CTRL}/`, 'Show keyboard shortcuts'],
+    [`${CTRL}K`, 'Find people, rooms, and messages'], ['Alt+↑ ↓', 'Previous or next conversation'],
+    ['Alt+Shift+↑ ↓', 'Previous or next unread conversation'], [`${CTRL}/`, 'Show keyboard shortcuts'],
   ],
   Composing: [
     ['Shift+Enter', 'New line'], [`${CTRL}B, I, E`, 'Bold, italic, code'], ['↑', 'Edit your last message'], ['@', 'Mention someone'], [':', 'Insert emoji'], ['Esc', 'Back to conversations'],

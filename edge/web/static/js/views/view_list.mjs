@@ -19,7 +19,8 @@ const HELD = 500; // ms that a finger rests on a conversation for its menu
 export class ListView {
   constructor(client, { onOpen, onGo, onNew, onInvite, onBrowse, onWrite, onMe }) {
     this.client = client;
-    this.headings = ['Favorites', 'Conversations', 'Archived'].map((name, i) => h('h2', { id: `list-${i}`, hidden: true }, name));
+    this.headings = ['Favorites', 'Conversations', 'Archived']
+      .map((name, i) => h('h2', { id: `list-${i}`, hidden: true }, name));
     this.lists = this.headings.map(({ id }) => h('ul', { 'aria-labelledby': id }));
     this.list = h('div', {}, this.headings.flatMap((heading, i) => [heading, this.lists[i]]));
     this.within = null; // id of the conversation to which the search is limited
@@ -200,9 +201,10 @@ export class ListView {
     this.matches.update(shown);
     this.found.update(this.within);
     this.offer.hidden = !isOpen();
-    this.empty.hidden = all.length > 0 || (connection.hasOutage && !isSearch) || Boolean(this.within) || client.search.results.length > 0
-      || this.matches.isLoading || !this.matches.isEmpty;
-    const none = isSearch ? 'No conversations found' : 'No conversations yet. Select + to start one, or # to browse rooms.';
+    this.empty.hidden = all.length > 0 || (connection.hasOutage && !isSearch) || Boolean(this.within)
+      || client.search.results.length > 0 || this.matches.isLoading || !this.matches.isEmpty;
+    const none = isSearch ? 'No conversations found'
+      : 'No conversations yet. Select + to start one, or # to browse rooms.';
     setText(this.empty, connection.welcome && !client.directory.listing ? none : 'Loading…');
     setText(this.outage, connection.hasOutage ? 'Some conversations are temporarily unavailable.' : '');
     this.more.hidden = !(isSearch ? hidden > 0 : client.directory.more);
@@ -220,7 +222,8 @@ export class ListView {
     if (this.isEnterPending) this.#openFirst();
   }
 
-  // showRows lists conversations, with headings if there are several sections. The focus follows a conversation to the other list.
+  // showRows lists conversations, with headings if there are several sections. The focus follows a conversation to
+  // another section.
   #showRows(shown, isSearch) {
     const focused = this.list.contains(document.activeElement) && document.activeElement.closest('[data-conv]')?.dataset.conv;
     const sectionOf = (c) => (isSearch && !c.isArchived ? 1 : this.client.sectionOf(c));

@@ -104,7 +104,8 @@ function confirmDelete(client, c) {
   const simplify = (/** @type {string} */ text) => text.normalize('NFKC').replace(/\s+/g, ' ').trim().toLowerCase();
   const warning = 'All of its messages and files will be permanently deleted for everyone. This can’t be undone.';
   const el = form('Delete room', async () => {
-    if (simplify(name.input.value) !== simplify(title)) throw new Error('The name doesn’t match. Check the spelling.');
+    const isConfirmed = simplify(name.input.value) === simplify(title);
+    if (!isConfirmed) throw new Error('The name doesn’t match. Check the spelling.');
     await client.rooms.delete(c);
     box.close();
   }, h('p', {}, warning), name.el);
