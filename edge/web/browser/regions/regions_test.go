@@ -32,6 +32,12 @@ func TestRegions(t *testing.T) {
 	browser.Run(t, "regions.test.mjs", env...)
 }
 
+func TestPublicRoomInThreeRegions(t *testing.T) {
+	slowtest.Mark(t, "check-web")
+	program, people, admin := startDev(t)
+	browser.Run(t, "rooms.test.mjs", linksOf(t, people), "PARLEY_PROGRAM="+program, "PARLEY_ADMIN="+admin)
+}
+
 // TestPictures writes docs/chat.png and pictures of the other screens, to look at.
 func TestPictures(t *testing.T) {
 	if *pictures == "" {
