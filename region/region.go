@@ -14,6 +14,7 @@ import (
 	"github.com/parley-chat/parley/region/internal/zones"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/removal"
+	"github.com/parley-chat/parley/region/rooms"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -25,6 +26,7 @@ type OtherRegions interface {
 	history.Remote
 	accounts.Remote
 	invitations.Remote
+	rooms.Remote
 	removal.Remote
 }
 
@@ -48,6 +50,7 @@ type Region struct {
 
 	History     *history.History         // pages, search and backfill
 	Invitations *invitations.Invitations // invitations to rooms
+	Rooms       *rooms.Rooms             // the directory, public and default rooms
 	Remover     *removal.Remover         // removes a region
 	Compactor   *Compactor               // removes rows that all readers have applied
 
@@ -68,6 +71,9 @@ func New(name string, clients []shard.Shard, others OtherRegions) *Region {
 	r.Zones = zones.New(name, shards, r.Peers)
 	r.History = history.New(name, shards, r.Peers, others)
 	r.Invitations = invitations.New(name, shards, r.Peers, r.Zones, others)
+	r.Rooms = rooms.New(rooms.Config{
+		Region: name, Shards: shards, Peers: r.Peers, Zones: r.Zones, Invitations: r.Invitations, Remote: others,
+	})
 	r.Accounts, r.Bindings, r.Directory, r.Eraser = accounts.New(name, shards, r.Peers, r.History, others)
 	r.Homes, r.Moves, r.Standby, r.Failovers = homes.New(name, shards, r.Peers, r.Zones, r.Invitations, others)
 	r.Recipients = accounts.NewRecipients(name, r.Accounts, r.Homes, others)
@@ -121,6 +127,7 @@ func (r *Region) Run(ctx context.Context, b Background) {
 	running.Go(func() { r.Moves.EndInterrupted(ctx, b.Leadership, b.Logger) })
 	running.Go(func() { r.Logins.SettleReservations(ctx, b.Leadership, b.Logger) })
 	running.Go(func() { r.History.Backfill(ctx, b.Leadership, b.Logger) })
+	running.Go(func() { r.Rooms.Run(ctx, b.Leadership, b.Logger) })
 	running.Go(func() { r.Compactor.Run(ctx, b.Leadership, b.StoredUpTo, b.Logger) })
 	running.Wait()
 }

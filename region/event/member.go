@@ -33,6 +33,9 @@ const SelfJoin = "public"
 // MentionRoom is a mention of all members of a conversation.
 const MentionRoom = "@room"
 
+// Administrator is the sender of the events by which an administrator or operator changes a room.
+const Administrator = "@admin"
+
 // Member is a user in a conversation.
 type Member struct {
 	User string

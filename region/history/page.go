@@ -45,6 +45,8 @@ type Page struct {
 	// Replies has the number of replies to each event, by its ID. Events without replies are missing. The region that
 	// counts may not have received the latest replies yet.
 	Replies map[event.ID]int
+	// IsDeleted means that the page is empty because the room was deleted. Only this region's pages say so.
+	IsDeleted bool
 }
 
 // Page returns a page of a conversation. Events below the history start are read through the history region. A
@@ -58,7 +60,10 @@ func (h *History) Page(ctx context.Context, conv event.Conv, q Query) (Page, err
 	if c == nil && len(q.AskedRegions) > 0 {
 		return pageOfLostConversation(ctx, sh, q)
 	}
-	if c == nil {
+	if c != nil && c.Settings.IsDeleted() && q.Member == "" {
+		return Page{IsDeleted: true}, nil // an error would stop readers that go through all conversations
+	}
+	if c == nil || c.Settings.IsDeleted() {
 		return Page{}, &state.Refusal{Code: state.NotFound, Message: "conv: no such conversation"}
 	}
 	if len(q.Messages) > 0 {

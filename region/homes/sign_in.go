@@ -171,10 +171,13 @@ func (h *Homes) AssignHome(ctx context.Context, user, home string) (string, erro
 
 // RegisterAt records a user's home in this region only, and returns their home. A registered user keeps their home.
 func (h *Homes) RegisterAt(ctx context.Context, user, home string) (string, error) {
-	u := &logpb.UserHome{User: user, Home: home}
-	result, err := h.shards.OfUser(user).Execute(ctx, &logpb.Command{RegisterUser: u})
+	return h.recordHome(ctx, &logpb.UserHome{User: user, Home: home})
+}
+
+func (h *Homes) recordHome(ctx context.Context, u *logpb.UserHome) (string, error) {
+	result, err := h.shards.OfUser(u.GetUser()).Execute(ctx, &logpb.Command{RegisterUser: u})
 	if err != nil {
-		return "", fmt.Errorf("record the home of %s: %w", user, shard.RetryIfReserved(err))
+		return "", fmt.Errorf("record the home of %s: %w", u.GetUser(), shard.RetryIfReserved(err))
 	}
 	return result.Home, nil
 }
@@ -200,8 +203,8 @@ func (h *Homes) ResolveMembers(ctx context.Context, users []string, role string)
 // maxHomeLookups bounds parallel lookups of homes.
 const maxHomeLookups = 16
 
-// RegisterLocally registers a user with this region as home, without asking the other regions.
+// RegisterLocally registers an existing user with this region as home, without asking the other regions.
 func (h *Homes) RegisterLocally(ctx context.Context, user string) error {
-	_, err := h.RegisterAt(ctx, user, h.name)
+	_, err := h.recordHome(ctx, &logpb.UserHome{User: user, Home: h.name, Existing: true})
 	return err
 }

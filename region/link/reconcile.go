@@ -146,7 +146,7 @@ func (r *reader) fetchDifferences(
 		return err
 	}
 	own, err := r.localShard().ConversationSnapshot(ctx, conv)
-	if err != nil || own == nil {
+	if err != nil || own == nil || own.GetSettings().IsDeleted() {
 		return err
 	}
 	if err := r.restoreHomes(ctx, snapshot); err != nil {

@@ -44,7 +44,7 @@ func (s *Service) itemsFor(ctx context.Context, to requester, items []*logpb.Rep
 	maySend := func(conv event.Conv) (bool, error) { return s.maySend(ctx, to, conv) }
 	allowed := items[:0]
 	for _, item := range items {
-		isAllowed, err := maySend(convOf(item))
+		isAllowed, err := maySend(state.ConvOf(item))
 		if err != nil {
 			return nil, err
 		}
@@ -59,16 +59,6 @@ func (s *Service) itemsFor(ctx context.Context, to requester, items []*logpb.Rep
 		}
 	}
 	return allowed, nil
-}
-
-// convOf returns the conversation to which an item belongs, or the zero value.
-func convOf(item *logpb.ReplicationItem) event.Conv {
-	for _, id := range [][]byte{item.GetEvent().GetConv(), item.GetSnapshot().GetConv(), item.GetReadMark().GetConv()} {
-		if len(id) == len(event.Conv{}) {
-			return event.Conv(id)
-		}
-	}
-	return event.Conv{}
 }
 
 // updateZones determines the zones that the reader names in its next requests.
@@ -94,7 +84,7 @@ func (r *reader) haveZonesChanged() bool {
 // checkZone refuses an item of a pinned room that this region may not store. The log would refuse it too, but only after
 // Raft has written it to disk.
 func (r *reader) checkZone(item *logpb.ReplicationItem) error {
-	conv, zone := convOf(item), item.GetSnapshot().GetZone()
+	conv, zone := state.ConvOf(item), item.GetSnapshot().GetZone()
 	if conv.IsPinned() && len(r.zones) == 0 || zone != nil && !zones.MayStore(r.region.Name(), r.zones, zone) {
 		return fmt.Errorf("%s sent data for %s, which is pinned to a zone that this region is not in",
 			r.peer.name, conv)

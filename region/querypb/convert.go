@@ -17,7 +17,7 @@ func FromViews(views []*state.View) []*View {
 			Id: v.ID[:], Kind: v.Kind, Name: v.Name, Topic: v.Topic, Members: uint32(v.MemberCount), DirectMembers: logpb.FromMembers(v.DirectMembers), //nolint:gosec // a count
 			Head: logpb.FromCursor(v.Head), HistoryStart: logpb.FromCursor(v.HistoryStart), HistoryRegion: v.HistoryRegion, NeedsBackfill: v.NeedsBackfill, NeedsReplica: v.NeedsReplica, HistoryStartTs: v.HistoryStartStamp.Packed(), HistoryStartN: uint32(v.HistoryStartStamp.N),
 			ActiveTs: v.Active.Packed(), ActiveN: uint32(v.Active.N), Read: logpb.FromCursor(v.Read), Role: v.Role, Hidden: v.Hidden, HasBlocked: v.HasBlocked, IsBlocked: v.IsBlocked,
-			Zone: v.Zone,
+			Zone: v.Zone, Settings: v.Settings,
 		}
 		if u := v.Unread; u != nil {
 			x.Unread = &Unread{Messages: uint32(u.Messages), Mentions: uint32(u.Mentions), More: u.More} //nolint:gosec // counts
@@ -43,7 +43,7 @@ func ToViews(views []*View) ([]*state.View, error) {
 			Head: logpb.ToCursor(x.GetHead()), HistoryStart: logpb.ToCursor(x.GetHistoryStart()), HistoryRegion: x.GetHistoryRegion(), NeedsBackfill: x.GetNeedsBackfill(), NeedsReplica: x.GetNeedsReplica(),
 			HistoryStartStamp: logpb.ToStamp(x.GetHistoryStartTs(), x.GetHistoryStartN()), Active: logpb.ToStamp(x.GetActiveTs(), x.GetActiveN()),
 			Read: logpb.ToCursor(x.GetRead()), Role: x.GetRole(), Hidden: x.GetHidden(), HasBlocked: x.GetHasBlocked(), IsBlocked: x.GetIsBlocked(),
-			Zone: x.GetZone(),
+			Zone: x.GetZone(), Settings: x.GetSettings(),
 		}
 		if u := x.GetUnread(); u != nil {
 			out[i].Unread = &state.Unread{Messages: int(u.GetMessages()), Mentions: int(u.GetMentions()), More: u.GetMore()}

@@ -168,6 +168,7 @@ type AskRequest struct {
 	//	*AskRequest_Notifications
 	//	*AskRequest_Search
 	//	*AskRequest_Pins
+	//	*AskRequest_Rooms
 	//	*AskRequest_Messages
 	//	*AskRequest_Forwarded
 	//	*AskRequest_StorePosition
@@ -538,6 +539,15 @@ func (x *AskRequest) GetPins() []byte {
 	return nil
 }
 
+func (x *AskRequest) GetRooms() *logpb.RoomsQuery {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_Rooms); ok {
+			return x.Rooms
+		}
+	}
+	return nil
+}
+
 func (x *AskRequest) GetMessages() *MessagesQuery {
 	if x != nil {
 		if x, ok := x.Of.(*AskRequest_Messages); ok {
@@ -734,6 +744,10 @@ type AskRequest_Pins struct {
 	Pins []byte `protobuf:"bytes,830,opt,name=pins,proto3,oneof"` // of a conversation
 }
 
+type AskRequest_Rooms struct {
+	Rooms *logpb.RoomsQuery `protobuf:"bytes,1400,opt,name=rooms,proto3,oneof"`
+}
+
 type AskRequest_Messages struct {
 	Messages *MessagesQuery `protobuf:"bytes,831,opt,name=messages,proto3,oneof"`
 }
@@ -823,6 +837,8 @@ func (*AskRequest_Notifications) isAskRequest_Of() {}
 func (*AskRequest_Search) isAskRequest_Of() {}
 
 func (*AskRequest_Pins) isAskRequest_Of() {}
+
+func (*AskRequest_Rooms) isAskRequest_Of() {}
 
 func (*AskRequest_Messages) isAskRequest_Of() {}
 
@@ -2307,6 +2323,7 @@ type AskReply struct {
 	Events               []*logpb.Event                `protobuf:"bytes,5,rep,name=events,proto3" json:"events,omitempty"`
 	More                 bool                          `protobuf:"varint,6,opt,name=more,proto3" json:"more,omitempty"`
 	Views                []*View                       `protobuf:"bytes,7,rep,name=views,proto3" json:"views,omitempty"`
+	Rooms                *logpb.ListedRooms            `protobuf:"bytes,1400,opt,name=rooms,proto3" json:"rooms,omitempty"`
 	Members              []*logpb.Member               `protobuf:"bytes,8,rep,name=members,proto3" json:"members,omitempty"`
 	ConversationSnapshot *logpb.ConversationSnapshot   `protobuf:"bytes,9,opt,name=conversation_snapshot,json=conversationSnapshot,proto3" json:"conversation_snapshot,omitempty"`
 	Items                []*logpb.ReplicationItem      `protobuf:"bytes,10,rep,name=items,proto3" json:"items,omitempty"`
@@ -2425,6 +2442,13 @@ func (x *AskReply) GetMore() bool {
 func (x *AskReply) GetViews() []*View {
 	if x != nil {
 		return x.Views
+	}
+	return nil
+}
+
+func (x *AskReply) GetRooms() *logpb.ListedRooms {
+	if x != nil {
+		return x.Rooms
 	}
 	return nil
 }
@@ -2952,6 +2976,7 @@ type View struct {
 	IsBlocked      bool                   `protobuf:"varint,63,opt,name=is_blocked,json=isBlocked,proto3" json:"is_blocked,omitempty"`
 	Unread         *Unread                `protobuf:"bytes,800,opt,name=unread,proto3" json:"unread,omitempty"`
 	Topic          string                 `protobuf:"bytes,830,opt,name=topic,proto3" json:"topic,omitempty"`
+	Settings       *logpb.RoomSettings    `protobuf:"bytes,1400,opt,name=settings,proto3" json:"settings,omitempty"`
 	Zone           *logpb.Zone            `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -3141,6 +3166,13 @@ func (x *View) GetTopic() string {
 	return ""
 }
 
+func (x *View) GetSettings() *logpb.RoomSettings {
+	if x != nil {
+		return x.Settings
+	}
+	return nil
+}
+
 func (x *View) GetZone() *logpb.Zone {
 	if x != nil {
 		return x.Zone
@@ -3213,7 +3245,7 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a!region/commitlog/logpb/zone.proto\"\x82\x10\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xb6\x10\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -3257,7 +3289,9 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x0fexport_position\x18\xae\x03 \x01(\tH\x00R\x0eexportPosition\x12L\n" +
 	"\rnotifications\x18\x88\x04 \x01(\v2#.parley.query.v1.NotificationsQueryH\x00R\rnotifications\x127\n" +
 	"\x06search\x18\xe0\x03 \x01(\v2\x1c.parley.query.v1.SearchQueryH\x00R\x06search\x12\x15\n" +
-	"\x04pins\x18\xbe\x06 \x01(\fH\x00R\x04pins\x12=\n" +
+	"\x04pins\x18\xbe\x06 \x01(\fH\x00R\x04pins\x122\n" +
+	"\x05rooms\x18\xf8\n" +
+	" \x01(\v2\x19.parley.log.v1.RoomsQueryH\x00R\x05rooms\x12=\n" +
 	"\bmessages\x18\xbf\x06 \x01(\v2\x1e.parley.query.v1.MessagesQueryH\x00R\bmessages\x12@\n" +
 	"\tforwarded\x18\xfa\x06 \x01(\v2\x1f.parley.query.v1.ForwardedQueryH\x00R\tforwarded\x12(\n" +
 	"\x0estore_position\x18\xc0\a \x01(\bH\x00R\rstorePosition\x12$\n" +
@@ -3385,7 +3419,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\rthread_origin\x18\xfc\x02 \x01(\tR\fthreadOrigin\x12\x1e\n" +
 	"\n" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
-	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\xb2\x0e\n" +
+	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\xe5\x0e\n" +
 	"\bAskReply\x126\n" +
 	"\tfailovers\x18\x98\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x19\n" +
 	"\blast_row\x18\x01 \x01(\x04R\alastRow\x126\n" +
@@ -3394,7 +3428,9 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x04link\x18\x04 \x01(\v2\x1b.parley.log.v1.LinkPositionR\x04link\x12,\n" +
 	"\x06events\x18\x05 \x03(\v2\x14.parley.log.v1.EventR\x06events\x12\x12\n" +
 	"\x04more\x18\x06 \x01(\bR\x04more\x12+\n" +
-	"\x05views\x18\a \x03(\v2\x15.parley.query.v1.ViewR\x05views\x12/\n" +
+	"\x05views\x18\a \x03(\v2\x15.parley.query.v1.ViewR\x05views\x121\n" +
+	"\x05rooms\x18\xf8\n" +
+	" \x01(\v2\x1a.parley.log.v1.ListedRoomsR\x05rooms\x12/\n" +
 	"\amembers\x18\b \x03(\v2\x15.parley.log.v1.MemberR\amembers\x12X\n" +
 	"\x15conversation_snapshot\x18\t \x01(\v2#.parley.log.v1.ConversationSnapshotR\x14conversationSnapshot\x124\n" +
 	"\x05items\x18\n" +
@@ -3455,7 +3491,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
 	"knows_user\x18\x03 \x01(\bR\tknowsUser\x12\x1d\n" +
 	"\n" +
-	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\xa5\x06\n" +
+	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\xdf\x06\n" +
 	"\x04View\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -3481,7 +3517,9 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
 	"is_blocked\x18? \x01(\bR\tisBlocked\x120\n" +
 	"\x06unread\x18\xa0\x06 \x01(\v2\x17.parley.query.v1.UnreadR\x06unread\x12\x15\n" +
-	"\x05topic\x18\xbe\x06 \x01(\tR\x05topic\x12(\n" +
+	"\x05topic\x18\xbe\x06 \x01(\tR\x05topic\x128\n" +
+	"\bsettings\x18\xf8\n" +
+	" \x01(\v2\x1b.parley.log.v1.RoomSettingsR\bsettings\x12(\n" +
 	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"T\n" +
 	"\x06Unread\x12\x1a\n" +
 	"\bmessages\x18\x01 \x01(\rR\bmessages\x12\x1a\n" +
@@ -3538,27 +3576,30 @@ var file_region_querypb_query_proto_goTypes = []any{
 	(*logpb.Revocation)(nil),           // 32: parley.log.v1.Revocation
 	(*logpb.BindingsQuery)(nil),        // 33: parley.log.v1.BindingsQuery
 	(*logpb.LoginsQuery)(nil),          // 34: parley.log.v1.LoginsQuery
-	(*logpb.Invitation)(nil),           // 35: parley.log.v1.Invitation
-	(*logpb.UserHome)(nil),             // 36: parley.log.v1.UserHome
-	(*logpb.Zone)(nil),                 // 37: parley.log.v1.Zone
-	(*logpb.Pos)(nil),                  // 38: parley.log.v1.Pos
-	(*logpb.Failover)(nil),             // 39: parley.log.v1.Failover
-	(*logpb.Bootstrap)(nil),            // 40: parley.log.v1.Bootstrap
-	(*logpb.LinkPosition)(nil),         // 41: parley.log.v1.LinkPosition
-	(*logpb.Event)(nil),                // 42: parley.log.v1.Event
-	(*logpb.Member)(nil),               // 43: parley.log.v1.Member
-	(*logpb.ConversationSnapshot)(nil), // 44: parley.log.v1.ConversationSnapshot
-	(*logpb.ReplicationItem)(nil),      // 45: parley.log.v1.ReplicationItem
-	(*logpb.Bot)(nil),                  // 46: parley.log.v1.Bot
-	(*logpb.Account)(nil),              // 47: parley.log.v1.Account
-	(*logpb.FileUse)(nil),              // 48: parley.log.v1.FileUse
-	(*logpb.Profile)(nil),              // 49: parley.log.v1.Profile
-	(*logpb.Binding)(nil),              // 50: parley.log.v1.Binding
-	(*logpb.Logins)(nil),               // 51: parley.log.v1.Logins
-	(*logpb.ExportPosition)(nil),       // 52: parley.log.v1.ExportPosition
-	(*logpb.NotificationSettings)(nil), // 53: parley.log.v1.NotificationSettings
-	(*logpb.Notice)(nil),               // 54: parley.log.v1.Notice
-	(*logpb.Placement)(nil),            // 55: parley.log.v1.Placement
+	(*logpb.RoomsQuery)(nil),           // 35: parley.log.v1.RoomsQuery
+	(*logpb.Invitation)(nil),           // 36: parley.log.v1.Invitation
+	(*logpb.UserHome)(nil),             // 37: parley.log.v1.UserHome
+	(*logpb.Zone)(nil),                 // 38: parley.log.v1.Zone
+	(*logpb.Pos)(nil),                  // 39: parley.log.v1.Pos
+	(*logpb.Failover)(nil),             // 40: parley.log.v1.Failover
+	(*logpb.Bootstrap)(nil),            // 41: parley.log.v1.Bootstrap
+	(*logpb.LinkPosition)(nil),         // 42: parley.log.v1.LinkPosition
+	(*logpb.Event)(nil),                // 43: parley.log.v1.Event
+	(*logpb.ListedRooms)(nil),          // 44: parley.log.v1.ListedRooms
+	(*logpb.Member)(nil),               // 45: parley.log.v1.Member
+	(*logpb.ConversationSnapshot)(nil), // 46: parley.log.v1.ConversationSnapshot
+	(*logpb.ReplicationItem)(nil),      // 47: parley.log.v1.ReplicationItem
+	(*logpb.Bot)(nil),                  // 48: parley.log.v1.Bot
+	(*logpb.Account)(nil),              // 49: parley.log.v1.Account
+	(*logpb.FileUse)(nil),              // 50: parley.log.v1.FileUse
+	(*logpb.Profile)(nil),              // 51: parley.log.v1.Profile
+	(*logpb.Binding)(nil),              // 52: parley.log.v1.Binding
+	(*logpb.Logins)(nil),               // 53: parley.log.v1.Logins
+	(*logpb.ExportPosition)(nil),       // 54: parley.log.v1.ExportPosition
+	(*logpb.NotificationSettings)(nil), // 55: parley.log.v1.NotificationSettings
+	(*logpb.Notice)(nil),               // 56: parley.log.v1.Notice
+	(*logpb.Placement)(nil),            // 57: parley.log.v1.Placement
+	(*logpb.RoomSettings)(nil),         // 58: parley.log.v1.RoomSettings
 }
 var file_region_querypb_query_proto_depIdxs = []int32{
 	21, // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
@@ -3579,64 +3620,67 @@ var file_region_querypb_query_proto_depIdxs = []int32{
 	34, // 15: parley.query.v1.AskRequest.logins:type_name -> parley.log.v1.LoginsQuery
 	12, // 16: parley.query.v1.AskRequest.notifications:type_name -> parley.query.v1.NotificationsQuery
 	3,  // 17: parley.query.v1.AskRequest.search:type_name -> parley.query.v1.SearchQuery
-	20, // 18: parley.query.v1.AskRequest.messages:type_name -> parley.query.v1.MessagesQuery
-	10, // 19: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
-	0,  // 20: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
-	30, // 21: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
-	6,  // 22: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
-	35, // 23: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
-	36, // 24: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
-	7,  // 25: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
-	37, // 26: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
-	1,  // 27: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
-	4,  // 28: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
-	5,  // 29: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
-	38, // 30: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
-	38, // 31: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
-	38, // 32: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
-	39, // 33: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
-	40, // 34: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
-	41, // 35: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
-	42, // 36: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
-	30, // 37: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
-	43, // 38: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
-	44, // 39: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	45, // 40: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
-	38, // 41: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
-	36, // 42: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
-	32, // 43: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
-	5,  // 44: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
-	29, // 45: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
-	46, // 46: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
-	47, // 47: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
-	48, // 48: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
-	49, // 49: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
-	50, // 50: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
-	51, // 51: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
-	35, // 52: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
-	52, // 53: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
-	53, // 54: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
-	54, // 55: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
-	26, // 56: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
-	38, // 57: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
-	37, // 58: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
-	55, // 59: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
-	28, // 60: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
-	27, // 61: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
-	42, // 62: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
-	42, // 63: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
-	43, // 64: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
-	38, // 65: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
-	38, // 66: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
-	42, // 67: parley.query.v1.View.last:type_name -> parley.log.v1.Event
-	38, // 68: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
-	31, // 69: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	37, // 70: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
-	71, // [71:71] is the sub-list for method output_type
-	71, // [71:71] is the sub-list for method input_type
-	71, // [71:71] is the sub-list for extension type_name
-	71, // [71:71] is the sub-list for extension extendee
-	0,  // [0:71] is the sub-list for field type_name
+	35, // 18: parley.query.v1.AskRequest.rooms:type_name -> parley.log.v1.RoomsQuery
+	20, // 19: parley.query.v1.AskRequest.messages:type_name -> parley.query.v1.MessagesQuery
+	10, // 20: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
+	0,  // 21: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
+	30, // 22: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
+	6,  // 23: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
+	36, // 24: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
+	37, // 25: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
+	7,  // 26: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
+	38, // 27: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
+	1,  // 28: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
+	4,  // 29: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
+	5,  // 30: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
+	39, // 31: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
+	39, // 32: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
+	39, // 33: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
+	40, // 34: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
+	41, // 35: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
+	42, // 36: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
+	43, // 37: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
+	30, // 38: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
+	44, // 39: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
+	45, // 40: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
+	46, // 41: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	47, // 42: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
+	39, // 43: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
+	37, // 44: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
+	32, // 45: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
+	5,  // 46: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
+	29, // 47: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
+	48, // 48: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
+	49, // 49: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
+	50, // 50: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
+	51, // 51: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
+	52, // 52: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
+	53, // 53: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
+	36, // 54: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
+	54, // 55: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
+	55, // 56: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
+	56, // 57: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
+	26, // 58: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
+	39, // 59: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
+	38, // 60: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
+	57, // 61: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
+	28, // 62: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
+	27, // 63: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
+	43, // 64: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
+	43, // 65: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
+	45, // 66: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
+	39, // 67: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
+	39, // 68: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
+	43, // 69: parley.query.v1.View.last:type_name -> parley.log.v1.Event
+	39, // 70: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
+	31, // 71: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
+	58, // 72: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
+	38, // 73: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	74, // [74:74] is the sub-list for method output_type
+	74, // [74:74] is the sub-list for method input_type
+	74, // [74:74] is the sub-list for extension type_name
+	74, // [74:74] is the sub-list for extension extendee
+	0,  // [0:74] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }
@@ -3680,6 +3724,7 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_Notifications)(nil),
 		(*AskRequest_Search)(nil),
 		(*AskRequest_Pins)(nil),
+		(*AskRequest_Rooms)(nil),
 		(*AskRequest_Messages)(nil),
 		(*AskRequest_Forwarded)(nil),
 		(*AskRequest_StorePosition)(nil),

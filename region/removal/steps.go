@@ -192,7 +192,8 @@ func (a *attempt) moveUsers(ctx context.Context) error {
 		user := found.GetUser()
 		u, err := a.own.Shards.OfUser(user).UserHome(ctx, user)
 		if err == nil && u.GetHome() == "" && found.GetHome() != "" { // only other regions know the user
-			if _, err = a.own.Homes.RegisterForAll(ctx, &logpb.UserHome{User: user, Home: a.To}); err == nil {
+			home := &logpb.UserHome{User: user, Home: a.To, Existing: true}
+			if _, err = a.own.Homes.RegisterForAll(ctx, home); err == nil {
 				u, err = a.own.Shards.OfUser(user).UserHome(ctx, user)
 			}
 		}

@@ -66,6 +66,7 @@ func examples(f *fixture) []example {
 		call(shard.Shard.Members, f.room, "ben", "ann", 1),
 		call(shard.Shard.Invitations, f.room),
 		call(shard.Shard.Pins, f.room, "ben"),
+		call(shard.Shard.Rooms, &logpb.RoomsQuery{Scope: logpb.RoomsQuery_ALL, Text: "tea", Limit: 5}),
 
 		call(shard.Shard.Event, f.room, f.first),
 		call(shard.Shard.Page, f.room, state.Query{Limit: 100, Member: "ben", CountReplies: true}),

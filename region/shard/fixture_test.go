@@ -85,6 +85,7 @@ func (f *fixture) addRooms() {
 		}},
 		{CreateConversation: &logpb.ConversationChange{
 			Conv: f.room[:], By: "ann", Kind: event.ConvRoom, Name: "tea", Members: members,
+			Settings: []string{event.SettingPublic},
 		}},
 		{Invitation: &logpb.InvitationChange{
 			Invitation: &logpb.Invitation{Conv: f.room[:], Secret: "s", By: "ann", Uses: 3, Expires: expires},

@@ -69,7 +69,7 @@ func (w *writer) copyConversation(ctx context.Context, c *changes, snapshot *log
 	if err != nil || view == nil {
 		return err
 	}
-	if !view.NeedsReplica && view.HistoryStart.Covers(view.Head) {
+	if view.Settings.IsDeleted() || !view.NeedsReplica && view.HistoryStart.Covers(view.Head) {
 		c.dropReplica(conv)
 		return nil
 	}

@@ -648,6 +648,7 @@ type ConversationSnapshot struct {
 	Roles         []*Role                `protobuf:"bytes,63,rep,name=roles,proto3" json:"roles,omitempty"`
 	Topic         *Topic                 `protobuf:"bytes,830,opt,name=topic,proto3" json:"topic,omitempty"` // none if it was never set
 	Pins          []*Pin                 `protobuf:"bytes,831,rep,name=pins,proto3" json:"pins,omitempty"`
+	Settings      *RoomSettings          `protobuf:"bytes,1400,opt,name=settings,proto3" json:"settings,omitempty"`
 	Zone          *Zone                  `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"` // of a pinned room, in every snapshot of it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -798,6 +799,13 @@ func (x *ConversationSnapshot) GetTopic() *Topic {
 func (x *ConversationSnapshot) GetPins() []*Pin {
 	if x != nil {
 		return x.Pins
+	}
+	return nil
+}
+
+func (x *ConversationSnapshot) GetSettings() *RoomSettings {
+	if x != nil {
+		return x.Settings
 	}
 	return nil
 }
@@ -1491,6 +1499,11 @@ type Command struct {
 	Upgrade             bool                   `protobuf:"varint,31,opt,name=upgrade,proto3" json:"upgrade,omitempty"`                                                    // raises only the version of entries: earlier programs cannot read the log any more
 	ReadMarks           []*ReadMark            `protobuf:"bytes,50,rep,name=read_marks,json=readMarks,proto3" json:"read_marks,omitempty"`                                // from version 3 on: marks of several users, each accepted or refused on its own
 	ChangeRoom          *ConversationChange    `protobuf:"bytes,61,opt,name=change_room,json=changeRoom,proto3" json:"change_room,omitempty"`                             // from version 3 on: a change of the name, the topic, the role of members or a pinned message, by its kind
+	ConfigureRoom       *ConversationChange    `protobuf:"bytes,1400,opt,name=configure_room,json=configureRoom,proto3" json:"configure_room,omitempty"`                  // from version 4 on: an owner changes the settings of a room, or deletes it
+	AdministerRoom      *ConversationChange    `protobuf:"bytes,1401,opt,name=administer_room,json=administerRoom,proto3" json:"administer_room,omitempty"`               // from version 4 on: an administrator does
+	EmptyRoom           []byte                 `protobuf:"bytes,1402,opt,name=empty_room,json=emptyRoom,proto3" json:"empty_room,omitempty"`                              // from version 4 on: removes the next events of a deleted room
+	JoinDefaultRoom     *Joins                 `protobuf:"bytes,1403,opt,name=join_default_room,json=joinDefaultRoom,proto3" json:"join_default_room,omitempty"`          // from version 4 on
+	Welcomed            *Newcomers             `protobuf:"bytes,1404,opt,name=welcomed,proto3" json:"welcomed,omitempty"`                                                 // from version 4 on
 	Compact             *Compact               `protobuf:"bytes,51,opt,name=compact,proto3" json:"compact,omitempty"`                                                     // from version 3 on
 	ReaderPosition      *ReaderPosition        `protobuf:"bytes,52,opt,name=reader_position,json=readerPosition,proto3" json:"reader_position,omitempty"`                 // from version 3 on
 	PrepareMove         *PrepareMove           `protobuf:"bytes,53,opt,name=prepare_move,json=prepareMove,proto3" json:"prepare_move,omitempty"`                          // from version 3 on
@@ -1712,6 +1725,41 @@ func (x *Command) GetReadMarks() []*ReadMark {
 func (x *Command) GetChangeRoom() *ConversationChange {
 	if x != nil {
 		return x.ChangeRoom
+	}
+	return nil
+}
+
+func (x *Command) GetConfigureRoom() *ConversationChange {
+	if x != nil {
+		return x.ConfigureRoom
+	}
+	return nil
+}
+
+func (x *Command) GetAdministerRoom() *ConversationChange {
+	if x != nil {
+		return x.AdministerRoom
+	}
+	return nil
+}
+
+func (x *Command) GetEmptyRoom() []byte {
+	if x != nil {
+		return x.EmptyRoom
+	}
+	return nil
+}
+
+func (x *Command) GetJoinDefaultRoom() *Joins {
+	if x != nil {
+		return x.JoinDefaultRoom
+	}
+	return nil
+}
+
+func (x *Command) GetWelcomed() *Newcomers {
+	if x != nil {
+		return x.Welcomed
 	}
 	return nil
 }
@@ -2970,8 +3018,9 @@ type ConversationChange struct {
 	Name          string                 `protobuf:"bytes,4,opt,name=name,proto3" json:"name,omitempty"` // with create
 	Members       []*Member              `protobuf:"bytes,5,rep,name=members,proto3" json:"members,omitempty"`
 	Topic         string                 `protobuf:"bytes,830,opt,name=topic,proto3" json:"topic,omitempty"`
-	Event         *Pos                   `protobuf:"bytes,831,opt,name=event,proto3" json:"event,omitempty"` // to pin or unpin
-	Zone          *Zone                  `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"`  // with create_pinned_room
+	Event         *Pos                   `protobuf:"bytes,831,opt,name=event,proto3" json:"event,omitempty"`        // to pin or unpin
+	Settings      []string               `protobuf:"bytes,1400,rep,name=settings,proto3" json:"settings,omitempty"` // the texts of their events; with create from version 4 on
+	Zone          *Zone                  `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"`         // with create_pinned_room
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3055,6 +3104,13 @@ func (x *ConversationChange) GetEvent() *Pos {
 	return nil
 }
 
+func (x *ConversationChange) GetSettings() []string {
+	if x != nil {
+		return x.Settings
+	}
+	return nil
+}
+
 func (x *ConversationChange) GetZone() *Zone {
 	if x != nil {
 		return x.Zone
@@ -3069,6 +3125,7 @@ type UserHome struct {
 	Home     string                 `protobuf:"bytes,2,opt,name=home,proto3" json:"home,omitempty"`
 	NextHome string                 `protobuf:"bytes,3,opt,name=next_home,json=nextHome,proto3" json:"next_home,omitempty"` // the region to which the user is moving; it has replicas of their conversations
 	Moves    uint32                 `protobuf:"varint,4,opt,name=moves,proto3" json:"moves,omitempty"`                      // rises with each change: the latest counts
+	Existing bool                   `protobuf:"varint,1400,opt,name=existing,proto3" json:"existing,omitempty"`             // with register_user: the user is not new, and joins no default rooms
 	// With a revocation, user is a reserved name. Programs without revocations treat such a row as that of a user who never signs in, and
 	// forward it unchanged.
 	Revocation    *Revocation           `protobuf:"bytes,90,opt,name=revocation,proto3" json:"revocation,omitempty"`
@@ -3139,6 +3196,13 @@ func (x *UserHome) GetMoves() uint32 {
 		return x.Moves
 	}
 	return 0
+}
+
+func (x *UserHome) GetExisting() bool {
+	if x != nil {
+		return x.Existing
+	}
+	return false
 }
 
 func (x *UserHome) GetRevocation() *Revocation {
@@ -4291,7 +4355,7 @@ func (x *InvitationMove) GetDone() bool {
 type Joins struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Conv          []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
-	Secret        string                 `protobuf:"bytes,2,opt,name=secret,proto3" json:"secret,omitempty"`
+	Secret        string                 `protobuf:"bytes,2,opt,name=secret,proto3" json:"secret,omitempty"` // empty for a public room
 	Members       []*Member              `protobuf:"bytes,3,rep,name=members,proto3" json:"members,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4739,6 +4803,7 @@ type Conversation struct {
 	SuccessorKnown bool                   `protobuf:"varint,64,opt,name=successor_known,json=successorKnown,proto3" json:"successor_known,omitempty"` // successor is valid; it is empty if the room has another owner
 	Described      bool                   `protobuf:"varint,280,opt,name=described,proto3" json:"described,omitempty"`                                // the rows describe all members and read marks that this region has
 	Topic          *Topic                 `protobuf:"bytes,830,opt,name=topic,proto3" json:"topic,omitempty"`
+	Settings       *RoomSettings          `protobuf:"bytes,1400,opt,name=settings,proto3" json:"settings,omitempty"`
 	Zone           *Zone                  `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"` // of a pinned room
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -4917,6 +4982,13 @@ func (x *Conversation) GetDescribed() bool {
 func (x *Conversation) GetTopic() *Topic {
 	if x != nil {
 		return x.Topic
+	}
+	return nil
+}
+
+func (x *Conversation) GetSettings() *RoomSettings {
+	if x != nil {
+		return x.Settings
 	}
 	return nil
 }
@@ -5615,6 +5687,7 @@ type ConversationInfo struct {
 	ReadMarks     []*ReadMark            `protobuf:"bytes,8,rep,name=read_marks,json=readMarks,proto3" json:"read_marks,omitempty"`             // of the new members who have read something before
 	Owners        []string               `protobuf:"bytes,60,rep,name=owners,proto3" json:"owners,omitempty"`                                   // the new members who own the room
 	Topic         string                 `protobuf:"bytes,830,opt,name=topic,proto3" json:"topic,omitempty"`
+	Settings      *RoomSettings          `protobuf:"bytes,1400,opt,name=settings,proto3" json:"settings,omitempty"`
 	Zone          *Zone                  `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"` // of a pinned room
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5720,6 +5793,13 @@ func (x *ConversationInfo) GetTopic() string {
 	return ""
 }
 
+func (x *ConversationInfo) GetSettings() *RoomSettings {
+	if x != nil {
+		return x.Settings
+	}
+	return nil
+}
+
 func (x *ConversationInfo) GetZone() *Zone {
 	if x != nil {
 		return x.Zone
@@ -5731,7 +5811,7 @@ var File_region_commitlog_logpb_log_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
-	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a$region/commitlog/logpb/binding.proto\x1a#region/commitlog/logpb/fields.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a&region/commitlog/logpb/placement.proto\x1a!region/commitlog/logpb/zone.proto\"\xc3\x04\n" +
+	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a$region/commitlog/logpb/binding.proto\x1a#region/commitlog/logpb/fields.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a&region/commitlog/logpb/placement.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xc3\x04\n" +
 	"\x05Event\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -5790,7 +5870,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x01n\x18\x04 \x01(\rR\x01n\x12\x16\n" +
 	"\x06origin\x18\x05 \x01(\tR\x06origin\x12\x1b\n" +
 	"\tnext_home\x18\x06 \x01(\tR\bnextHome\x12\x14\n" +
-	"\x05moves\x18\a \x01(\rR\x05moves\"\xe5\x04\n" +
+	"\x05moves\x18\a \x01(\rR\x05moves\"\x9f\x05\n" +
 	"\x14ConversationSnapshot\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -5811,7 +5891,9 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"nameOrigin\x12)\n" +
 	"\x05roles\x18? \x03(\v2\x13.parley.log.v1.RoleR\x05roles\x12+\n" +
 	"\x05topic\x18\xbe\x06 \x01(\v2\x14.parley.log.v1.TopicR\x05topic\x12'\n" +
-	"\x04pins\x18\xbf\x06 \x03(\v2\x12.parley.log.v1.PinR\x04pins\x12(\n" +
+	"\x04pins\x18\xbf\x06 \x03(\v2\x12.parley.log.v1.PinR\x04pins\x128\n" +
+	"\bsettings\x18\xf8\n" +
+	" \x01(\v2\x1b.parley.log.v1.RoomSettingsR\bsettings\x12(\n" +
 	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\x7f\n" +
 	"\x03Pin\x12(\n" +
 	"\x05event\x18\x01 \x01(\v2\x12.parley.log.v1.PosR\x05event\x12\x18\n" +
@@ -5870,7 +5952,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\aversion\x18\x05 \x01(\rR\aversion\x12\x15\n" +
 	"\x06in_use\x18Z \x01(\rR\x05inUse\x12%\n" +
 	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12F\n" +
-	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\xb5\x15\n" +
+	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\xe7\x17\n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
@@ -5906,7 +5988,18 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"read_marks\x182 \x03(\v2\x17.parley.log.v1.ReadMarkR\treadMarks\x12B\n" +
 	"\vchange_room\x18= \x01(\v2!.parley.log.v1.ConversationChangeR\n" +
-	"changeRoom\x120\n" +
+	"changeRoom\x12I\n" +
+	"\x0econfigure_room\x18\xf8\n" +
+	" \x01(\v2!.parley.log.v1.ConversationChangeR\rconfigureRoom\x12K\n" +
+	"\x0fadminister_room\x18\xf9\n" +
+	" \x01(\v2!.parley.log.v1.ConversationChangeR\x0eadministerRoom\x12\x1e\n" +
+	"\n" +
+	"empty_room\x18\xfa\n" +
+	" \x01(\fR\temptyRoom\x12A\n" +
+	"\x11join_default_room\x18\xfb\n" +
+	" \x01(\v2\x14.parley.log.v1.JoinsR\x0fjoinDefaultRoom\x125\n" +
+	"\bwelcomed\x18\xfc\n" +
+	" \x01(\v2\x18.parley.log.v1.NewcomersR\bwelcomed\x120\n" +
 	"\acompact\x183 \x01(\v2\x16.parley.log.v1.CompactR\acompact\x12F\n" +
 	"\x0freader_position\x184 \x01(\v2\x1d.parley.log.v1.ReaderPositionR\x0ereaderPosition\x12=\n" +
 	"\fprepare_move\x185 \x01(\v2\x1a.parley.log.v1.PrepareMoveR\vprepareMove\x12.\n" +
@@ -6029,7 +6122,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x04upto\x18\x03 \x03(\v2\x12.parley.log.v1.PosR\x04upto\"9\n" +
 	"\vTrimContent\x12\x12\n" +
 	"\x04upto\x18\x01 \x01(\x04R\x04upto\x12\x16\n" +
-	"\x06before\x18\x02 \x01(\x03R\x06before\"\xfd\x01\n" +
+	"\x06before\x18\x02 \x01(\x03R\x06before\"\x9a\x02\n" +
 	"\x12ConversationChange\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x0e\n" +
 	"\x02by\x18\x02 \x01(\tR\x02by\x12\x12\n" +
@@ -6037,13 +6130,17 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x04name\x18\x04 \x01(\tR\x04name\x12/\n" +
 	"\amembers\x18\x05 \x03(\v2\x15.parley.log.v1.MemberR\amembers\x12\x15\n" +
 	"\x05topic\x18\xbe\x06 \x01(\tR\x05topic\x12)\n" +
-	"\x05event\x18\xbf\x06 \x01(\v2\x12.parley.log.v1.PosR\x05event\x12(\n" +
-	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\x8c\x04\n" +
+	"\x05event\x18\xbf\x06 \x01(\v2\x12.parley.log.v1.PosR\x05event\x12\x1b\n" +
+	"\bsettings\x18\xf8\n" +
+	" \x03(\tR\bsettings\x12(\n" +
+	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\xa9\x04\n" +
 	"\bUserHome\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x12\x1b\n" +
 	"\tnext_home\x18\x03 \x01(\tR\bnextHome\x12\x14\n" +
-	"\x05moves\x18\x04 \x01(\rR\x05moves\x129\n" +
+	"\x05moves\x18\x04 \x01(\rR\x05moves\x12\x1b\n" +
+	"\bexisting\x18\xf8\n" +
+	" \x01(\bR\bexisting\x129\n" +
 	"\n" +
 	"revocation\x18Z \x01(\v2\x19.parley.log.v1.RevocationR\n" +
 	"revocation\x121\n" +
@@ -6198,7 +6295,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"LostEvents\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12(\n" +
-	"\x05heads\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\x8d\x06\n" +
+	"\x05heads\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\xc7\x06\n" +
 	"\fConversation\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12(\n" +
@@ -6223,7 +6320,9 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"has_blocks\x18A \x01(\bR\thasBlocks\x12'\n" +
 	"\x0fsuccessor_known\x18@ \x01(\bR\x0esuccessorKnown\x12\x1d\n" +
 	"\tdescribed\x18\x98\x02 \x01(\bR\tdescribed\x12+\n" +
-	"\x05topic\x18\xbe\x06 \x01(\v2\x14.parley.log.v1.TopicR\x05topic\x12(\n" +
+	"\x05topic\x18\xbe\x06 \x01(\v2\x14.parley.log.v1.TopicR\x05topic\x128\n" +
+	"\bsettings\x18\xf8\n" +
+	" \x01(\v2\x1b.parley.log.v1.RoomSettingsR\bsettings\x12(\n" +
 	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\"\n" +
 	"\x06Thread\x12\x18\n" +
 	"\areplies\x18\x01 \x01(\rR\areplies\"R\n" +
@@ -6288,7 +6387,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x05bytes\x18\r \x01(\x04R\x05bytes\x126\n" +
 	"\n" +
 	"read_marks\x182 \x03(\v2\x17.parley.log.v1.ReadMarkR\treadMarks\x12$\n" +
-	"\rlacks_content\x18\xd2\x06 \x01(\bR\flacksContent\"\xf7\x02\n" +
+	"\rlacks_content\x18\xd2\x06 \x01(\bR\flacksContent\"\xb1\x03\n" +
 	"\x10ConversationInfo\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12&\n" +
@@ -6300,7 +6399,9 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"read_marks\x18\b \x03(\v2\x17.parley.log.v1.ReadMarkR\treadMarks\x12\x16\n" +
 	"\x06owners\x18< \x03(\tR\x06owners\x12\x15\n" +
-	"\x05topic\x18\xbe\x06 \x01(\tR\x05topic\x12(\n" +
+	"\x05topic\x18\xbe\x06 \x01(\tR\x05topic\x128\n" +
+	"\bsettings\x18\xf8\n" +
+	" \x01(\v2\x1b.parley.log.v1.RoomSettingsR\bsettings\x12(\n" +
 	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zoneB6Z4github.com/parley-chat/parley/region/commitlog/logpbb\x06proto3"
 
 var (
@@ -6376,16 +6477,18 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*LinkPosition)(nil),         // 56: parley.log.v1.LinkPosition
 	(*Row)(nil),                  // 57: parley.log.v1.Row
 	(*ConversationInfo)(nil),     // 58: parley.log.v1.ConversationInfo
-	(*Zone)(nil),                 // 59: parley.log.v1.Zone
-	(*FieldStamps)(nil),          // 60: parley.log.v1.FieldStamps
-	(*Measurements)(nil),         // 61: parley.log.v1.Measurements
-	(*Binding)(nil),              // 62: parley.log.v1.Binding
-	(*Reservation)(nil),          // 63: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 64: parley.log.v1.LoginChange
-	(*Login)(nil),                // 65: parley.log.v1.Login
-	(*Account)(nil),              // 66: parley.log.v1.Account
-	(*Placement)(nil),            // 67: parley.log.v1.Placement
-	(*DeliveryTrace)(nil),        // 68: parley.log.v1.DeliveryTrace
+	(*RoomSettings)(nil),         // 59: parley.log.v1.RoomSettings
+	(*Zone)(nil),                 // 60: parley.log.v1.Zone
+	(*FieldStamps)(nil),          // 61: parley.log.v1.FieldStamps
+	(*Measurements)(nil),         // 62: parley.log.v1.Measurements
+	(*Binding)(nil),              // 63: parley.log.v1.Binding
+	(*Reservation)(nil),          // 64: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 65: parley.log.v1.LoginChange
+	(*Login)(nil),                // 66: parley.log.v1.Login
+	(*Newcomers)(nil),            // 67: parley.log.v1.Newcomers
+	(*Account)(nil),              // 68: parley.log.v1.Account
+	(*Placement)(nil),            // 69: parley.log.v1.Placement
+	(*DeliveryTrace)(nil),        // 70: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	3,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
@@ -6399,128 +6502,135 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	9,   // 8: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
 	8,   // 9: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
 	7,   // 10: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
-	59,  // 11: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
-	4,   // 12: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
-	4,   // 13: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
-	12,  // 14: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
-	4,   // 15: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	60,  // 16: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	14,  // 17: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
-	15,  // 18: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
-	46,  // 19: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
-	24,  // 20: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	0,   // 21: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
-	31,  // 22: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
-	31,  // 23: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
-	31,  // 24: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
-	31,  // 25: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
-	32,  // 26: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
-	11,  // 27: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
-	30,  // 28: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
-	32,  // 29: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
-	28,  // 30: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
-	29,  // 31: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
-	27,  // 32: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	61,  // 33: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	16,  // 34: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	62,  // 35: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	62,  // 36: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	63,  // 37: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	63,  // 38: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	64,  // 39: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	65,  // 40: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
-	11,  // 41: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
-	31,  // 42: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	20,  // 43: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	25,  // 44: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
-	21,  // 45: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
-	22,  // 46: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
-	23,  // 47: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	66,  // 48: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
-	17,  // 49: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
-	26,  // 50: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	33,  // 51: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	45,  // 52: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	39,  // 53: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	41,  // 54: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	32,  // 55: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	24,  // 56: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	43,  // 57: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	36,  // 58: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	44,  // 59: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	67,  // 60: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
-	32,  // 61: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	32,  // 62: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	4,   // 63: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	8,   // 64: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	4,   // 65: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	0,   // 66: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	4,   // 67: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	3,   // 68: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	4,   // 69: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	59,  // 70: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	16,  // 71: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	33,  // 72: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	62,  // 73: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	65,  // 74: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
-	34,  // 75: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	17,  // 76: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	66,  // 77: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	41,  // 78: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	60,  // 79: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	37,  // 80: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	38,  // 81: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	35,  // 82: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	60,  // 83: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	37,  // 84: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	38,  // 85: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	35,  // 86: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	4,   // 87: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	4,   // 88: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	4,   // 89: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	40,  // 90: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	40,  // 91: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	40,  // 92: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	40,  // 93: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	42,  // 94: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 95: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	42,  // 96: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 97: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	48,  // 98: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	47,  // 99: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 100: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	6,   // 101: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	49,  // 102: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	11,  // 103: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	68,  // 104: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	32,  // 105: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	4,   // 106: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	4,   // 107: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	4,   // 108: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	53,  // 109: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	52,  // 110: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	10,  // 111: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	8,   // 112: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	59,  // 113: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	4,   // 114: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	14,  // 115: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	19,  // 116: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	24,  // 117: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	58,  // 118: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	6,   // 119: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	11,  // 120: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	68,  // 121: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	32,  // 122: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	11,  // 123: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	4,   // 124: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	3,   // 125: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	11,  // 126: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	59,  // 127: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	128, // [128:128] is the sub-list for method output_type
-	128, // [128:128] is the sub-list for method input_type
-	128, // [128:128] is the sub-list for extension type_name
-	128, // [128:128] is the sub-list for extension extendee
-	0,   // [0:128] is the sub-list for field type_name
+	59,  // 11: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
+	60,  // 12: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
+	4,   // 13: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
+	4,   // 14: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
+	12,  // 15: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
+	4,   // 16: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
+	61,  // 17: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	14,  // 18: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
+	15,  // 19: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
+	46,  // 20: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
+	24,  // 21: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	0,   // 22: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
+	31,  // 23: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
+	31,  // 24: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
+	31,  // 25: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
+	31,  // 26: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
+	32,  // 27: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
+	11,  // 28: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
+	30,  // 29: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
+	32,  // 30: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
+	28,  // 31: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
+	29,  // 32: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
+	27,  // 33: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
+	62,  // 34: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	16,  // 35: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
+	63,  // 36: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	63,  // 37: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	64,  // 38: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	64,  // 39: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	65,  // 40: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	66,  // 41: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	11,  // 42: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
+	31,  // 43: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	31,  // 44: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
+	31,  // 45: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
+	44,  // 46: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	67,  // 47: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	20,  // 48: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
+	25,  // 49: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	21,  // 50: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
+	22,  // 51: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
+	23,  // 52: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
+	68,  // 53: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	17,  // 54: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
+	26,  // 55: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	33,  // 56: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	45,  // 57: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	39,  // 58: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	41,  // 59: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	32,  // 60: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	24,  // 61: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
+	43,  // 62: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	36,  // 63: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	44,  // 64: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	69,  // 65: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	32,  // 66: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	32,  // 67: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	4,   // 68: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	8,   // 69: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	4,   // 70: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	0,   // 71: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	4,   // 72: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	3,   // 73: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	4,   // 74: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	60,  // 75: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	16,  // 76: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	33,  // 77: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	63,  // 78: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	66,  // 79: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
+	34,  // 80: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	17,  // 81: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	68,  // 82: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	41,  // 83: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	61,  // 84: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	37,  // 85: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	38,  // 86: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	35,  // 87: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	61,  // 88: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	37,  // 89: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	38,  // 90: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	35,  // 91: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	4,   // 92: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	4,   // 93: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	4,   // 94: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	40,  // 95: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	40,  // 96: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	40,  // 97: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	40,  // 98: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	42,  // 99: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 100: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	42,  // 101: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 102: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	48,  // 103: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	47,  // 104: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 105: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	6,   // 106: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	49,  // 107: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	11,  // 108: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	70,  // 109: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	32,  // 110: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	4,   // 111: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	4,   // 112: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	4,   // 113: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	53,  // 114: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	52,  // 115: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	10,  // 116: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	8,   // 117: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	59,  // 118: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	60,  // 119: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	4,   // 120: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	14,  // 121: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	19,  // 122: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	24,  // 123: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	58,  // 124: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	6,   // 125: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	11,  // 126: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	70,  // 127: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	32,  // 128: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	11,  // 129: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	4,   // 130: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	3,   // 131: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	11,  // 132: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	59,  // 133: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	60,  // 134: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	135, // [135:135] is the sub-list for method output_type
+	135, // [135:135] is the sub-list for method input_type
+	135, // [135:135] is the sub-list for extension type_name
+	135, // [135:135] is the sub-list for extension extendee
+	0,   // [0:135] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -6534,6 +6644,7 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_login_proto_init()
 	file_region_commitlog_logpb_measurements_proto_init()
 	file_region_commitlog_logpb_placement_proto_init()
+	file_region_commitlog_logpb_rooms_proto_init()
 	file_region_commitlog_logpb_zone_proto_init()
 	file_region_commitlog_logpb_log_proto_msgTypes[39].OneofWrappers = []any{}
 	type x struct{}

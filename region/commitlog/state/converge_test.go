@@ -16,17 +16,18 @@ import (
 // expectedConversation is the expected state of a conversation, computed from all events in any order. Every region
 // with a replica must reach it.
 type expectedConversation struct {
-	events  []*event.Event // in the order of a page
-	members []event.Member
-	joined  map[string]*event.Event // the latest join of each member
-	name    string
-	topic   string
-	pins    map[string]bool // by the ID of a message: whether it is pinned, or was; deleted ones are missing
-	homes   []string        // of the members, without duplicates
-	heads   event.Cursor
-	classes map[event.ID]class
-	gone    map[class]bool // deleted
-	lost    []class        // classes with lost events, or with lost changes
+	events   []*event.Event // in the order of a page
+	members  []event.Member
+	joined   map[string]*event.Event // the latest join of each member
+	name     string
+	topic    string
+	settings map[string]bool // by the text that turns a setting on
+	pins     map[string]bool // by the ID of a message: whether it is pinned, or was; deleted ones are missing
+	homes    []string        // of the members, without duplicates
+	heads    event.Cursor
+	classes  map[event.ID]class
+	gone     map[class]bool // deleted
+	lost     []class        // classes with lost events, or with lost changes
 }
 
 // class identifies the events with the same sender and key, which count as one.
@@ -35,6 +36,7 @@ type class struct{ from, key string }
 // expectedOf computes the expected state from all events and what is known of lost ones: joins and leaves.
 func expectedOf(said []*event.Event, told ...*event.Event) *expectedConversation {
 	u := &expectedConversation{classes: make(map[event.ID]class), gone: make(map[class]bool), pins: make(map[string]bool)}
+	u.settings = make(map[string]bool)
 	said = slices.SortedFunc(slices.Values(said), event.Order)
 	first := make(map[class]*event.Event)
 	words, roles := make(map[string]*event.Event), make(map[string]string)
@@ -72,6 +74,9 @@ func expectedOf(said []*event.Event, told ...*event.Event) *expectedConversation
 		}
 		if e.Kind == event.KindTopic {
 			u.topic = e.Text
+		}
+		if e.Kind == event.KindSetting {
+			u.settings[pairOf(e.Text)[0]] = pairOf(e.Text)[0] == e.Text
 		}
 		if e.Kind == event.KindPin || e.Kind == event.KindUnpin {
 			u.pins[e.Text] = e.Kind == event.KindPin
@@ -146,6 +151,12 @@ func (u *expectedConversation) locate(rs *testRegions) {
 func (rs *testRegions) check() {
 	rs.t.Helper()
 	for conv, said := range rs.said {
+		if slices.ContainsFunc(rs.sites, func(s *testRegion) bool { return s.isBuried(conv) }) {
+			for _, s := range rs.sites {
+				s.checkBuried(conv)
+			}
+			continue
+		}
 		u := expectedOf(said, rs.remainingEvents(conv)...)
 		u.locate(rs)
 		u.homes = slices.DeleteFunc(u.homes, func(region string) bool { return !zones[conv].Allows(region) })
@@ -191,6 +202,16 @@ func (s *testRegion) check(conv event.Conv, u *expectedConversation) {
 		require.Equal(t, u.name, c.name, "name in %s", s.region)
 	}
 	require.Equal(t, u.topic, c.topic.GetText(), "topic in %s", s.region)
+	for _, pair := range settingPairs {
+		require.Equal(t, u.settings[pair[0]], c.settings.Has(pair[0]), "%s in %s", pair[0], s.region)
+	}
+	listed, err := s.Rooms(&logpb.RoomsQuery{
+		Text: c.name + " " + u.topic, Limit: 10, Region: s.region, Zones: []string{c.zone.GetName()},
+	})
+	require.NoError(t, err)
+	isListed := slices.ContainsFunc(listed.GetRooms(), func(x *logpb.ListedRoom) bool { return event.Conv(x.GetConv()) == conv })
+	isOpen := u.settings[event.SettingPublic] && !u.settings[event.SettingArchived]
+	require.Equal(t, isOpen, isListed, "the directory in %s", s.region)
 	pins, err := s.allPins(conv)
 	require.NoError(t, err)
 	isPinned := make(map[string]bool)
@@ -329,7 +350,7 @@ func (s *testRegion) checkRows() {
 	for k, e := range told {
 		held, err := s.Event(k.conv, k.id)
 		require.NoError(t, err)
-		if held == nil && s.parted[k.conv] {
+		if held == nil && (s.parted[k.conv] || s.isBuried(k.conv)) {
 			continue
 		}
 		require.Equal(t, wireOf(t, s.w.whole(held)), wireOf(t, e), "%s as the rows of %s tell it", k.id, s.region)

@@ -36,6 +36,8 @@ type conversation struct {
 	successor      string       // the member who owns the room because no member has the role of owner
 	successorKnown bool         // successor is up to date; it is empty if the room has an owner
 
+	settings *logpb.RoomSettings // nil if none was ever set; never changed in place: see room_settings.go
+
 	memberships map[string]*logpb.Membership // cached memberships of some users, as stored
 }
 
@@ -62,7 +64,7 @@ func decodeConversation(id event.Conv, x *logpb.Conversation) *conversation {
 	}
 	c.namedAt = event.Place{Stamp: logpb.ToStamp(x.GetNameTs(), x.GetNameN()), Origin: x.GetNameOrigin()}
 	c.successor, c.successorKnown, c.hasBlocks = x.GetSuccessor(), x.GetSuccessorKnown(), x.GetHasBlocks()
-	c.isDescribed, c.topic = x.GetDescribed(), x.GetTopic()
+	c.isDescribed, c.topic, c.settings = x.GetDescribed(), x.GetTopic(), x.GetSettings()
 	for _, k := range x.GetReplicas() {
 		c.replicas = append(c.replicas, replica{region: k.GetRegion(), members: k.GetMembers(), moving: k.GetArriving(), unneededSince: k.GetUnneededSince()})
 	}
@@ -73,7 +75,7 @@ func (c *conversation) encode() *logpb.Conversation {
 	x := &logpb.Conversation{
 		Kind: c.kind, Name: c.name, Heads: logpb.FromCursor(c.heads), HistoryStart: logpb.FromCursor(c.historyStart), HistoryRegion: c.historyRegion,
 		HistoryStartTs: c.historyStartStamp.Packed(), HistoryStartN: uint32(c.historyStartStamp.N), Ts: c.latestStamp.Packed(), N: uint32(c.latestStamp.N),
-		Gaps: fromGaps(c.gaps), NeedsBackfill: c.needsBackfill, Zone: c.zone,
+		Gaps: fromGaps(c.gaps), NeedsBackfill: c.needsBackfill, Zone: c.zone, Settings: c.settings,
 		NameTs: c.namedAt.Stamp.Packed(), NameN: uint32(c.namedAt.Stamp.N), NameOrigin: c.namedAt.Origin, Successor: c.successor, SuccessorKnown: c.successorKnown, HasBlocks: c.hasBlocks, Described: c.isDescribed, Topic: c.topic,
 	}
 	if !c.lastListed.IsZero() {
@@ -86,6 +88,14 @@ func (c *conversation) encode() *logpb.Conversation {
 		x.Replicas[i] = &replicas[i]
 	}
 	return x
+}
+
+// info returns what the users who join c need to know, without the fields about members.
+func (c *conversation) info() *ConversationInfo {
+	return &ConversationInfo{
+		Kind: c.kind, Name: c.name, Topic: c.topic.GetText(), Settings: c.settings, Zone: c.zone,
+		Head: slices.Clone(c.heads),
+	}
 }
 
 // raiseHead sets the head of one origin in place.

@@ -64,5 +64,8 @@ func (t *txn) createConversation(m *logpb.ConversationChange, zone *logpb.Zone) 
 	if !hasCreator {
 		return refuse(BadRequest, "members: want the creator, %q, among them", m.GetBy()), nil
 	}
+	if t.version >= VersionRooms && c.kind == event.ConvRoom {
+		return t.createRoom(c, m, members)
+	}
 	return t.changeMembers(c, m.GetBy(), event.KindJoin, members)
 }

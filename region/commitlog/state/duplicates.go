@@ -24,7 +24,7 @@ func setFirstCopy(k *logpb.IdempotencyKey, e *event.Event) {
 // deduplicate returns e in the form in which it is to be stored: unchanged, as a dup, or without content. If the
 // caller knows that the idempotency key is unused, unusedKey is its database key.
 func (t *txn) deduplicate(c *conversation, e *event.Event, unusedKey []byte) (*event.Event, error) {
-	if e.ServerMade() || e.IsRoomChange() && t.version >= 3 {
+	if e.ServerMade() || t.isRoomChange(e) {
 		return e, nil
 	}
 	switch e.Kind {

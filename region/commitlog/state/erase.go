@@ -19,7 +19,7 @@ func (t *txn) eraseEvents(x *logpb.EraseEvents) (Result, error) {
 		return refuse(BadRequest, "erase: %v", err), nil
 	}
 	c, err := t.loadConversation(id)
-	if err != nil || c == nil {
+	if err != nil || c == nil || c.settings.IsDeleted() {
 		return Result{}, err
 	}
 	if err := t.removeTopic(c, x.GetUser(), x.GetTopic()); err != nil {
@@ -44,7 +44,7 @@ func (t *txn) eraseEvents(x *logpb.EraseEvents) (Result, error) {
 			return Result{}, err
 		}
 		isByUser := target != nil && (target.From == x.GetUser() || target.Forwarded == x.GetUser())
-		isPermanent := target != nil && target.IsRoomChange() && t.version >= 3 && !t.isErasableTopic(target)
+		isPermanent := target != nil && t.isRoomChange(target) && !t.isErasableTopic(target)
 		if isDeleted || isPermanent || target != nil && (!isByUser || target.ServerMade()) {
 			continue
 		}

@@ -75,15 +75,24 @@ func knows(join *event.Event, l *logpb.Lapse) bool {
 	return join.Before.Get(l.GetLeaveOrigin()) >= l.GetLeaveSeq()
 }
 
-// backersOf returns the users on whom a join rests, without duplicates: its sender, and the creators of its bots.
+// backersOf returns the users on whom a join rests, without duplicates: its sender or publicBacker, and the creators
+// of its bots.
 func backersOf(join *event.Event) []string {
-	backers := []string{join.From}
+	backers := []string{admittedBy(join)}
 	for _, m := range join.Members {
 		if creator := BotCreator(m.User); creator != "" && !slices.Contains(backers, creator) {
 			backers = append(backers, creator)
 		}
 	}
 	return backers
+}
+
+// admittedBy returns who has let in the users of a join.
+func admittedBy(join *event.Event) string {
+	if string(join.Data) == event.SelfJoin {
+		return publicBacker
+	}
+	return join.From
 }
 
 // isReturnByOwnBot reports whether a join that is sent by a user would bring back that user's creator, who has left.
@@ -99,28 +108,36 @@ func (t *txn) trackMemberEvent(c *conversation, e *event.Event, source eventSour
 	if t.version < versionGrants || c.kind != event.ConvRoom {
 		return nil
 	}
-	isCompared := source.region != "" && source.region != t.s.region
 	if e.Kind == event.KindJoin {
 		for _, backer := range backersOf(e) {
 			if err := t.set(admissionKey(backer, e), nil); err != nil {
 				return err
 			}
-			if isCompared {
+			if source.isFromOtherThan(t.s.region) {
 				t.comparisons = append(t.comparisons, func() error { return t.compareWithLapses(c, e, backer) })
 			}
 		}
 		return nil
 	}
-	l := newLapse(e.Place(), e.ID(), e.From)
 	for _, m := range e.Members {
-		if isCompared {
-			t.comparisons = append(t.comparisons, func() error { return t.addLapse(c, m.User, l) })
-		} else if err := t.put(lapseKey(c.id, m.User, l), l); err != nil {
+		if err := t.trackLapse(c, m.User, e, source); err != nil {
 			return err
 		}
 	}
 	return nil
 }
+
+// trackLapse records that an event ends what a backer may let in.
+func (t *txn) trackLapse(c *conversation, backer string, e *event.Event, source eventSource) error {
+	l := newLapse(e.Place(), e.ID(), e.From)
+	if !source.isFromOtherThan(t.s.region) {
+		return t.put(lapseKey(c.id, backer, l), l)
+	}
+	t.comparisons = append(t.comparisons, func() error { return t.addLapse(c, backer, l) })
+	return nil
+}
+
+func (s eventSource) isFromOtherThan(region string) bool { return s.region != "" && s.region != region }
 
 // compareWithLapses ends what a join owes to a backer who had lost the right to be in the room.
 func (t *txn) compareWithLapses(c *conversation, join *event.Event, backer string) error {
@@ -148,7 +165,7 @@ func (t *txn) compareWithLapses(c *conversation, join *event.Event, backer strin
 // addLapse records a lapse of a user, and ends what the user has backed since.
 func (t *txn) addLapse(c *conversation, user string, l *logpb.Lapse) error {
 	key := lapseKey(c.id, user, l)
-	if isKnown, err := t.has(key); err != nil || isKnown {
+	if isKnown, err := t.has(key); err != nil || isKnown || c.settings.IsDeleted() {
 		return err
 	}
 	if err := t.put(key, l); err != nil {
@@ -186,7 +203,7 @@ func (t *txn) joinsBackedBy(c *conversation, backer string, from event.Place) (j
 // undoJoin evicts the members of a join who rest on a backer, if the join was written during the backer's lapse.
 func (t *txn) undoJoin(c *conversation, join *event.Event, backer string, l *logpb.Lapse) error {
 	since := lapsePlace(l)
-	if !since.Before(join.Place()) || knows(join, l) {
+	if !since.Before(join.Place()) || knows(join, l) || backer == publicBacker && c.settings.IsPublic() {
 		return nil
 	}
 	current, err := t.membership(c, backer)
@@ -197,7 +214,7 @@ func (t *txn) undoJoin(c *conversation, join *event.Event, backer string, l *log
 		return nil // the backer had been let in again
 	}
 	for _, m := range join.Members {
-		if join.From == backer || BotCreator(m.User) == backer {
+		if admittedBy(join) == backer || BotCreator(m.User) == backer {
 			if err := t.evict(c, m.User, join.Place(), lapseFrom(l, join.Place())); err != nil {
 				return err
 			}

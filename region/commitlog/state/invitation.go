@@ -61,7 +61,8 @@ func (t *txn) changeInvitation(x *logpb.InvitationChange) (Result, error) {
 	if err != nil {
 		return refuse(BadRequest, "conv: %v", err), nil
 	}
-	if secret := x.GetInvitation().GetSecret(); secret == "" || len(secret) > maxSecret {
+	isPublicJoin := x.GetJoins() != nil && t.version >= VersionRooms
+	if secret := x.GetInvitation().GetSecret(); secret == "" && !isPublicJoin || len(secret) > maxSecret {
 		return refuse(BadRequest, "invitation: want a secret of up to %d bytes", maxSecret), nil
 	}
 	switch {
@@ -82,6 +83,8 @@ func (t *txn) makeInvitation(conv event.Conv, x *logpb.Invitation) (Result, erro
 		return refuseNotMember(conv), nil
 	case c.kind != event.ConvRoom:
 		return refuse(Forbidden, "You can't add people to a direct message. Create a room instead."), nil
+	case c.settings.IsArchived():
+		return refuseArchived(), nil
 	case x.GetExpires() <= t.now || x.GetExpires() > t.now+MaxInvitationAge:
 		return refuse(BadRequest, "expires: want a time within the next 366 days, in milliseconds since 1970"), nil
 	case x.GetUses() == 0 || x.GetUses() > event.MaxInvitationUses:
@@ -162,8 +165,12 @@ func (t *txn) joinTogether(x *logpb.Joins) (Result, error) {
 }
 
 // useInvitation adds users to the room. A user who is a member already does not count as a use. If too few uses are left,
-// the first users join, and the result is a refusal. If one of the users may not join, none does.
+// the first users join, and the result is a refusal. If one of the users may not join, none does. A public room
+// needs no secret.
 func (t *txn) useInvitation(conv event.Conv, secret string, users ...*logpb.Member) (Result, error) {
+	if secret == "" {
+		return t.joinPublicRoom(conv, users)
+	}
 	ended := refuse(NotFound, "This invite link has expired or was revoked. Ask for a new one.")
 	x, c, err := t.backedInvitation(conv, secret)
 	if err != nil || x == nil {

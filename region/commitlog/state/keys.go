@@ -36,6 +36,10 @@ const (
 
 	tablePlacement = 'V' // -> Placement
 
+	tableDirectory   = '*' // scope, folded name, 0, conversation -> folded topic; 'c', conversation -> the same position
+	tableDeletedRoom = '-' // conversation -> nothing: a deleted room that still has events
+	tableNewcomer    = '+' // time, user -> Newcomer
+
 	tableBot = 'B' // bot -> Bot
 
 	tableStoredZone = 'Z' // name and regions of a zone -> Zone: the zones of the pinned rooms

@@ -203,6 +203,12 @@ func (rs *testRegions) remainingEvents(conv event.Conv) []*event.Event {
 			require.NoError(rs.t, err)
 			pins, err := s.allPins(conv)
 			require.NoError(rs.t, err)
+			isSetBy := func(x *logpb.RoomSetting) bool { // the first snapshot has the setting of a room's second event
+				return settingPlace(x) == e.Place() || x.GetOrigin() == "" && e.Seq == 2 && x.GetText() == e.Text
+			}
+			if c != nil && slices.ContainsFunc(c.settings.GetLatest(), isSetBy) {
+				return true
+			}
 			return c != nil && (c.namedAt == e.Place() || topicPlace(c.topic) == e.Place()) || slices.ContainsFunc(pins, func(p *logpb.Pin) bool { return pinPlace(p) == e.Place() })
 		}) {
 			continue

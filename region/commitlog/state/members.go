@@ -112,15 +112,24 @@ func (t *txn) changeMembers(c *conversation, by, kind string, changed []event.Me
 	if len(changed) == 0 {
 		return Result{}, nil
 	}
+	return t.writeMemberEvent(c, &event.Event{From: by, Kind: kind, Members: changed})
+}
+
+// writeMemberEvent names the members of a join or leave in its text, and writes it if the room allows that.
+func (t *txn) writeMemberEvent(c *conversation, e *event.Event) (Result, error) {
+	changed := e.Members
 	names := make([]string, len(changed))
 	for i := range changed {
 		names[i] = changed[i].User
 	}
-	e := &event.Event{From: by, Kind: kind, Text: strings.Join(names, " "), Members: changed}
+	e.Text = strings.Join(names, " ")
 	if len(e.Text) > event.MaxText {
 		return refuse(BadRequest, "users: %d at once: want fewer, with names of at most %d bytes in total", len(changed), event.MaxText), nil
 	}
-	if kind == event.KindJoin {
+	if e.Kind == event.KindJoin {
+		if c.settings.IsArchived() {
+			return refuseArchived(), nil
+		}
 		if refusal, err := t.checkHomesInZone(c, e); refusal != nil || err != nil {
 			return Result{Refusal: refusal}, err
 		}
@@ -131,7 +140,7 @@ func (t *txn) changeMembers(c *conversation, by, kind string, changed []event.Me
 // applyMemberEvent applies a join or leave to the memberships, and describes the result in the event's row. The
 // latest membership of each user by stamp counts, in whatever order the events arrive.
 func (t *txn) applyMemberEvent(c *conversation, e *event.Event, row *EventAdded) error {
-	info := &ConversationInfo{Kind: c.kind, Name: c.name, Topic: c.topic.GetText(), Zone: c.zone, Head: slices.Clone(c.heads)}
+	info := c.info()
 	row.Info = info
 	received := membershipsIn(e)
 	if e.Kind == event.KindJoin {

@@ -1,8 +1,6 @@
 package state
 
 import (
-	"slices"
-
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -265,7 +263,8 @@ func (t *txn) replaceHome(c *conversation, old, membership *logpb.Membership) er
 			return err
 		}
 	}
-	info := &ConversationInfo{Kind: c.kind, Name: c.name, Topic: c.topic.GetText(), Zone: c.zone, Head: slices.Clone(c.heads), Joined: []string{membership.GetMember().GetUser()}}
+	info := c.info()
+	info.Joined = []string{membership.GetMember().GetUser()}
 	if err := t.describeMembers(info, c); err != nil {
 		return err
 	}

@@ -54,6 +54,9 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 	if refusal, err := t.checkBlocksFor(c, e); refusal != nil || err != nil {
 		return Result{Refusal: refusal}, err
 	}
+	if refusal, err := t.checkSettingsFor(c, e, member); refusal != nil || err != nil {
+		return Result{Refusal: refusal}, err
+	}
 	if refusal, err := t.checkReference(c, e, member); refusal != nil || err != nil {
 		return Result{Refusal: refusal}, err
 	}
@@ -126,7 +129,7 @@ func (t *txn) checkReference(c *conversation, e *event.Event, member *logpb.Memb
 	if target == nil && c.historyStart.Get(e.Ref.Origin) < e.Ref.Seq {
 		return refuse(NotFound, "Message %s doesn't exist in this conversation.", e.Ref).Refusal, nil
 	}
-	if target != nil && target.IsRoomChange() && t.version >= 3 && (e.Kind == event.KindEdit || e.Kind == event.KindDelete) {
+	if target != nil && t.isRoomChange(target) && (e.Kind == event.KindEdit || e.Kind == event.KindDelete) {
 		return refuse(Forbidden, "Room changes can't be edited or deleted.").Refusal, nil
 	}
 	// Without a target, the event is below the history start. No user whose home is this region has written such an

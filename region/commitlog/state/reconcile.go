@@ -156,7 +156,7 @@ func (r Reader) deletionsFor(region string, add func(*logpb.ReplicationItem)) fu
 // reconcileSnapshot returns the snapshot of c for a region that reconciles: all of it if the region needs a replica,
 // and only the ended memberships and those of its own users if it has held events before.
 func (r Reader) reconcileSnapshot(c *conversation, region string) (*logpb.ConversationSnapshot, error) {
-	if c.membersAt(region) > 0 {
+	if c.membersAt(region) > 0 || c.settings.IsDeleted() && c.zone.Allows(region) {
 		return r.conversationSnapshot(c)
 	}
 	if !slices.Contains(c.regionsWithEvents(""), region) {
@@ -306,7 +306,7 @@ func (t *txn) mergeSnapshot(from string, c *conversation, snapshot *logpb.Conver
 	if err := t.mergeAttributes(c, snapshot); err != nil {
 		return err
 	}
-	info := &ConversationInfo{Kind: c.kind, Name: c.name, Topic: c.topic.GetText(), Zone: c.zone, Head: slices.Clone(c.heads)}
+	info := c.info()
 	later, replaced, err := t.laterMemberships(c, snapshot.GetMemberships())
 	if err != nil {
 		return err

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -42,8 +43,8 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 	} else if e.Kind == event.KindDelete {
 		destinations = c.regionsWithEvents(t.s.region)
 	}
-	if t.version >= 3 && e.IsRoomChange() {
-		if err := t.applyRoomEvent(c, e); err != nil {
+	if t.isRoomChange(e) {
+		if err := cmp.Or(t.applyRoomEvent(c, e), t.trackPrivacy(c, e, source)); err != nil {
 			return err
 		}
 	}

@@ -9,9 +9,9 @@ import (
 )
 
 // Records are what the state has beside events and must not lose in a recovery: revocations, bindings, logins, bots,
-// accounts, profiles, and the settings for notifications and direct conversations. The database keeps a copy of each,
-// as the item in which another region would send it. A recovered log merges these items like those of a reconciliation,
-// so an old copy never undoes a later change.
+// accounts, profiles, the tombstones of rooms, and the settings for notifications and direct conversations. The
+// database keeps a copy of each, as the item in which another region would send it. A recovered log merges these items
+// like those of a reconciliation, so an old copy never undoes a later change.
 
 // VersionRecords is the first version of entries whose records the database keeps. A program that does not know
 // records, and would leave erased ones in the database, cannot lead such a log.
@@ -34,6 +34,9 @@ func RecordPrefixes(version uint32) (early, late [][]byte) {
 	if version >= 4 {
 		early = append(early, []byte{tableBinding}, []byte{tableLogin})
 		late = slices.Insert(late, 0, []byte{tableAccount})
+	}
+	if version >= VersionRooms {
+		early = append(early, []byte{tableConv})
 	}
 	return early, late
 }
@@ -76,7 +79,7 @@ func RecordSource(row *Row) []byte {
 			return convKey(c.Event.Conv)
 		}
 	case *MembersChanged:
-		if c.Info.Kind == event.ConvDM {
+		if c.Info.Kind == event.ConvDM || c.Info.Settings.IsDeleted() {
 			return convKey(c.Conv())
 		}
 	case *ReplicaDropped:
@@ -133,7 +136,7 @@ func (r Reader) decodeRecords(key, value []byte) (records []Record, err error) {
 	}
 	switch key[0] {
 	case tableConv:
-		return r.directRecords(event.Conv(key[1:]))
+		return r.conversationRecords(event.Conv(key[1:]))
 	case tableNotifications:
 		x := &logpb.NotificationSettings{}
 		if err = x.UnmarshalVT(value); x.GetEmailCode() != nil {
@@ -150,9 +153,12 @@ func (r Reader) decodeRecords(key, value []byte) (records []Record, err error) {
 	return records, err
 }
 
-// directRecords returns the settings of both users if conv is a direct conversation.
-func (r Reader) directRecords(conv event.Conv) (records []Record, err error) {
+// conversationRecords returns the tombstone of a deleted room, or the settings of both users of a direct conversation.
+func (r Reader) conversationRecords(conv event.Conv) (records []Record, err error) {
 	c, err := r.conversation(conv)
+	if c != nil && c.settings.IsDeleted() {
+		return []Record{{Key: convKey(conv), Item: &logpb.ReplicationItem{Snapshot: c.tombstone()}}}, nil
+	}
 	if err != nil || c == nil || c.kind != event.ConvDM {
 		return nil, err
 	}

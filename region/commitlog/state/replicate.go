@@ -65,15 +65,16 @@ type itemPlan struct {
 	heads       map[event.Conv]event.Cursor // the heads of conversations after the planned changes
 	changes     []func() error              // one for each item that changes something; they run when all items are accepted
 
-	keepsPosition bool // see txn.keepsPosition
+	keepsPosition bool         // see txn.keepsPosition
+	deleted       []event.Conv // the rooms whose tombstones are planned
 }
 
 // planItems plans all items. It does not change the state.
 func (p *itemPlan) planItems(items []*logpb.ReplicationItem) (*Refusal, error) {
 	for i, item := range items {
-		var refusal *Refusal
-		var err error
+		isDeleted, refusal, err := p.planDeletion(item)
 		switch {
+		case isDeleted || err != nil:
 		case item.GetSnapshot() != nil:
 			refusal, err = p.planSnapshot(item.GetSnapshot())
 		case item.GetReconcile(): // see replicate
@@ -343,7 +344,7 @@ func (t *txn) startReplica(from string, conv event.Conv, snapshot *logpb.Convers
 	if err := t.mergeAttributes(c, snapshot); err != nil {
 		return err
 	}
-	info := &ConversationInfo{Kind: c.kind, Name: c.name, Topic: c.topic.GetText(), Zone: c.zone, Head: slices.Clone(c.heads)}
+	info := c.info()
 	memberships, err := t.addMemberships(c, snapshot)
 	if err != nil {
 		return err

@@ -2,6 +2,7 @@ package state
 
 import (
 	"errors"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -32,6 +33,8 @@ func (t *txn) changeRoom(m *logpb.ConversationChange) (Result, error) {
 		return refuse(Forbidden, "Direct messages don't have a name, a topic or owners."), nil
 	case c.kind == event.ConvRoom && member.GetRole() != event.RoleOwner:
 		return refuse(Forbidden, "Only room owners can change the name, topic, pinned messages and roles."), nil
+	case c.settings.IsArchived() && m.GetKind() != event.KindRole:
+		return refuseArchived(), nil
 	case len(c.heads) == 0: // the change could not name the events before it
 		return refuse(Conflict, "This room's history is being restored. Try again later."), nil
 	}
@@ -49,7 +52,7 @@ func (t *txn) changeRoom(m *logpb.ConversationChange) (Result, error) {
 		"kind: %q, want %s, %s or %s", m.GetKind(), event.KindRename, event.KindTopic, event.KindRole), nil
 }
 
-// applyRoomEvent applies a change of a room's name, topic, roles or pinned messages.
+// applyRoomEvent applies a change of a room's name, topic, settings, roles or pinned messages.
 func (t *txn) applyRoomEvent(c *conversation, e *event.Event) error {
 	if e.Kind == event.KindRename && e.Said == 0 {
 		t.setName(c, e.Text, e.Place())
@@ -59,6 +62,12 @@ func (t *txn) applyRoomEvent(c *conversation, e *event.Event) error {
 	}
 	if e.Kind == event.KindPin || e.Kind == event.KindUnpin {
 		return t.applyPinEvent(c, e)
+	}
+	if e.Kind == event.KindSetting {
+		c.setSetting(&logpb.RoomSetting{Text: e.Text, Ts: e.Stamp.Packed(), N: uint32(e.Stamp.N), Origin: e.Origin})
+	}
+	if err := t.indexRoom(c); err != nil {
+		return err
 	}
 	for _, m := range e.Members {
 		r := &logpb.Role{User: m.User, Role: m.Role, Ts: e.Stamp.Packed(), N: uint32(e.Stamp.N), Origin: e.Origin}
@@ -73,7 +82,7 @@ func (t *txn) applyRoomEvent(c *conversation, e *event.Event) error {
 func (r Reader) addAttributes(c *conversation, snapshot *logpb.ConversationSnapshot) (err error) {
 	snapshot.NameTs, snapshot.NameN = c.namedAt.Stamp.Packed(), uint32(c.namedAt.Stamp.N)
 	snapshot.NameOrigin = c.namedAt.Origin
-	snapshot.Topic = c.topic
+	snapshot.Topic, snapshot.Settings = c.topic, c.settings
 	if snapshot.Pins, err = r.allPins(c.id); err != nil {
 		return err
 	}
@@ -104,7 +113,8 @@ func (t *txn) mergeAttributes(c *conversation, snapshot *logpb.ConversationSnaps
 			return err
 		}
 	}
-	return nil
+	t.mergeSettings(c, snapshot.GetSettings())
+	return t.indexRoom(c)
 }
 
 // checkAttributes returns an error if an attribute in the snapshot is not valid.
@@ -124,6 +134,9 @@ func checkAttributes(snapshot *logpb.ConversationSnapshot) error {
 func (t *txn) changeName(c *conversation, m *logpb.ConversationChange) (Result, error) {
 	if len(m.GetName()) > event.MaxName || !utf8.ValidString(m.GetName()) {
 		return refuse(BadRequest, "name: %d bytes, want UTF-8 up to %d", len(m.GetName()), event.MaxName), nil
+	}
+	if c.settings.IsPublic() && strings.TrimSpace(m.GetName()) == "" {
+		return refuseUnnamed(), nil
 	}
 	if m.GetName() == c.name {
 		return Result{}, nil

@@ -81,7 +81,8 @@ type BotChanged struct{ Bot *logpb.Bot }
 // AccountChanged has the account of a user who was deactivated or reactivated.
 type AccountChanged struct{ Account *logpb.Account }
 
-// ReplicaDropped means that this region no longer has any events of a conversation, because no member's home is here.
+// ReplicaDropped means that this region no longer has any events of a conversation, because no member's home is here
+// or the room was deleted.
 type ReplicaDropped struct{ Conv event.Conv }
 
 // ReconciliationRequested makes every other region reconcile with this one. A third region's log was lost, and may
@@ -110,6 +111,7 @@ type ConversationInfo struct {
 	Kind          string
 	Name          string
 	Topic         string
+	Settings      *logpb.RoomSettings
 	Zone          *logpb.Zone  // nil unless the room is pinned
 	Head          event.Cursor // before the event
 	Members       int          // number of members after the event
@@ -301,7 +303,7 @@ func (a *ConversationInfo) encode() *logpb.ConversationInfo {
 	return &logpb.ConversationInfo{
 		Kind: a.Kind, Name: a.Name, Topic: a.Topic, Head: logpb.FromCursor(a.Head), Members: uint32(a.Members), //nolint:gosec // a count
 		Joined: a.Joined, Left: a.Left, DirectMembers: logpb.FromMembers(a.DirectMembers), ReadMarks: a.ReadMarks, Owners: a.Owners,
-		Zone: a.Zone,
+		Zone: a.Zone, Settings: a.Settings,
 	}
 }
 
@@ -312,7 +314,7 @@ func decodeInfo(a *logpb.ConversationInfo) *ConversationInfo {
 	return &ConversationInfo{
 		Kind: a.GetKind(), Name: a.GetName(), Topic: a.GetTopic(), Head: logpb.ToCursor(a.GetHead()), Members: int(a.GetMembers()),
 		Joined: a.GetJoined(), Left: a.GetLeft(), DirectMembers: logpb.ToMembers(a.GetDirectMembers()), ReadMarks: a.GetReadMarks(), Owners: a.GetOwners(),
-		Zone: a.GetZone(),
+		Zone: a.GetZone(), Settings: a.GetSettings(),
 	}
 }
 
@@ -400,6 +402,9 @@ func (r Reader) snapshotForDropped(conv event.Conv, id event.ID) (*logpb.Convers
 	c, err := r.conversation(conv)
 	if err != nil {
 		return nil, err
+	}
+	if c != nil && c.settings.IsDeleted() {
+		return c.tombstone(), nil
 	}
 	if c == nil || c.historyStart.Get(id.Origin) < id.Seq && !c.isInGap(id) {
 		return nil, fmt.Errorf("event %s of %s is missing", id, conv)

@@ -112,6 +112,9 @@ func (c *conversation) briefSnapshot() *logpb.ConversationSnapshot {
 
 // conversationSnapshot returns all that a region needs to start a replica of c.
 func (r Reader) conversationSnapshot(c *conversation) (*logpb.ConversationSnapshot, error) {
+	if c.settings.IsDeleted() {
+		return c.tombstone(), nil
+	}
 	snapshot := &logpb.ConversationSnapshot{
 		Conv: c.id[:], Kind: c.kind, Name: c.name, Heads: logpb.FromCursor(c.heads), Ts: c.latestStamp.Packed(), N: uint32(c.latestStamp.N),
 		Gaps: fromGaps(c.gaps), Complete: c.isComplete(), Zone: c.zone,

@@ -104,6 +104,9 @@ func (t *txn) indexEarlier() (r Result, err error) {
 		next = []byte{tableJoined}
 	case tableJoined:
 		r, err = t.sweep(from, t.sweepBot)
+		next = []byte{tableConv}
+	case tableConv:
+		r, err = t.sweep(from, t.sweepRoom)
 	}
 	if err != nil || next == nil || len(t.s.meta.GetUnindexed()) > 0 {
 		return r, err

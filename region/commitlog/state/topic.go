@@ -1,6 +1,7 @@
 package state
 
 import (
+	"errors"
 	"unicode/utf8"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -83,11 +84,12 @@ func (t *txn) withoutErasedTopic(e *event.Event) (*event.Event, error) {
 func (t *txn) eraseTopic(c *conversation, id event.ID, target *event.Event) error {
 	if target != nil && t.isErasableTopic(target) {
 		t.setTopic(c, t.topicOf(target.Emptied()))
-		return t.rewriteEvent(c, id, (*event.Event).Emptied)
+		return errors.Join(t.indexRoom(c), t.rewriteEvent(c, id, (*event.Event).Emptied))
 	}
 	old := c.topic
 	if t.version >= VersionEraseTopics && old != nil && id == (event.ID{Origin: old.GetOrigin(), Seq: old.GetSeq()}) {
 		t.setTopic(c, &logpb.Topic{Ts: old.GetTs(), N: old.GetN(), Origin: old.GetOrigin(), Seq: old.GetSeq()})
+		return t.indexRoom(c)
 	}
 	return nil
 }

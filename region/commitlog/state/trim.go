@@ -45,6 +45,9 @@ func (t *txn) trimEvent(e *event.Event) error {
 	if err != nil {
 		return err
 	}
+	if c != nil && c.settings.IsDeleted() {
+		return nil // the database drops the room
+	}
 	if !e.HasContent() || e.ServerMade() || e.Kind == event.KindDelete || c != nil && c.lastListed == e.ID() {
 		return nil
 	}

@@ -21,8 +21,15 @@ func (t *txn) registerUser(u *logpb.UserHome) (Result, error) {
 	if result, err := t.refuseNewUser(u.GetUser()); result.Refusal != nil || err != nil {
 		return result, err
 	}
+	isNew := !u.GetExisting()
+	u = &logpb.UserHome{User: u.GetUser(), Home: u.GetHome(), NextHome: u.GetNextHome(), Moves: u.GetMoves()}
 	if next := t.s.meta.GetNewUsersHome(); next != "" && u.GetHome() == t.s.region {
 		u = &logpb.UserHome{User: u.GetUser(), Home: next, Moves: 1}
+	}
+	if isNew {
+		if err := t.addNewcomer(u); err != nil {
+			return Result{}, err
+		}
 	}
 	if t.version >= 3 && u.GetMoves() == 1 {
 		if err := checkUserHome(u); err != nil {

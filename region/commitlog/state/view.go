@@ -20,6 +20,7 @@ type View struct {
 	Kind              string
 	Name              string
 	Topic             string
+	Settings          *logpb.RoomSettings
 	Zone              *logpb.Zone // nil unless the room is pinned
 	MemberCount       int
 	DirectMembers     []event.Member // of a direct conversation
@@ -115,6 +116,7 @@ func (c *conversation) view(region string) *View {
 	return &View{
 		ID: c.id, Kind: c.kind, Name: c.name, Topic: c.topic.GetText(), MemberCount: c.memberCount(), Head: c.heads, HistoryStart: c.historyStart, HistoryRegion: c.historyRegion, HistoryStartStamp: c.historyStartStamp,
 		NeedsBackfill: c.needsBackfill, NeedsReplica: c.membersAt(region) > 0, Active: c.lastListedAt.Stamp, Zone: c.zone,
+		Settings: c.settings,
 	}
 }
 

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -40,7 +41,11 @@ func agree(t *testing.T, rooms []event.Conv, choices ...int) {
 		for i, room := range rooms {
 			users := rapid.SliceOfNDistinct(rapid.SampledFrom(users), 1, 4, rapid.ID).Draw(t, "members")
 			users = slices.DeleteFunc(users, func(user string) bool { return !zones[room].Allows(member(user).Home) })
-			rs.sites[i].do(creation(room, append(users, creators[room])...))
+			create := creation(room, append(users, creators[room])...)
+			if m := cmp.Or(create.GetCreateConversation(), create.GetCreatePinnedRoom()); rapid.Bool().Draw(t, "public") {
+				m.Name, m.Settings = "tea", []string{event.SettingPublic}
+			}
+			rs.sites[i].do(create)
 		}
 		for range rapid.IntRange(20, 120).Draw(t, "steps") {
 			rs.step(t, kinds)
@@ -103,6 +108,9 @@ func (rs *testRegions) step(t *rapid.T, kinds int) {
 			s.partOne(rs.rooms[rapid.IntRange(0, 1).Draw(t, "part")])
 		}
 	}
+	if rapid.IntRange(0, 299).Draw(t, "deletes") == 150 { // rapid prefers the ends of a range
+		s.append(administer(rapid.SampledFrom(rs.rooms).Draw(t, "deleted"), event.SettingDeleted))
+	}
 	if rs.rooms[0].IsPinned() {
 		s.drawAroundZones(t)
 	}
@@ -141,12 +149,17 @@ func (s *testRegion) draw(t *rapid.T) *logpb.Command {
 	if members, _, err := s.Members(conv, "", 10); err == nil && len(members) > 0 && rapid.IntRange(0, 9).Draw(t, "may") > 0 {
 		by = members[rapid.IntRange(0, len(members)-1).Draw(t, "member")].User
 	}
-	what := rapid.IntRange(0, 13).Draw(t, "draft")
+	what := rapid.IntRange(0, 15).Draw(t, "draft")
 	if what < 7 {
 		return s.drawSay(t, conv, by)
 	}
 	some := rapid.SliceOfNDistinct(rapid.SampledFrom(users), 1, 3, rapid.ID).Draw(t, "users")
 	switch {
+	case what == 14:
+		pair := rapid.SampledFrom(settingPairs).Draw(t, "setting")
+		return configure(conv, by, rapid.SampledFrom(pair[:]).Draw(t, "value"))
+	case what == 15:
+		return enter(conv, some...)
 	case what == 12:
 		text := rapid.SampledFrom([]string{"", "tea", "cake"}).Draw(t, "name")
 		change := &logpb.ConversationChange{Conv: conv[:], By: by, Name: text, Topic: text}

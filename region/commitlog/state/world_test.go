@@ -161,7 +161,8 @@ func (s *testRegion) append(commands ...*logpb.Command) []Result {
 		if r.Refusal == nil {
 			s.w.t.Logf("%s at %d: %s -> %s %v", s.region, s.clock, describeCommand(commands[i]), r.ID, r.Stamp)
 		}
-		if r.Refusal != nil || r.Dup || r.ID.IsZero() || commands[i].GetChangeRoom() != nil {
+		change := cmp.Or(commands[i].GetChangeRoom(), commands[i].GetConfigureRoom(), commands[i].GetAdministerRoom())
+		if r.Refusal != nil || r.Dup || r.ID.IsZero() || change != nil {
 			continue
 		}
 		if s.version >= 3 {
@@ -181,6 +182,7 @@ func (s *testRegion) append(commands ...*logpb.Command) []Result {
 				commands[i].GetAddMembers(), commands[i].GetRemoveMembers())
 			conv := event.Conv(slices.Concat( // one of them is set
 				change.GetConv(), commands[i].GetInvitation().GetInvitation().GetConv(), commands[i].GetJoins().GetConv(),
+				commands[i].GetJoinDefaultRoom().GetConv(),
 			))
 			e = s.live[slices.IndexFunc(s.live, func(row *Row) bool {
 				return row.Event() != nil && row.Event().Conv == conv && row.Event().ID() == r.ID

@@ -94,6 +94,17 @@ func (in *Invitations) Change(ctx context.Context, regionName string, x *logpb.I
 	return err
 }
 
+// JoinPublic adds a user to a public room in a region that has it. Such joins are batched like those by an invitation,
+// and have one without a secret.
+func (in *Invitations) JoinPublic(ctx context.Context, region string, conv event.Conv, member *logpb.Member) error {
+	x := &logpb.InvitationChange{Invitation: &logpb.Invitation{Conv: conv[:]}, Joins: member}
+	if region == in.name {
+		return in.Change(ctx, region, x)
+	}
+	_, err := in.remote.Invite(ctx, region, x, event.Conv{})
+	return err
+}
+
 // mayBeIn returns the error for an invitation that was not found while a region did not answer.
 func mayBeIn(region string) error {
 	return fmt.Errorf("%w: the invitation may be in region %s, which is unreachable", shard.ErrUnavailable, region)
@@ -118,8 +129,8 @@ func (in *Invitations) changeOwnInvitation(
 	} else {
 		_, err = sh.Execute(ctx, &logpb.Command{Invitation: x})
 	}
-	isNew := x.GetJoins() == nil && x.GetWithdrawnBy() == ""
-	if refusal := (*state.Refusal)(nil); isNew || !errors.As(err, &refusal) || refusal.Code != state.NotFound {
+	mayHaveMoved := id.secret != "" && (x.GetJoins() != nil || x.GetWithdrawnBy() != "")
+	if refusal := (*state.Refusal)(nil); !mayHaveMoved || !errors.As(err, &refusal) || refusal.Code != state.NotFound {
 		return err
 	}
 	if isPassed, err := in.passInvitationChange(ctx, id, x); isPassed || err != nil {

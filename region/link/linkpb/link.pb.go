@@ -205,6 +205,58 @@ func (x *InviteReply) GetMessage() string {
 	return ""
 }
 
+type ChangeRoomReply struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Code          string                 `protobuf:"bytes,1,opt,name=code,proto3" json:"code,omitempty"` // of a refusal
+	Message       string                 `protobuf:"bytes,2,opt,name=message,proto3" json:"message,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ChangeRoomReply) Reset() {
+	*x = ChangeRoomReply{}
+	mi := &file_region_link_linkpb_link_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ChangeRoomReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ChangeRoomReply) ProtoMessage() {}
+
+func (x *ChangeRoomReply) ProtoReflect() protoreflect.Message {
+	mi := &file_region_link_linkpb_link_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ChangeRoomReply.ProtoReflect.Descriptor instead.
+func (*ChangeRoomReply) Descriptor() ([]byte, []int) {
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *ChangeRoomReply) GetCode() string {
+	if x != nil {
+		return x.Code
+	}
+	return ""
+}
+
+func (x *ChangeRoomReply) GetMessage() string {
+	if x != nil {
+		return x.Message
+	}
+	return ""
+}
+
 type ReadRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Region        string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"` // the reader's region
@@ -219,7 +271,7 @@ type ReadRequest struct {
 
 func (x *ReadRequest) Reset() {
 	*x = ReadRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[3]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -231,7 +283,7 @@ func (x *ReadRequest) String() string {
 func (*ReadRequest) ProtoMessage() {}
 
 func (x *ReadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[3]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -244,7 +296,7 @@ func (x *ReadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadRequest.ProtoReflect.Descriptor instead.
 func (*ReadRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{3}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *ReadRequest) GetRegion() string {
@@ -302,7 +354,7 @@ type Rows struct {
 
 func (x *Rows) Reset() {
 	*x = Rows{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[4]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -314,7 +366,7 @@ func (x *Rows) String() string {
 func (*Rows) ProtoMessage() {}
 
 func (x *Rows) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[4]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -327,7 +379,7 @@ func (x *Rows) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rows.ProtoReflect.Descriptor instead.
 func (*Rows) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{4}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Rows) GetOrigin() string {
@@ -378,7 +430,7 @@ type ClockSample struct {
 
 func (x *ClockSample) Reset() {
 	*x = ClockSample{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[5]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -390,7 +442,7 @@ func (x *ClockSample) String() string {
 func (*ClockSample) ProtoMessage() {}
 
 func (x *ClockSample) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[5]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -403,7 +455,7 @@ func (x *ClockSample) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockSample.ProtoReflect.Descriptor instead.
 func (*ClockSample) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{5}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *ClockSample) GetNode() string {
@@ -447,7 +499,7 @@ type ReachedRequest struct {
 
 func (x *ReachedRequest) Reset() {
 	*x = ReachedRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[6]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -459,7 +511,7 @@ func (x *ReachedRequest) String() string {
 func (*ReachedRequest) ProtoMessage() {}
 
 func (x *ReachedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[6]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -472,7 +524,7 @@ func (x *ReachedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReachedRequest.ProtoReflect.Descriptor instead.
 func (*ReachedRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{6}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *ReachedRequest) GetRegion() string {
@@ -518,7 +570,7 @@ type ReachedReply struct {
 
 func (x *ReachedReply) Reset() {
 	*x = ReachedReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[7]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -530,7 +582,7 @@ func (x *ReachedReply) String() string {
 func (*ReachedReply) ProtoMessage() {}
 
 func (x *ReachedReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[7]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -543,7 +595,7 @@ func (x *ReachedReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReachedReply.ProtoReflect.Descriptor instead.
 func (*ReachedReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{7}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{8}
 }
 
 type CompareRequest struct {
@@ -560,7 +612,7 @@ type CompareRequest struct {
 
 func (x *CompareRequest) Reset() {
 	*x = CompareRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[8]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -572,7 +624,7 @@ func (x *CompareRequest) String() string {
 func (*CompareRequest) ProtoMessage() {}
 
 func (x *CompareRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[8]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -585,7 +637,7 @@ func (x *CompareRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompareRequest.ProtoReflect.Descriptor instead.
 func (*CompareRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{8}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *CompareRequest) GetRegion() string {
@@ -642,7 +694,7 @@ type ReconcileBatch struct {
 
 func (x *ReconcileBatch) Reset() {
 	*x = ReconcileBatch{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[9]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -654,7 +706,7 @@ func (x *ReconcileBatch) String() string {
 func (*ReconcileBatch) ProtoMessage() {}
 
 func (x *ReconcileBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[9]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -667,7 +719,7 @@ func (x *ReconcileBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconcileBatch.ProtoReflect.Descriptor instead.
 func (*ReconcileBatch) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{9}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *ReconcileBatch) GetOrigin() string {
@@ -702,7 +754,7 @@ type GreetRequest struct {
 
 func (x *GreetRequest) Reset() {
 	*x = GreetRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[10]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -714,7 +766,7 @@ func (x *GreetRequest) String() string {
 func (*GreetRequest) ProtoMessage() {}
 
 func (x *GreetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[10]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -727,7 +779,7 @@ func (x *GreetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GreetRequest.ProtoReflect.Descriptor instead.
 func (*GreetRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{10}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *GreetRequest) GetLastRows() bool {
@@ -771,7 +823,7 @@ type GreetReply struct {
 
 func (x *GreetReply) Reset() {
 	*x = GreetReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[11]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -783,7 +835,7 @@ func (x *GreetReply) String() string {
 func (*GreetReply) ProtoMessage() {}
 
 func (x *GreetReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[11]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -796,7 +848,7 @@ func (x *GreetReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GreetReply.ProtoReflect.Descriptor instead.
 func (*GreetReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{11}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *GreetReply) GetRegion() string {
@@ -894,7 +946,7 @@ type ReachableRegion struct {
 
 func (x *ReachableRegion) Reset() {
 	*x = ReachableRegion{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[12]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -906,7 +958,7 @@ func (x *ReachableRegion) String() string {
 func (*ReachableRegion) ProtoMessage() {}
 
 func (x *ReachableRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[12]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -919,7 +971,7 @@ func (x *ReachableRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReachableRegion.ProtoReflect.Descriptor instead.
 func (*ReachableRegion) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{12}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ReachableRegion) GetRegion() string {
@@ -946,7 +998,7 @@ type HomeRequest struct {
 
 func (x *HomeRequest) Reset() {
 	*x = HomeRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[13]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -958,7 +1010,7 @@ func (x *HomeRequest) String() string {
 func (*HomeRequest) ProtoMessage() {}
 
 func (x *HomeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[13]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -971,7 +1023,7 @@ func (x *HomeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HomeRequest.ProtoReflect.Descriptor instead.
 func (*HomeRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{13}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *HomeRequest) GetUser() string {
@@ -997,7 +1049,7 @@ type HomeReply struct {
 
 func (x *HomeReply) Reset() {
 	*x = HomeReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[14]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1009,7 +1061,7 @@ func (x *HomeReply) String() string {
 func (*HomeReply) ProtoMessage() {}
 
 func (x *HomeReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[14]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1022,7 +1074,7 @@ func (x *HomeReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HomeReply.ProtoReflect.Descriptor instead.
 func (*HomeReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{14}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *HomeReply) GetHome() string {
@@ -1059,7 +1111,7 @@ type PageRequest struct {
 
 func (x *PageRequest) Reset() {
 	*x = PageRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[15]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1071,7 +1123,7 @@ func (x *PageRequest) String() string {
 func (*PageRequest) ProtoMessage() {}
 
 func (x *PageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[15]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1084,7 +1136,7 @@ func (x *PageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PageRequest.ProtoReflect.Descriptor instead.
 func (*PageRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{15}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *PageRequest) GetConv() []byte {
@@ -1236,7 +1288,7 @@ type PageReply struct {
 
 func (x *PageReply) Reset() {
 	*x = PageReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1248,7 +1300,7 @@ func (x *PageReply) String() string {
 func (*PageReply) ProtoMessage() {}
 
 func (x *PageReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1261,7 +1313,7 @@ func (x *PageReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PageReply.ProtoReflect.Descriptor instead.
 func (*PageReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{16}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *PageReply) GetEvents() []*logpb.Event {
@@ -1331,7 +1383,7 @@ type IntroduceRequest struct {
 
 func (x *IntroduceRequest) Reset() {
 	*x = IntroduceRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[17]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1343,7 +1395,7 @@ func (x *IntroduceRequest) String() string {
 func (*IntroduceRequest) ProtoMessage() {}
 
 func (x *IntroduceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[17]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1356,7 +1408,7 @@ func (x *IntroduceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IntroduceRequest.ProtoReflect.Descriptor instead.
 func (*IntroduceRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{17}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *IntroduceRequest) GetConv() []byte {
@@ -1390,7 +1442,7 @@ type EraseRequest struct {
 
 func (x *EraseRequest) Reset() {
 	*x = EraseRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[18]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1402,7 +1454,7 @@ func (x *EraseRequest) String() string {
 func (*EraseRequest) ProtoMessage() {}
 
 func (x *EraseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[18]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1415,7 +1467,7 @@ func (x *EraseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseRequest.ProtoReflect.Descriptor instead.
 func (*EraseRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{18}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *EraseRequest) GetUser() string {
@@ -1441,7 +1493,7 @@ type EraseReply struct {
 
 func (x *EraseReply) Reset() {
 	*x = EraseReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[19]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1453,7 +1505,7 @@ func (x *EraseReply) String() string {
 func (*EraseReply) ProtoMessage() {}
 
 func (x *EraseReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[19]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1466,7 +1518,7 @@ func (x *EraseReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseReply.ProtoReflect.Descriptor instead.
 func (*EraseReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{19}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *EraseReply) GetEvents() uint64 {
@@ -1486,7 +1538,7 @@ type ArrivedRequest struct {
 
 func (x *ArrivedRequest) Reset() {
 	*x = ArrivedRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[20]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1498,7 +1550,7 @@ func (x *ArrivedRequest) String() string {
 func (*ArrivedRequest) ProtoMessage() {}
 
 func (x *ArrivedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[20]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1511,7 +1563,7 @@ func (x *ArrivedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArrivedRequest.ProtoReflect.Descriptor instead.
 func (*ArrivedRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{20}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ArrivedRequest) GetUserHome() *logpb.UserHome {
@@ -1539,7 +1591,7 @@ type ArrivedReply struct {
 
 func (x *ArrivedReply) Reset() {
 	*x = ArrivedReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[21]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1551,7 +1603,7 @@ func (x *ArrivedReply) String() string {
 func (*ArrivedReply) ProtoMessage() {}
 
 func (x *ArrivedReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[21]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1564,7 +1616,7 @@ func (x *ArrivedReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArrivedReply.ProtoReflect.Descriptor instead.
 func (*ArrivedReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{21}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ArrivedReply) GetHomeApplied() bool {
@@ -1599,7 +1651,7 @@ type CompleteConversation struct {
 
 func (x *CompleteConversation) Reset() {
 	*x = CompleteConversation{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1611,7 +1663,7 @@ func (x *CompleteConversation) String() string {
 func (*CompleteConversation) ProtoMessage() {}
 
 func (x *CompleteConversation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1624,7 +1676,7 @@ func (x *CompleteConversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompleteConversation.ProtoReflect.Descriptor instead.
 func (*CompleteConversation) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{22}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *CompleteConversation) GetConv() []byte {
@@ -1656,7 +1708,7 @@ type RelayedFrames struct {
 
 func (x *RelayedFrames) Reset() {
 	*x = RelayedFrames{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1668,7 +1720,7 @@ func (x *RelayedFrames) String() string {
 func (*RelayedFrames) ProtoMessage() {}
 
 func (x *RelayedFrames) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1681,7 +1733,7 @@ func (x *RelayedFrames) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RelayedFrames.ProtoReflect.Descriptor instead.
 func (*RelayedFrames) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{23}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *RelayedFrames) GetEntryPoint() *EntryPoint {
@@ -1731,7 +1783,7 @@ type EntryPoint struct {
 
 func (x *EntryPoint) Reset() {
 	*x = EntryPoint{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1743,7 +1795,7 @@ func (x *EntryPoint) String() string {
 func (*EntryPoint) ProtoMessage() {}
 
 func (x *EntryPoint) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1756,7 +1808,7 @@ func (x *EntryPoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EntryPoint.ProtoReflect.Descriptor instead.
 func (*EntryPoint) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{24}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *EntryPoint) GetRegion() string {
@@ -1784,7 +1836,7 @@ var File_region_link_linkpb_link_proto protoreflect.FileDescriptor
 
 const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\n" +
-	"\x1dregion/link/linkpb/link.proto\x12\x0eparley.link.v1\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a\x1aregion/querypb/query.proto\x1a\x1eregion/querypb/recipient.proto\"h\n" +
+	"\x1dregion/link/linkpb/link.proto\x12\x0eparley.link.v1\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a\x1aregion/querypb/query.proto\x1a\x1eregion/querypb/recipient.proto\"h\n" +
 	"\fHeardRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
@@ -1796,7 +1848,10 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\vInviteReply\x12;\n" +
 	"\vinvitations\x18\x01 \x03(\v2\x19.parley.log.v1.InvitationR\vinvitations\x12\x12\n" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x12\x18\n" +
-	"\amessage\x18\x03 \x01(\tR\amessage\"\x98\x01\n" +
+	"\amessage\x18\x03 \x01(\tR\amessage\"?\n" +
+	"\x0fChangeRoomReply\x12\x12\n" +
+	"\x04code\x18\x01 \x01(\tR\x04code\x12\x18\n" +
+	"\amessage\x18\x02 \x01(\tR\amessage\"\x98\x01\n" +
 	"\vReadRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
@@ -1925,8 +1980,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"EntryPoint\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x12\n" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x19\n" +
-	"\anearest\x18\xe8\x02 \x01(\tR\anearest2\x82\n" +
-	"\n" +
+	"\anearest\x18\xe8\x02 \x01(\tR\anearest2\x8d\v\n" +
 	"\x06Region\x12;\n" +
 	"\x04Read\x12\x1b.parley.link.v1.ReadRequest\x1a\x14.parley.link.v1.Rows0\x01\x12G\n" +
 	"\aReached\x12\x1e.parley.link.v1.ReachedRequest\x1a\x1c.parley.link.v1.ReachedReply\x12K\n" +
@@ -1941,6 +1995,9 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\aArrived\x12\x1e.parley.link.v1.ArrivedRequest\x1a\x1c.parley.link.v1.ArrivedReply\x12A\n" +
 	"\x05Erase\x12\x1c.parley.link.v1.EraseRequest\x1a\x1a.parley.link.v1.EraseReply\x12D\n" +
 	"\x06Invite\x12\x1d.parley.link.v1.InviteRequest\x1a\x1b.parley.link.v1.InviteReply\x12B\n" +
+	"\tListRooms\x12\x19.parley.log.v1.RoomsQuery\x1a\x1a.parley.log.v1.ListedRooms\x12E\n" +
+	"\n" +
+	"ChangeRoom\x12\x16.parley.log.v1.Command\x1a\x1f.parley.link.v1.ChangeRoomReply\x12B\n" +
 	"\x05Heard\x12\x1c.parley.link.v1.HeardRequest\x1a\x1b.parley.log.v1.LinkPosition\x12H\n" +
 	"\x06Remove\x12\x1f.parley.query.v1.RemovalRequest\x1a\x1d.parley.query.v1.RemovalReply\x12?\n" +
 	"\x05Adopt\x12\x19.parley.log.v1.Invitation\x1a\x1b.parley.link.v1.InviteReply\x12>\n" +
@@ -1960,109 +2017,117 @@ func file_region_link_linkpb_link_proto_rawDescGZIP() []byte {
 	return file_region_link_linkpb_link_proto_rawDescData
 }
 
-var file_region_link_linkpb_link_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
+var file_region_link_linkpb_link_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
 var file_region_link_linkpb_link_proto_goTypes = []any{
 	(*HeardRequest)(nil),               // 0: parley.link.v1.HeardRequest
 	(*InviteRequest)(nil),              // 1: parley.link.v1.InviteRequest
 	(*InviteReply)(nil),                // 2: parley.link.v1.InviteReply
-	(*ReadRequest)(nil),                // 3: parley.link.v1.ReadRequest
-	(*Rows)(nil),                       // 4: parley.link.v1.Rows
-	(*ClockSample)(nil),                // 5: parley.link.v1.ClockSample
-	(*ReachedRequest)(nil),             // 6: parley.link.v1.ReachedRequest
-	(*ReachedReply)(nil),               // 7: parley.link.v1.ReachedReply
-	(*CompareRequest)(nil),             // 8: parley.link.v1.CompareRequest
-	(*ReconcileBatch)(nil),             // 9: parley.link.v1.ReconcileBatch
-	(*GreetRequest)(nil),               // 10: parley.link.v1.GreetRequest
-	(*GreetReply)(nil),                 // 11: parley.link.v1.GreetReply
-	(*ReachableRegion)(nil),            // 12: parley.link.v1.ReachableRegion
-	(*HomeRequest)(nil),                // 13: parley.link.v1.HomeRequest
-	(*HomeReply)(nil),                  // 14: parley.link.v1.HomeReply
-	(*PageRequest)(nil),                // 15: parley.link.v1.PageRequest
-	(*PageReply)(nil),                  // 16: parley.link.v1.PageReply
-	(*IntroduceRequest)(nil),           // 17: parley.link.v1.IntroduceRequest
-	(*EraseRequest)(nil),               // 18: parley.link.v1.EraseRequest
-	(*EraseReply)(nil),                 // 19: parley.link.v1.EraseReply
-	(*ArrivedRequest)(nil),             // 20: parley.link.v1.ArrivedRequest
-	(*ArrivedReply)(nil),               // 21: parley.link.v1.ArrivedReply
-	(*CompleteConversation)(nil),       // 22: parley.link.v1.CompleteConversation
-	(*RelayedFrames)(nil),              // 23: parley.link.v1.RelayedFrames
-	(*EntryPoint)(nil),                 // 24: parley.link.v1.EntryPoint
-	(*logpb.InvitationChange)(nil),     // 25: parley.log.v1.InvitationChange
-	(*logpb.Invitation)(nil),           // 26: parley.log.v1.Invitation
-	(*logpb.ReplicationItem)(nil),      // 27: parley.log.v1.ReplicationItem
-	(*logpb.Failover)(nil),             // 28: parley.log.v1.Failover
-	(*logpb.Pos)(nil),                  // 29: parley.log.v1.Pos
-	(*logpb.Event)(nil),                // 30: parley.log.v1.Event
-	(*logpb.UserHome)(nil),             // 31: parley.log.v1.UserHome
-	(*logpb.BindingsQuery)(nil),        // 32: parley.log.v1.BindingsQuery
-	(*logpb.LoginRequest)(nil),         // 33: parley.log.v1.LoginRequest
-	(*querypb.RemovalRequest)(nil),     // 34: parley.query.v1.RemovalRequest
-	(*querypb.SearchQuery)(nil),        // 35: parley.query.v1.SearchQuery
-	(*querypb.RecipientRequest)(nil),   // 36: parley.query.v1.RecipientRequest
-	(*logpb.Bindings)(nil),             // 37: parley.log.v1.Bindings
-	(*logpb.LoginReply)(nil),           // 38: parley.log.v1.LoginReply
-	(*logpb.ConversationSnapshot)(nil), // 39: parley.log.v1.ConversationSnapshot
-	(*logpb.LinkPosition)(nil),         // 40: parley.log.v1.LinkPosition
-	(*querypb.RemovalReply)(nil),       // 41: parley.query.v1.RemovalReply
-	(*querypb.Found)(nil),              // 42: parley.query.v1.Found
-	(*querypb.RecipientReply)(nil),     // 43: parley.query.v1.RecipientReply
+	(*ChangeRoomReply)(nil),            // 3: parley.link.v1.ChangeRoomReply
+	(*ReadRequest)(nil),                // 4: parley.link.v1.ReadRequest
+	(*Rows)(nil),                       // 5: parley.link.v1.Rows
+	(*ClockSample)(nil),                // 6: parley.link.v1.ClockSample
+	(*ReachedRequest)(nil),             // 7: parley.link.v1.ReachedRequest
+	(*ReachedReply)(nil),               // 8: parley.link.v1.ReachedReply
+	(*CompareRequest)(nil),             // 9: parley.link.v1.CompareRequest
+	(*ReconcileBatch)(nil),             // 10: parley.link.v1.ReconcileBatch
+	(*GreetRequest)(nil),               // 11: parley.link.v1.GreetRequest
+	(*GreetReply)(nil),                 // 12: parley.link.v1.GreetReply
+	(*ReachableRegion)(nil),            // 13: parley.link.v1.ReachableRegion
+	(*HomeRequest)(nil),                // 14: parley.link.v1.HomeRequest
+	(*HomeReply)(nil),                  // 15: parley.link.v1.HomeReply
+	(*PageRequest)(nil),                // 16: parley.link.v1.PageRequest
+	(*PageReply)(nil),                  // 17: parley.link.v1.PageReply
+	(*IntroduceRequest)(nil),           // 18: parley.link.v1.IntroduceRequest
+	(*EraseRequest)(nil),               // 19: parley.link.v1.EraseRequest
+	(*EraseReply)(nil),                 // 20: parley.link.v1.EraseReply
+	(*ArrivedRequest)(nil),             // 21: parley.link.v1.ArrivedRequest
+	(*ArrivedReply)(nil),               // 22: parley.link.v1.ArrivedReply
+	(*CompleteConversation)(nil),       // 23: parley.link.v1.CompleteConversation
+	(*RelayedFrames)(nil),              // 24: parley.link.v1.RelayedFrames
+	(*EntryPoint)(nil),                 // 25: parley.link.v1.EntryPoint
+	(*logpb.InvitationChange)(nil),     // 26: parley.log.v1.InvitationChange
+	(*logpb.Invitation)(nil),           // 27: parley.log.v1.Invitation
+	(*logpb.ReplicationItem)(nil),      // 28: parley.log.v1.ReplicationItem
+	(*logpb.Failover)(nil),             // 29: parley.log.v1.Failover
+	(*logpb.Pos)(nil),                  // 30: parley.log.v1.Pos
+	(*logpb.Event)(nil),                // 31: parley.log.v1.Event
+	(*logpb.UserHome)(nil),             // 32: parley.log.v1.UserHome
+	(*logpb.BindingsQuery)(nil),        // 33: parley.log.v1.BindingsQuery
+	(*logpb.LoginRequest)(nil),         // 34: parley.log.v1.LoginRequest
+	(*logpb.RoomsQuery)(nil),           // 35: parley.log.v1.RoomsQuery
+	(*logpb.Command)(nil),              // 36: parley.log.v1.Command
+	(*querypb.RemovalRequest)(nil),     // 37: parley.query.v1.RemovalRequest
+	(*querypb.SearchQuery)(nil),        // 38: parley.query.v1.SearchQuery
+	(*querypb.RecipientRequest)(nil),   // 39: parley.query.v1.RecipientRequest
+	(*logpb.Bindings)(nil),             // 40: parley.log.v1.Bindings
+	(*logpb.LoginReply)(nil),           // 41: parley.log.v1.LoginReply
+	(*logpb.ConversationSnapshot)(nil), // 42: parley.log.v1.ConversationSnapshot
+	(*logpb.ListedRooms)(nil),          // 43: parley.log.v1.ListedRooms
+	(*logpb.LinkPosition)(nil),         // 44: parley.log.v1.LinkPosition
+	(*querypb.RemovalReply)(nil),       // 45: parley.query.v1.RemovalReply
+	(*querypb.Found)(nil),              // 46: parley.query.v1.Found
+	(*querypb.RecipientReply)(nil),     // 47: parley.query.v1.RecipientReply
 }
 var file_region_link_linkpb_link_proto_depIdxs = []int32{
-	25, // 0: parley.link.v1.InviteRequest.change:type_name -> parley.log.v1.InvitationChange
-	26, // 1: parley.link.v1.InviteReply.invitations:type_name -> parley.log.v1.Invitation
-	27, // 2: parley.link.v1.Rows.items:type_name -> parley.log.v1.ReplicationItem
-	5,  // 3: parley.link.v1.Rows.clock:type_name -> parley.link.v1.ClockSample
-	27, // 4: parley.link.v1.ReconcileBatch.items:type_name -> parley.log.v1.ReplicationItem
-	5,  // 5: parley.link.v1.GreetReply.clock:type_name -> parley.link.v1.ClockSample
-	28, // 6: parley.link.v1.GreetReply.failovers:type_name -> parley.log.v1.Failover
-	12, // 7: parley.link.v1.GreetReply.reachable:type_name -> parley.link.v1.ReachableRegion
-	29, // 8: parley.link.v1.PageRequest.after:type_name -> parley.log.v1.Pos
-	29, // 9: parley.link.v1.PageRequest.before:type_name -> parley.log.v1.Pos
-	29, // 10: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
-	29, // 11: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
-	30, // 12: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
-	31, // 13: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
-	22, // 14: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
-	29, // 15: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
-	24, // 16: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
-	3,  // 17: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
-	6,  // 18: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
-	8,  // 19: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
-	10, // 20: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
-	13, // 21: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
-	32, // 22: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
-	33, // 23: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
-	15, // 24: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
-	17, // 25: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
-	20, // 26: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
-	18, // 27: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
+	26, // 0: parley.link.v1.InviteRequest.change:type_name -> parley.log.v1.InvitationChange
+	27, // 1: parley.link.v1.InviteReply.invitations:type_name -> parley.log.v1.Invitation
+	28, // 2: parley.link.v1.Rows.items:type_name -> parley.log.v1.ReplicationItem
+	6,  // 3: parley.link.v1.Rows.clock:type_name -> parley.link.v1.ClockSample
+	28, // 4: parley.link.v1.ReconcileBatch.items:type_name -> parley.log.v1.ReplicationItem
+	6,  // 5: parley.link.v1.GreetReply.clock:type_name -> parley.link.v1.ClockSample
+	29, // 6: parley.link.v1.GreetReply.failovers:type_name -> parley.log.v1.Failover
+	13, // 7: parley.link.v1.GreetReply.reachable:type_name -> parley.link.v1.ReachableRegion
+	30, // 8: parley.link.v1.PageRequest.after:type_name -> parley.log.v1.Pos
+	30, // 9: parley.link.v1.PageRequest.before:type_name -> parley.log.v1.Pos
+	30, // 10: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
+	30, // 11: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
+	31, // 12: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
+	32, // 13: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
+	23, // 14: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
+	30, // 15: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
+	25, // 16: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
+	4,  // 17: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
+	7,  // 18: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
+	9,  // 19: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
+	11, // 20: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
+	14, // 21: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
+	33, // 22: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
+	34, // 23: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
+	16, // 24: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
+	18, // 25: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
+	21, // 26: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
+	19, // 27: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
 	1,  // 28: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
-	0,  // 29: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
-	34, // 30: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
-	26, // 31: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
-	35, // 32: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
-	36, // 33: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
-	23, // 34: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
-	4,  // 35: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
-	7,  // 36: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
-	9,  // 37: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
-	11, // 38: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
-	14, // 39: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
-	37, // 40: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
-	38, // 41: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
-	16, // 42: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
-	39, // 43: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
-	21, // 44: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
-	19, // 45: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
-	2,  // 46: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
-	40, // 47: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
-	41, // 48: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
-	2,  // 49: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
-	42, // 50: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
-	43, // 51: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
-	23, // 52: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
-	35, // [35:53] is the sub-list for method output_type
-	17, // [17:35] is the sub-list for method input_type
+	35, // 29: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
+	36, // 30: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
+	0,  // 31: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
+	37, // 32: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
+	27, // 33: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
+	38, // 34: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
+	39, // 35: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
+	24, // 36: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
+	5,  // 37: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
+	8,  // 38: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
+	10, // 39: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
+	12, // 40: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
+	15, // 41: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
+	40, // 42: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
+	41, // 43: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
+	17, // 44: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
+	42, // 45: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
+	22, // 46: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
+	20, // 47: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
+	2,  // 48: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
+	43, // 49: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
+	3,  // 50: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
+	44, // 51: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
+	45, // 52: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
+	2,  // 53: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
+	46, // 54: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
+	47, // 55: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
+	24, // 56: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
+	37, // [37:57] is the sub-list for method output_type
+	17, // [17:37] is the sub-list for method input_type
 	17, // [17:17] is the sub-list for extension type_name
 	17, // [17:17] is the sub-list for extension extendee
 	0,  // [0:17] is the sub-list for field type_name
@@ -2073,14 +2138,14 @@ func file_region_link_linkpb_link_proto_init() {
 	if File_region_link_linkpb_link_proto != nil {
 		return
 	}
-	file_region_link_linkpb_link_proto_msgTypes[8].OneofWrappers = []any{}
+	file_region_link_linkpb_link_proto_msgTypes[9].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_link_linkpb_link_proto_rawDesc), len(file_region_link_linkpb_link_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   25,
+			NumMessages:   26,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -35,6 +35,8 @@ const (
 	Region_Arrived_FullMethodName        = "/parley.link.v1.Region/Arrived"
 	Region_Erase_FullMethodName          = "/parley.link.v1.Region/Erase"
 	Region_Invite_FullMethodName         = "/parley.link.v1.Region/Invite"
+	Region_ListRooms_FullMethodName      = "/parley.link.v1.Region/ListRooms"
+	Region_ChangeRoom_FullMethodName     = "/parley.link.v1.Region/ChangeRoom"
 	Region_Heard_FullMethodName          = "/parley.link.v1.Region/Heard"
 	Region_Remove_FullMethodName         = "/parley.link.v1.Region/Remove"
 	Region_Adopt_FullMethodName          = "/parley.link.v1.Region/Adopt"
@@ -72,6 +74,10 @@ type RegionClient interface {
 	Erase(ctx context.Context, in *EraseRequest, opts ...grpc.CallOption) (*EraseReply, error)
 	// Invite changes an invitation that the region has made, or returns those to a room.
 	Invite(ctx context.Context, in *InviteRequest, opts ...grpc.CallOption) (*InviteReply, error)
+	// ListRooms returns a page of the region's rooms.
+	ListRooms(ctx context.Context, in *logpb.RoomsQuery, opts ...grpc.CallOption) (*logpb.ListedRooms, error)
+	// ChangeRoom runs administer_room or join_default_room, and no other command.
+	ChangeRoom(ctx context.Context, in *logpb.Command, opts ...grpc.CallOption) (*ChangeRoomReply, error)
 	// Heard returns how far a shard has read the log of a third region, if that log does not answer here either.
 	Heard(ctx context.Context, in *HeardRequest, opts ...grpc.CallOption) (*logpb.LinkPosition, error)
 	// Remove does this region's part in a step of the removal of a region.
@@ -232,6 +238,26 @@ func (c *regionClient) Invite(ctx context.Context, in *InviteRequest, opts ...gr
 	return out, nil
 }
 
+func (c *regionClient) ListRooms(ctx context.Context, in *logpb.RoomsQuery, opts ...grpc.CallOption) (*logpb.ListedRooms, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(logpb.ListedRooms)
+	err := c.cc.Invoke(ctx, Region_ListRooms_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *regionClient) ChangeRoom(ctx context.Context, in *logpb.Command, opts ...grpc.CallOption) (*ChangeRoomReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ChangeRoomReply)
+	err := c.cc.Invoke(ctx, Region_ChangeRoom_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *regionClient) Heard(ctx context.Context, in *HeardRequest, opts ...grpc.CallOption) (*logpb.LinkPosition, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(logpb.LinkPosition)
@@ -324,6 +350,10 @@ type RegionServer interface {
 	Erase(context.Context, *EraseRequest) (*EraseReply, error)
 	// Invite changes an invitation that the region has made, or returns those to a room.
 	Invite(context.Context, *InviteRequest) (*InviteReply, error)
+	// ListRooms returns a page of the region's rooms.
+	ListRooms(context.Context, *logpb.RoomsQuery) (*logpb.ListedRooms, error)
+	// ChangeRoom runs administer_room or join_default_room, and no other command.
+	ChangeRoom(context.Context, *logpb.Command) (*ChangeRoomReply, error)
 	// Heard returns how far a shard has read the log of a third region, if that log does not answer here either.
 	Heard(context.Context, *HeardRequest) (*logpb.LinkPosition, error)
 	// Remove does this region's part in a step of the removal of a region.
@@ -381,6 +411,12 @@ func (UnimplementedRegionServer) Erase(context.Context, *EraseRequest) (*EraseRe
 }
 func (UnimplementedRegionServer) Invite(context.Context, *InviteRequest) (*InviteReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method Invite not implemented")
+}
+func (UnimplementedRegionServer) ListRooms(context.Context, *logpb.RoomsQuery) (*logpb.ListedRooms, error) {
+	return nil, status.Error(codes.Unimplemented, "method ListRooms not implemented")
+}
+func (UnimplementedRegionServer) ChangeRoom(context.Context, *logpb.Command) (*ChangeRoomReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method ChangeRoom not implemented")
 }
 func (UnimplementedRegionServer) Heard(context.Context, *HeardRequest) (*logpb.LinkPosition, error) {
 	return nil, status.Error(codes.Unimplemented, "method Heard not implemented")
@@ -623,6 +659,42 @@ func _Region_Invite_Handler(srv interface{}, ctx context.Context, dec func(inter
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Region_ListRooms_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(logpb.RoomsQuery)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RegionServer).ListRooms(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Region_ListRooms_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RegionServer).ListRooms(ctx, req.(*logpb.RoomsQuery))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Region_ChangeRoom_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(logpb.Command)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RegionServer).ChangeRoom(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Region_ChangeRoom_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RegionServer).ChangeRoom(ctx, req.(*logpb.Command))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Region_Heard_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(HeardRequest)
 	if err := dec(in); err != nil {
@@ -766,6 +838,14 @@ var Region_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Invite",
 			Handler:    _Region_Invite_Handler,
+		},
+		{
+			MethodName: "ListRooms",
+			Handler:    _Region_ListRooms_Handler,
+		},
+		{
+			MethodName: "ChangeRoom",
+			Handler:    _Region_ChangeRoom_Handler,
 		},
 		{
 			MethodName: "Heard",

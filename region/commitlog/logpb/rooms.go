@@ -1,0 +1,27 @@
+package logpb
+
+import (
+	"slices"
+
+	"github.com/parley-chat/parley/region/event"
+)
+
+// Has reports whether the latest change of a setting has a text, such as event.SettingPublic.
+func (x *RoomSettings) Has(text string) bool {
+	return slices.ContainsFunc(x.GetLatest(), func(s *RoomSetting) bool { return s.GetText() == text })
+}
+
+// IsPublic reports whether everybody can find and join the room, unless it is archived.
+func (x *RoomSettings) IsPublic() bool { return x.Has(event.SettingPublic) }
+
+// IsAnnouncement reports whether only owners can post in the room.
+func (x *RoomSettings) IsAnnouncement() bool { return x.Has(event.SettingAnnouncement) }
+
+// IsArchived reports whether the room is read-only.
+func (x *RoomSettings) IsArchived() bool { return x.Has(event.SettingArchived) }
+
+// IsDefault reports whether new users join the room while it is public.
+func (x *RoomSettings) IsDefault() bool { return x.Has(event.SettingDefault) }
+
+// IsDeleted reports whether the room was deleted.
+func (x *RoomSettings) IsDeleted() bool { return x.Has(event.SettingDeleted) }

@@ -1,0 +1,120 @@
+package state
+
+import (
+	"encoding/binary"
+	"errors"
+	"time"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// Anybody can join a public room, in any region that has a member of it. Such a join rests on the room being public as
+// others rest on a member (grants.go): it is undone if it sorts after the event that made the room private.
+//
+// New users join the default rooms, which may be in any shard of any region. So the user's shard lists them as
+// newcomers from their registration until package rooms reports that it is done.
+
+// publicBacker stands for the room in place of the user on whom a join rests. No user has this name.
+const publicBacker = "#public"
+
+const (
+	// A failed attempt to add newcomers is repeated after firstWelcomeDelay, which doubles up to maxWelcomeDelay.
+	// maxWelcomeAttempts take about a week.
+	firstWelcomeDelay  = time.Second
+	maxWelcomeDelay    = 10 * time.Minute
+	maxWelcomeAttempts = 1000
+)
+
+// NotPublic is the refusal for joining a room that is not public. It does not reveal whether the room exists.
+func NotPublic() *Refusal {
+	return refuse(NotFound, "This room doesn't exist, or it's no longer open to everyone.").Refusal
+}
+
+// joinPublicRoom adds users to a public room in one event. If one of them may not join, none does.
+func (t *txn) joinPublicRoom(id event.Conv, users []*logpb.Member) (Result, error) {
+	return t.joinRoomIn(logpb.RoomsQuery_PUBLIC, id, users)
+}
+
+// joinDefaultRoom is joinPublicRoom for newcomers. It skips those who have left the room since an earlier attempt.
+func (t *txn) joinDefaultRoom(x *logpb.Joins) (Result, error) {
+	id, err := event.ConvFromBytes(x.GetConv())
+	if err != nil {
+		return refuse(BadRequest, "conv: %v", err), nil
+	}
+	return t.joinRoomIn(logpb.RoomsQuery_DEFAULT, id, x.GetMembers())
+}
+
+func (t *txn) joinRoomIn(scope logpb.RoomsQuery_Scope, id event.Conv, users []*logpb.Member) (Result, error) {
+	c, err := t.loadConversation(id)
+	if err != nil || c == nil || !c.isInScope(scope, t.s.region) {
+		return Result{Refusal: NotPublic()}, err
+	}
+	var joining []event.Member
+	for _, member := range uniqueMembers(users) {
+		membership, err := t.membership(c, member.User)
+		if err != nil {
+			return Result{}, err
+		}
+		if membership == nil || membership.GetLeft() && scope == logpb.RoomsQuery_PUBLIC {
+			member.Role = event.RoleMember
+			joining = append(joining, member)
+		}
+	}
+	if len(joining) == 0 {
+		return Result{}, nil
+	}
+	join := &event.Event{From: joining[0].User, Kind: event.KindJoin, Data: []byte(event.SelfJoin), Members: joining}
+	return t.writeMemberEvent(c, join)
+}
+
+// trackPrivacy is trackMemberEvent for an event that may make a room private.
+func (t *txn) trackPrivacy(c *conversation, e *event.Event, source eventSource) error {
+	if e.Kind != event.KindSetting || e.Text != event.SettingPrivate {
+		return nil
+	}
+	return t.trackLapse(c, publicBacker, e, source)
+}
+
+func newcomerKey(x *logpb.Newcomer) []byte {
+	key := binary.BigEndian.AppendUint64([]byte{tableNewcomer}, uint64(x.GetDue())) //nolint:gosec // not negative
+	return append(key, x.GetUser()...)
+}
+
+// addNewcomer lists a person whom this region has just registered. It skips those whose home it has only learned from
+// another region, and all shards but the user's own.
+func (t *txn) addNewcomer(u *logpb.UserHome) error {
+	b := t.s.meta.GetBootstrap()
+	isUserShard := event.UserShard(u.GetUser(), int(b.GetShards())) == int(b.GetShard())
+	if t.version < VersionRooms || !isUserShard || IsBot(u.GetUser()) || u.GetHome() != t.s.region && u.GetMoves() == 0 {
+		return nil
+	}
+	x := &logpb.Newcomer{User: u.GetUser(), Home: u.GetHome()}
+	return t.put(newcomerKey(x), x)
+}
+
+// recordWelcome removes newcomers or, after a failure, sets the time of the next attempt.
+func (t *txn) recordWelcome(x *logpb.Newcomers) (Result, error) {
+	var errs []error
+	for _, n := range x.GetUsers() {
+		errs = append(errs, t.delete(newcomerKey(n)))
+		if x.GetFailed() && n.GetAttempts() < maxWelcomeAttempts {
+			delay := min(firstWelcomeDelay<<min(n.GetAttempts(), 10), maxWelcomeDelay)
+			next := &logpb.Newcomer{
+				User: n.GetUser(), Home: n.GetHome(), Due: t.now + delay.Milliseconds(), Attempts: n.GetAttempts() + 1,
+			}
+			errs = append(errs, t.put(newcomerKey(next), next))
+		}
+	}
+	return Result{}, errors.Join(errs...)
+}
+
+// Newcomers returns up to MaxJoins users who are due to join the default rooms at a time, in Unix milliseconds.
+func (r Reader) Newcomers(now int64) (due []*logpb.Newcomer, err error) {
+	err = r.scan([]byte{tableNewcomer}, newcomerKey(&logpb.Newcomer{Due: now + 1}), func(_, v []byte) (bool, error) {
+		x := &logpb.Newcomer{}
+		due = append(due, x)
+		return len(due) < MaxJoins, x.UnmarshalVT(v)
+	})
+	return due, err
+}

@@ -1,0 +1,199 @@
+package state
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// A deleted room leaves a tombstone with its ID and zone. A deletion is final, and wins against all that other regions
+// wrote meanwhile. The tombstone travels as a snapshot without heads, so it needs none of the room's events. It goes to
+// every region in the zone, since none may know all that have a copy, and each passes it on around a cut link. The event
+// of the deletion only tells clients and export targets.
+//
+// The members go at once. The events go in steps, like those of a dropped replica, and the same row then tells the
+// database and the search index.
+
+// roomTables are the tables whose keys begin with a conversation, and that need no work for each key in a deletion.
+var roomTables = []byte{
+	tableMembership, tableRole, tableReadMark, tablePin, tableRemovedPin, tableThread, tableEdit, tableDeletion,
+	tablePendingDeletion, tableAdmission, tableLapse, tableInvitation, tableBackfill,
+}
+
+func deletedRoomKey(id event.Conv) []byte { return append([]byte{tableDeletedRoom}, id[:]...) }
+
+// tombstone returns the snapshot of a deleted room.
+func (c *conversation) tombstone() *logpb.ConversationSnapshot {
+	return &logpb.ConversationSnapshot{Conv: c.id[:], Kind: c.kind, Zone: c.zone, Settings: c.settings}
+}
+
+// deleteRoom deletes a room in this region first.
+func (t *txn) deleteRoom(c *conversation, by string) (Result, error) {
+	r, err := t.writeSetting(c, by, event.SettingDeleted)
+	if err != nil || r.Refusal != nil {
+		return r, err
+	}
+	return r, t.buryRoom(c, t.s.region)
+}
+
+// buryRoom replaces a room with its tombstone. It tells the other regions, except one that knows.
+func (t *txn) buryRoom(c *conversation, informed string) error {
+	info := &ConversationInfo{Kind: c.kind, Zone: c.zone, Head: slices.Clone(c.heads)}
+	var errs []error
+	err := t.eachMembership(c.id, "", func(m *logpb.Membership) bool {
+		if user := m.GetMember().GetUser(); !m.GetLeft() {
+			info.Left, errs = append(info.Left, user), append(errs, t.delete(joinedKey(user, c.id)))
+		}
+		return true
+	})
+	regions := c.regionsWithEvents(t.s.region)
+	errs = append(errs, err, t.scan([]byte{tableLink}, []byte{tableLink + 1}, func(key, _ []byte) (bool, error) {
+		regions = union(regions, []string{string(key[1:])})
+		return true, nil
+	}))
+	if err := errors.Join(append(errs, t.clearRoomTables(c.id))...); err != nil {
+		return err
+	}
+	info.Settings = &logpb.RoomSettings{Latest: []*logpb.RoomSetting{{Text: event.SettingDeleted}}}
+	*c = conversation{id: c.id, kind: c.kind, zone: c.zone, settings: info.Settings, dirty: c.dirty}
+	t.markDirty(c)
+	t.recordDeletion()
+	errs = []error{
+		t.put(convKey(c.id), c.encode()), // as in setHistoryStart
+		t.indexRoom(c),
+		t.set(deletedRoomKey(c.id), nil),
+		t.addRow(&MembersChanged{Info: info, Snapshot: c.tombstone()}, t.s.region),
+	}
+	for _, region := range regions {
+		if region != informed && c.zone.Allows(region) {
+			errs = append(errs, t.addRow(&SnapshotSent{c.tombstone()}, region))
+		}
+	}
+	_, err = t.emptyRoom(c.id[:])
+	return errors.Join(append(errs, err)...)
+}
+
+func (t *txn) clearRoomTables(id event.Conv) error {
+	for _, table := range roomTables {
+		prefix := append([]byte{table}, id[:]...)
+		if err := t.b.DeleteRange(prefix, keyAfter(prefix), nil); err != nil {
+			return fmt.Errorf("remove keys from %x: %w", prefix, err)
+		}
+	}
+	return nil
+}
+
+// emptyRoom removes the next events and files of a deleted room. Result.Progress is their number if more may remain.
+func (t *txn) emptyRoom(conv []byte) (Result, error) {
+	id, err := event.ConvFromBytes(conv)
+	if err != nil {
+		return refuse(BadRequest, "conv: %v", err), nil
+	}
+	if isPending, err := t.has(deletedRoomKey(id)); err != nil || !isPending {
+		return Result{}, err
+	}
+	events, dropped, err := t.remainsOf(id)
+	if err != nil {
+		return Result{}, err
+	}
+	var errs []error
+	for _, e := range events {
+		errs = append(errs, t.recordFileUses(e.Emptied(), e.Files), t.removeEvent(e.Emptied()))
+	}
+	for _, message := range dropped {
+		errs = append(errs, t.deleteRemovedFiles(id, message))
+	}
+	if n := len(events) + len(dropped); n >= maxDropEvents {
+		return Result{Progress: uint64(n)}, errors.Join(errs...)
+	}
+	errs = append(errs, t.clearRoomTables(id)) // removeEvent records deletions that may arrive again
+	return Result{}, errors.Join(append(errs, t.delete(deletedRoomKey(id)), t.addRow(&ReplicaDropped{id}))...)
+}
+
+// remainsOf returns up to maxDropEvents events of a deleted room, and as many that were dropped with its replica and
+// have files here. The event of the deletion stays, for readers that lag.
+func (t *txn) remainsOf(id event.Conv) (events []*event.Event, dropped []event.ID, err error) {
+	prefix := append([]byte{tableEvent}, id[:]...)
+	err = t.scan(prefix, keyAfter(prefix), func(_, value []byte) (bool, error) {
+		var x logpb.Event
+		if err := x.UnmarshalVT(value); err != nil {
+			return false, err
+		}
+		e, err := x.Event()
+		if err == nil && (e.Kind != event.KindSetting || e.Text != event.SettingDeleted) {
+			events = append(events, e)
+		}
+		return len(events) < maxDropEvents, err
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	prefix = append([]byte{tableRemovedFile}, id[:]...)
+	err = t.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
+		end := len(prefix) + bytes.IndexByte(key[len(prefix):], 0) + 1 + 8 // the file follows the sequence number
+		message, err := decodeID(key[:end], len(prefix))
+		dropped = append(dropped, message)
+		return len(dropped) < maxDropEvents, err
+	})
+	return events, dropped, err
+}
+
+// DeletedRoom returns a deleted room that still has events, or the zero value.
+func (r Reader) DeletedRoom() (id event.Conv, err error) {
+	err = r.scan([]byte{tableDeletedRoom}, []byte{tableDeletedRoom + 1}, func(key, _ []byte) (bool, error) {
+		id = event.Conv(key[1:])
+		return false, nil
+	})
+	return id, err
+}
+
+// planDeletion plans a tombstone, and discards the items of deleted rooms. It reports whether item is either.
+func (p *itemPlan) planDeletion(item *logpb.ReplicationItem) (isPlanned bool, _ *Refusal, _ error) {
+	id, snapshot := ConvOf(item), item.GetSnapshot()
+	if id.IsZero() || p.t.version < VersionRooms {
+		return false, nil, nil
+	}
+	if snapshot.GetSettings().IsDeleted() {
+		if refusal := p.t.checkZone(id, snapshot.GetZone()); refusal != nil {
+			return true, refusal, nil
+		}
+		p.deleted = append(p.deleted, id)
+		p.add(func() error { return p.t.applyTombstone(p.from, id, snapshot.GetZone()) })
+		return true, nil, nil
+	}
+	c, err := p.t.loadConversation(id)
+	if err != nil || !slices.Contains(p.deleted, id) && (c == nil || !c.settings.IsDeleted()) {
+		return false, nil, err
+	}
+	p.t.recordDeletion() // the entry may have content
+	return true, nil, nil
+}
+
+// applyTombstone deletes a room that another region has deleted. A room that is unknown here may yet arrive from a
+// third region, or from the database.
+func (t *txn) applyTombstone(from string, id event.Conv, zone *logpb.Zone) error {
+	c, err := t.loadConversation(id)
+	if err != nil || c != nil && c.settings.IsDeleted() {
+		return err
+	}
+	if c == nil {
+		c = &conversation{id: id, kind: event.ConvRoom, zone: zone}
+	}
+	return t.buryRoom(c, from)
+}
+
+// ConvOf returns the conversation to which an item belongs, or the zero value.
+func ConvOf(item *logpb.ReplicationItem) event.Conv {
+	for _, id := range [...][]byte{
+		item.GetEvent().GetConv(), item.GetSnapshot().GetConv(), item.GetReadMark().GetConv(), item.GetLost().GetConv(),
+	} {
+		if len(id) == len(event.Conv{}) {
+			return event.Conv(id)
+		}
+	}
+	return event.Conv{}
+}

@@ -1,0 +1,176 @@
+package state
+
+import (
+	"bytes"
+	"errors"
+	"slices"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// The directory sorts a shard's rooms by name, once for each scope of a query that may select them. A page without
+// search words reads only its own rooms. A search reads the keys and values of its scope, and no other table, until the
+// page is full.
+
+const (
+	// scopeOfPosition takes the place of the scope in the keys of tableDirectory that lead from a room to its position.
+	scopeOfPosition = 'c'
+	// maxListedOwners is how many owners of a room the directory names.
+	maxListedOwners = 10
+)
+
+var scopes = []logpb.RoomsQuery_Scope{logpb.RoomsQuery_PUBLIC, logpb.RoomsQuery_DEFAULT, logpb.RoomsQuery_ALL}
+
+func directoryKey(scope logpb.RoomsQuery_Scope, position []byte) []byte {
+	return append([]byte{tableDirectory, byte(scope)}, position...) //nolint:gosec // an enum
+}
+
+func positionKey(id event.Conv) []byte {
+	return append([]byte{tableDirectory, scopeOfPosition}, id[:]...)
+}
+
+// position returns what a room is sorted by.
+func (c *conversation) position() []byte { return append(append(fold(c.name), 0), c.id[:]...) }
+
+// fold returns a text in lower case and without accents.
+func fold(text string) []byte {
+	return bytes.Map(func(r rune) rune {
+		if unicode.Is(unicode.Mn, r) {
+			return -1
+		}
+		return unicode.ToLower(r)
+	}, norm.NFKD.Bytes([]byte(strings.TrimSpace(text))))
+}
+
+// matchesScope reports whether the settings of a room put it in a scope.
+func (c *conversation) matchesScope(scope logpb.RoomsQuery_Scope) bool {
+	if scope == logpb.RoomsQuery_ALL {
+		return c.kind == event.ConvRoom && !c.settings.IsDeleted()
+	}
+	isOpen := c.settings.IsPublic() && !c.settings.IsArchived()
+	return isOpen && (scope == logpb.RoomsQuery_PUBLIC || scope == logpb.RoomsQuery_DEFAULT && c.settings.IsDefault())
+}
+
+// isInScope reports whether a region lists a room. Without a member there, its copy may be out of date. No region has a
+// member of an abandoned room, which administrators must still find.
+func (c *conversation) isInScope(scope logpb.RoomsQuery_Scope, region string) bool {
+	return c.matchesScope(scope) && (c.membersAt(region) > 0 || scope == logpb.RoomsQuery_ALL && c.memberCount() == 0)
+}
+
+// indexRoom updates the directory after a room's name, topic or settings may have changed.
+func (t *txn) indexRoom(c *conversation) error {
+	if t.version < VersionRooms || c.kind != event.ConvRoom {
+		return nil
+	}
+	var former rawValue
+	if _, err := t.get(positionKey(c.id), &former); err != nil {
+		return err
+	}
+	var errs []error
+	position := c.position()
+	for _, scope := range scopes {
+		if former != nil {
+			errs = append(errs, t.delete(directoryKey(scope, former)))
+		}
+		var topic []byte
+		if scope == logpb.RoomsQuery_PUBLIC {
+			topic = fold(c.topic.GetText())
+		}
+		if c.matchesScope(scope) {
+			errs = append(errs, t.set(directoryKey(scope, position), topic))
+		}
+	}
+	if c.settings.IsDeleted() {
+		return errors.Join(append(errs, t.delete(positionKey(c.id)))...)
+	}
+	return errors.Join(append(errs, t.set(positionKey(c.id), position))...)
+}
+
+// rawValue reads a value that is not a protobuf message.
+type rawValue []byte
+
+// UnmarshalVT implements message.
+func (v *rawValue) UnmarshalVT(value []byte) error {
+	*v = bytes.Clone(value)
+	return nil
+}
+
+// sweepRoom adds the room with a key of tableConv to the directory. It may be from before VersionRooms.
+func (t *txn) sweepRoom(key []byte) error {
+	c, err := t.loadConversation(event.Conv(key[1:]))
+	if err != nil || c == nil {
+		return err
+	}
+	return t.indexRoom(c)
+}
+
+// Rooms returns a page of the directory. It has a pinned room only if the region that asks holds its zone.
+func (r Reader) Rooms(q *logpb.RoomsQuery) (page *logpb.ListedRooms, err error) {
+	r, done := r.pinned()
+	defer func() { err = errors.Join(err, done()) }()
+	from, to := directoryKey(q.GetScope(), q.GetAfter()), keyAfter(directoryKey(q.GetScope(), nil))
+	from = append(from, 0)
+	page = &logpb.ListedRooms{}
+	if id, err := event.ConvFromBytes(q.GetConv()); err == nil {
+		room, err := r.listedRoom(id, q)
+		if room != nil {
+			page.Rooms = append(page.Rooms, room)
+		}
+		return page, err
+	}
+	words := bytes.Fields(fold(q.GetText()))
+	err = r.scan(from, to, func(key, topic []byte) (bool, error) {
+		position := key[len("#s"):]
+		name, id := position[:len(position)-len(event.Conv{})], event.Conv(position[len(position)-len(event.Conv{}):])
+		for _, word := range words {
+			if !bytes.Contains(name, word) && !bytes.Contains(topic, word) {
+				return true, nil
+			}
+		}
+		room, err := r.listedRoom(id, q)
+		if room == nil {
+			return true, err
+		}
+		if page.More = len(page.GetRooms()) >= int(q.GetLimit()); !page.GetMore() {
+			room.Position = bytes.Clone(position)
+			page.Rooms = append(page.Rooms, room)
+		}
+		return !page.GetMore(), err
+	})
+	return page, err
+}
+
+// listedRoom describes a room, without its position. It returns nil if the query may not have it.
+func (r Reader) listedRoom(id event.Conv, q *logpb.RoomsQuery) (room *logpb.ListedRoom, err error) {
+	c, err := r.conversation(id)
+	if err != nil || c == nil || !c.isInScope(q.GetScope(), r.region) {
+		return nil, err
+	}
+	if c.zone != nil && (!c.zone.Allows(q.GetRegion()) || !slices.Contains(q.GetZones(), c.zone.GetName())) {
+		return nil, nil
+	}
+	room = &logpb.ListedRoom{
+		Conv:     id[:],
+		Name:     c.name,
+		Zone:     c.zone.GetName(),
+		Members:  uint32(c.memberCount()), //nolint:gosec // a count
+		Settings: c.settings,
+		Region:   r.region,
+	}
+	if q.GetScope() != logpb.RoomsQuery_ALL {
+		room.Topic = c.topic.GetText()
+		room.Joined, err = r.has(joinedKey(q.GetUser(), id))
+		return room, err
+	}
+	return room, r.eachMembership(id, "", func(m *logpb.Membership) bool {
+		if !m.GetLeft() && c.roleOf(m) == event.RoleOwner {
+			room.Owners = append(room.Owners, m.GetMember().GetUser())
+		}
+		return len(room.GetOwners()) < maxListedOwners
+	})
+}

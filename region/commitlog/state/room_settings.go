@@ -1,0 +1,199 @@
+package state
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// A room may be public, for announcements, archived, and a default for new users. Each change is an event, and the
+// latest by stamp counts. A region enforces the settings that it knows, so a message from the other side of a partition
+// may follow the event that archived its room.
+
+// VersionRooms is the first version of entries with room settings, the directory and the deletion of rooms.
+const VersionRooms = 4
+
+// settingPairs has the texts of the events that turn each setting on and off.
+var settingPairs = [][2]string{
+	{event.SettingPublic, event.SettingPrivate},
+	{event.SettingAnnouncement, event.SettingDiscussion},
+	{event.SettingArchived, event.SettingUnarchived},
+	{event.SettingDefault, event.SettingOptional},
+}
+
+// pairOf returns the element of settingPairs that has a text, or the zero value.
+func pairOf(text string) [2]string {
+	for _, pair := range settingPairs {
+		if pair[0] == text || pair[1] == text {
+			return pair
+		}
+	}
+	return [2]string{}
+}
+
+// isRoomChange reports whether an event changes a room in the current entry.
+func (t *txn) isRoomChange(e *event.Event) bool {
+	return t.version >= 3 && e.IsRoomChange() && (e.Kind != event.KindSetting || t.version >= VersionRooms)
+}
+
+// configureRoom changes the settings of a room, or deletes it, for an owner.
+func (t *txn) configureRoom(m *logpb.ConversationChange) (Result, error) {
+	id, err := event.ConvFromBytes(m.GetConv())
+	if err != nil {
+		return refuse(BadRequest, "conv: %v", err), nil
+	}
+	c, member, err := t.memberOf(id, m.GetBy())
+	switch {
+	case err != nil:
+		return Result{}, err
+	case member == nil:
+		return refuseNotMember(id), nil
+	case c.kind != event.ConvRoom:
+		return refuse(Forbidden, "Direct messages can't be made public, archived or deleted."), nil
+	case member.GetRole() != event.RoleOwner:
+		return refuse(Forbidden, "Only room owners can change a room's settings or delete it."), nil
+	}
+	return t.changeSettings(c, m.GetBy(), m.GetSettings())
+}
+
+// administerRoom is configureRoom for an administrator, who need not be a member.
+func (t *txn) administerRoom(m *logpb.ConversationChange) (Result, error) {
+	id, err := event.ConvFromBytes(m.GetConv())
+	if err != nil {
+		return refuse(BadRequest, "conv: %v", err), nil
+	}
+	c, err := t.loadConversation(id)
+	if err != nil || c == nil || !c.isInScope(logpb.RoomsQuery_ALL, t.s.region) {
+		return Result{Refusal: NoSuchRoom(id)}, err
+	}
+	if slices.Contains(m.GetSettings(), event.SettingDefault) && !c.isInScope(logpb.RoomsQuery_PUBLIC, t.s.region) {
+		return refuse(Conflict, "Only a public room that isn't archived can be a default room."), nil
+	}
+	return t.changeSettings(c, event.Administrator, m.GetSettings())
+}
+
+// NoSuchRoom is the refusal for a room that the directory does not have.
+func NoSuchRoom(id event.Conv) *Refusal {
+	return refuse(NotFound, "Room %s doesn't exist.", id).Refusal
+}
+
+// changeSettings writes an event for each setting that changes.
+func (t *txn) changeSettings(c *conversation, by string, texts []string) (r Result, err error) {
+	if len(c.heads) == 0 { // as in changeRoom
+		return refuse(Conflict, "This room's history is being restored. Try again later."), nil
+	}
+	if slices.Equal(texts, []string{event.SettingDeleted}) {
+		return t.deleteRoom(c, by)
+	}
+	if refusal := checkSettings(c.name, texts); refusal != nil {
+		return Result{Refusal: refusal}, nil
+	}
+	for _, text := range texts {
+		if on := pairOf(text)[0]; c.settings.Has(on) == (text == on) {
+			continue
+		}
+		if r, err = t.writeSetting(c, by, text); err != nil || r.Refusal != nil {
+			break
+		}
+	}
+	return r, err
+}
+
+func (t *txn) writeSetting(c *conversation, by, text string) (Result, error) {
+	return t.writeServerEvent(c, &event.Event{From: by, Kind: event.KindSetting, Text: text})
+}
+
+// checkSettings refuses settings that a room with a name cannot have.
+func checkSettings(name string, texts []string) *Refusal {
+	if len(texts) > len(settingPairs) {
+		return refuse(BadRequest, "settings: %d at once: want at most %d", len(texts), len(settingPairs)).Refusal
+	}
+	for _, text := range texts {
+		if pairOf(text)[0] == "" {
+			return refuse(BadRequest, "settings: %.80q: want one of %v", text, settingPairs).Refusal
+		}
+		if text == event.SettingPublic && strings.TrimSpace(name) == "" {
+			return refuseUnnamed().Refusal
+		}
+	}
+	return nil
+}
+
+func refuseUnnamed() Result { return refuse(BadRequest, "A public room needs a name.") }
+
+func refuseArchived() Result { return refuse(Forbidden, "This room is archived.") }
+
+// createRoom writes the first join of a room, and then its settings. The room has these from the start, because the
+// join announces it to its members.
+func (t *txn) createRoom(c *conversation, m *logpb.ConversationChange, members []event.Member) (Result, error) {
+	if refusal := checkSettings(c.name, m.GetSettings()); refusal != nil {
+		return Result{Refusal: refusal}, nil
+	}
+	for _, text := range m.GetSettings() {
+		c.setSetting(&logpb.RoomSetting{Text: text})
+	}
+	r, err := t.changeMembers(c, m.GetBy(), event.KindJoin, members)
+	if err != nil || r.Refusal != nil {
+		return r, err
+	}
+	for _, text := range m.GetSettings() {
+		if _, err := t.writeSetting(c, m.GetBy(), text); err != nil {
+			return r, err
+		}
+	}
+	return r, t.indexRoom(c)
+}
+
+// setSetting applies a change, unless there is a later one of the same setting. It ignores unknown settings. The caller
+// marks c as dirty.
+func (c *conversation) setSetting(s *logpb.RoomSetting) {
+	pair := pairOf(s.GetText())
+	if pair[0] == "" {
+		return
+	}
+	latest := []*logpb.RoomSetting{s}
+	for _, old := range c.settings.GetLatest() {
+		if pairOf(old.GetText()) != pair {
+			latest = append(latest, old)
+		} else if !settingPlace(old).Before(settingPlace(s)) {
+			return
+		}
+	}
+	slices.SortFunc(latest, func(a, b *logpb.RoomSetting) int { return strings.Compare(a.GetText(), b.GetText()) })
+	c.settings = &logpb.RoomSettings{Latest: latest}
+}
+
+func settingPlace(s *logpb.RoomSetting) event.Place {
+	return event.Place{Stamp: logpb.ToStamp(s.GetTs(), s.GetN()), Origin: s.GetOrigin()}
+}
+
+// mergeSettings applies the settings in a snapshot.
+func (t *txn) mergeSettings(c *conversation, x *logpb.RoomSettings) {
+	if t.version < VersionRooms {
+		return
+	}
+	for _, s := range x.GetLatest() {
+		c.setSetting(s)
+		t.markDirty(c)
+	}
+}
+
+// checkSettingsFor refuses an event that the settings of a room do not allow. Deletions are always allowed, and
+// everybody may react to an announcement. A bot may announce if it or its creator is an owner.
+func (t *txn) checkSettingsFor(c *conversation, e *event.Event, sender *logpb.Member) (*Refusal, error) {
+	switch {
+	case c.settings == nil || e.Kind == event.KindDelete:
+		return nil, nil
+	case c.settings.IsArchived():
+		return refuseArchived().Refusal, nil
+	case !c.settings.IsAnnouncement() || e.Kind == event.KindReaction || sender.GetRole() == event.RoleOwner:
+		return nil, nil
+	}
+	_, creator, err := t.memberOf(c.id, BotCreator(e.From))
+	if err != nil || creator.GetRole() == event.RoleOwner {
+		return nil, err
+	}
+	return refuse(Forbidden, "Only owners can post in this room.").Refusal, nil
+}

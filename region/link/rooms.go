@@ -1,0 +1,72 @@
+package link
+
+import (
+	"context"
+	"errors"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/link/linkpb"
+	"github.com/parley-chat/parley/region/shard"
+)
+
+// ListRooms implements rooms.Remote.
+func (l *Links) ListRooms(ctx context.Context, name string, q *logpb.RoomsQuery) (page *logpb.ListedRooms, err error) {
+	err = l.callRegion(ctx, name, func(ctx context.Context, client linkpb.RegionClient) (err error) {
+		page, err = client.ListRooms(ctx, q)
+		return err
+	})
+	if errors.Is(err, shard.ErrUnsupported) {
+		return &logpb.ListedRooms{}, nil // that version has no directory
+	}
+	return page, err
+}
+
+// ListRooms implements the gRPC service.
+func (s *Service) ListRooms(ctx context.Context, q *logpb.RoomsQuery) (*logpb.ListedRooms, error) {
+	if err := s.ready(); err != nil {
+		return nil, err
+	}
+	return s.region.Rooms.ListHere(ctx, q), nil
+}
+
+// ChangeRoom implements rooms.Remote.
+func (l *Links) ChangeRoom(ctx context.Context, name string, command *logpb.Command) error {
+	var reply *linkpb.ChangeRoomReply
+	err := l.callRegion(ctx, name, func(ctx context.Context, client linkpb.RegionClient) (err error) {
+		reply, err = client.ChangeRoom(ctx, command)
+		return err
+	})
+	if reply.GetCode() != "" {
+		return state.DecodeRefusal(state.Code(reply.GetCode()), reply.GetMessage())
+	}
+	return err
+}
+
+// ChangeRoom implements the gRPC service.
+func (s *Service) ChangeRoom(ctx context.Context, command *logpb.Command) (*linkpb.ChangeRoomReply, error) {
+	if err := s.ready(); err != nil {
+		return nil, err
+	}
+	err := s.region.Rooms.ChangeHere(ctx, command)
+	if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) {
+		return &linkpb.ChangeRoomReply{Code: string(refusal.Code), Message: refusal.Message}, nil
+	}
+	return &linkpb.ChangeRoomReply{}, toStatus(err)
+}
+
+// callRegion sends a request to a region, unless it is known to be unreachable.
+func (l *Links) callRegion(
+	ctx context.Context, name string, call func(context.Context, linkpb.RegionClient) error,
+) error {
+	p, err := l.peer(name)
+	if err != nil {
+		return err
+	}
+	ctx, cancel, err := p.whileReachable(ctx)
+	if err != nil {
+		return err
+	}
+	defer cancel()
+	return p.fromStatus(call(ctx, p.client))
+}

@@ -1,0 +1,105 @@
+package rooms
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"time"
+
+	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/region/shard"
+)
+
+const (
+	// workInterval is how often a shard is checked for newcomers and deleted rooms.
+	workInterval = 500 * time.Millisecond
+	// joinTimeout bounds the joins to one default room.
+	joinTimeout = 10 * time.Second
+)
+
+// Run adds new users to the default rooms, and removes the remaining events of deleted rooms. It works on the shards
+// that this node leads, until ctx is done.
+func (r *Rooms) Run(ctx context.Context, leadership shard.LeadershipFunc, log *slog.Logger) {
+	leadership.RunPerShard(ctx, len(r.cfg.Shards), func(ctx context.Context, number int) {
+		log := log.With("shard", number)
+		failures := retry.NewFailureLog(log, "cannot update default or deleted rooms: retrying")
+		for retry.Sleep(ctx, clock.UntilTick(workInterval)) {
+			if err := r.work(ctx, r.cfg.Shards[number], log); ctx.Err() == nil {
+				failures.Record(err)
+			}
+		}
+	})
+}
+
+// work does all that is due in a shard. The two tasks take turns, so that a large room does not delay newcomers.
+func (r *Rooms) work(ctx context.Context, sh shard.Shard, log *slog.Logger) error {
+	for {
+		var newcomers []*logpb.Newcomer
+		var deleted event.Conv
+		err := sh.ReadAsLeader(ctx, func(view commitlog.LeaderView) (err error) {
+			if newcomers, err = view.Newcomers(time.Now().UnixMilli()); err == nil {
+				deleted, err = view.DeletedRoom()
+			}
+			return err
+		})
+		if err == nil && len(newcomers) > 0 {
+			failure := r.welcome(ctx, newcomers)
+			if failure != nil && newcomers[0].GetAttempts() == 0 {
+				log.Info("cannot add new users to all default rooms: retrying", "err", failure)
+			}
+			report := &logpb.Newcomers{Users: newcomers, Failed: failure != nil}
+			_, err = sh.Execute(ctx, &logpb.Command{Welcomed: report})
+		}
+		if err == nil && !deleted.IsZero() {
+			_, err = sh.Execute(ctx, &logpb.Command{EmptyRoom: deleted[:]})
+		}
+		if err != nil || len(newcomers) < state.MaxJoins && deleted.IsZero() {
+			return err
+		}
+	}
+}
+
+// welcome adds users to the default rooms of all regions that answer.
+func (r *Rooms) welcome(ctx context.Context, newcomers []*logpb.Newcomer) error {
+	members := make([]*logpb.Member, len(newcomers))
+	for i, n := range newcomers {
+		members[i] = &logpb.Member{User: n.GetUser(), Home: n.GetHome()}
+	}
+	page, err := r.ListAll(ctx, Query{Scope: logpb.RoomsQuery_DEFAULT})
+	errs := []error{err, errUnreachable(page.Unreachable)}
+	for _, room := range page.Rooms {
+		ctx, cancel := context.WithTimeout(ctx, joinTimeout)
+		joins := &logpb.Joins{Conv: room.GetConv(), Members: members}
+		errs = append(errs, r.changeIn(ctx, room.GetRegion(), &logpb.Command{JoinDefaultRoom: joins}))
+		cancel()
+	}
+	return errors.Join(errs...)
+}
+
+// addNewcomers adds users to a default room of this region. Those whom the room refuses, for example because of its
+// zone, do not keep out the others.
+func (r *Rooms) addNewcomers(ctx context.Context, joins *logpb.Joins) error {
+	conv, err := event.ConvFromBytes(joins.GetConv())
+	if err != nil {
+		return err
+	}
+	if err = r.cfg.Zones.CheckJoin(ctx, conv, joins.GetMembers()...); err == nil {
+		_, err = r.cfg.Shards.Of(conv).Execute(ctx, &logpb.Command{JoinDefaultRoom: joins})
+	}
+	if refusal := (*state.Refusal)(nil); !errors.As(err, &refusal) || refusal.Code != state.Forbidden {
+		return err
+	}
+	if len(joins.GetMembers()) == 1 {
+		return nil
+	}
+	var errs []error
+	for _, m := range joins.GetMembers() {
+		errs = append(errs, r.addNewcomers(ctx, &logpb.Joins{Conv: conv[:], Members: []*logpb.Member{m}}))
+	}
+	return errors.Join(errs...)
+}

@@ -1,0 +1,150 @@
+package rooms
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/base64"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+)
+
+const (
+	// maxPage is how many rooms a page has at most.
+	maxPage = 200
+	// A page waits regionTimeout for a region, which waits shardTimeout for its shards.
+	regionTimeout = 4 * time.Second
+	shardTimeout  = 3 * time.Second
+)
+
+// Query selects a page of rooms.
+type Query struct {
+	Scope logpb.RoomsQuery_Scope
+	Text  string // words that must all occur in the name, or in the topic of a public room; case and accents don't count
+	After string // Page.Next of the previous page; "" for the first one
+	Limit int    // 0 for the maximum
+	User  string // for whom Joined is set; may be ""
+}
+
+// Page has rooms, sorted by name.
+type Page struct {
+	Rooms       []*logpb.ListedRoom
+	Next        string   // "" on the last page
+	Unreachable []string // the regions whose rooms may be missing, sorted; this one if a shard of it is unavailable
+}
+
+// List returns a page of the rooms of all regions. It has a pinned room only if this region holds its zone.
+func (r *Rooms) List(ctx context.Context, q Query) (Page, error) {
+	after, err := base64.RawURLEncoding.DecodeString(q.After)
+	if err != nil {
+		return Page{}, &state.Refusal{Code: state.BadRequest, Message: "after: want the next of the previous page"}
+	}
+	found, unreachable := r.listEverywhere(ctx, &logpb.RoomsQuery{
+		Scope:  q.Scope,
+		Text:   q.Text,
+		After:  after,
+		Limit:  uint32(min(cmp.Or(max(q.Limit, 0), maxPage), maxPage)), //nolint:gosec // at most maxPage
+		User:   q.User,
+		Region: r.cfg.Region,
+		Zones:  r.cfg.Zones.Names(),
+	})
+	page := Page{Rooms: found.GetRooms(), Unreachable: unreachable}
+	if found.GetMore() {
+		page.Next = base64.RawURLEncoding.EncodeToString(page.Rooms[len(page.Rooms)-1].GetPosition())
+	}
+	return page, ctx.Err()
+}
+
+// ListAll is List for all pages of a query at once.
+func (r *Rooms) ListAll(ctx context.Context, q Query) (all Page, err error) {
+	for {
+		page, err := r.List(ctx, q)
+		all.Rooms = append(all.Rooms, page.Rooms...)
+		all.Unreachable = slices.Compact(slices.Sorted(slices.Values(append(all.Unreachable, page.Unreachable...))))
+		if q.After = page.Next; err != nil || q.After == "" {
+			return all, err
+		}
+	}
+}
+
+// listEverywhere merges the pages of all regions.
+func (r *Rooms) listEverywhere(ctx context.Context, q *logpb.RoomsQuery) (_ *logpb.ListedRooms, unreachable []string) {
+	ctx, cancel := context.WithTimeout(ctx, regionTimeout)
+	defer cancel()
+	regions := append([]string{r.cfg.Region}, r.cfg.Peers.Names()...)
+	pages := readPages(len(regions), func(i int) (*logpb.ListedRooms, error) {
+		if i == 0 {
+			return r.ListHere(ctx, q), nil
+		}
+		return r.cfg.Remote.ListRooms(ctx, regions[i], q)
+	})
+	for i, page := range pages {
+		if page.GetIncomplete() {
+			unreachable = append(unreachable, regions[i])
+		}
+	}
+	slices.Sort(unreachable)
+	return merge(pages, int(q.GetLimit())), unreachable
+}
+
+// ListHere merges the pages of this region's shards.
+func (r *Rooms) ListHere(ctx context.Context, q *logpb.RoomsQuery) *logpb.ListedRooms {
+	ctx, cancel := context.WithTimeout(ctx, shardTimeout)
+	defer cancel()
+	shards := r.cfg.Shards
+	if conv, err := event.ConvFromBytes(q.GetConv()); err == nil {
+		shards = append(shards[:0:0], shards.Of(conv))
+	}
+	pages := readPages(len(shards), func(i int) (*logpb.ListedRooms, error) { return shards[i].Rooms(ctx, q) })
+	return merge(pages, int(q.GetLimit()))
+}
+
+// readPages reads count pages in parallel. A page that cannot be read is empty and incomplete.
+func readPages(count int, read func(i int) (*logpb.ListedRooms, error)) []*logpb.ListedRooms {
+	pages := make([]*logpb.ListedRooms, count)
+	var reading sync.WaitGroup
+	for i := range pages {
+		reading.Go(func() {
+			var err error
+			if pages[i], err = read(i); err != nil {
+				pages[i] = &logpb.ListedRooms{Incomplete: true}
+			}
+		})
+	}
+	reading.Wait()
+	return pages
+}
+
+// merge returns the first limit rooms of some pages, each once. Of a room's copies it prefers one with members, since
+// others may be out of date, and then the one in the earliest page.
+func merge(pages []*logpb.ListedRooms, limit int) *logpb.ListedRooms {
+	merged := &logpb.ListedRooms{}
+	var all []*logpb.ListedRoom
+	for _, page := range pages {
+		all = append(all, page.GetRooms()...)
+		merged.More = merged.GetMore() || page.GetMore()
+		merged.Incomplete = merged.GetIncomplete() || page.GetIncomplete()
+	}
+	slices.SortStableFunc(all, func(a, b *logpb.ListedRoom) int {
+		hasMembers := cmp.Compare(min(b.GetMembers(), 1), min(a.GetMembers(), 1))
+		return cmp.Or(bytes.Compare(a.GetPosition(), b.GetPosition()), hasMembers)
+	})
+	isListed := make(map[string]bool) // a room has two positions until its new name has reached all regions
+	for _, room := range all {
+		if isListed[string(room.GetConv())] {
+			continue
+		}
+		if len(merged.GetRooms()) == limit {
+			merged.More = true
+			break
+		}
+		isListed[string(room.GetConv())] = true
+		merged.Rooms = append(merged.Rooms, room)
+	}
+	return merged
+}

@@ -1,0 +1,122 @@
+package rooms
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/internal/invitations"
+	"github.com/parley-chat/parley/region/internal/zones"
+	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/shard"
+)
+
+// Remote sends requests about rooms to another region.
+type Remote interface {
+	// ListRooms asks a region to run Rooms.ListHere.
+	ListRooms(ctx context.Context, region string, q *logpb.RoomsQuery) (*logpb.ListedRooms, error)
+	// ChangeRoom asks a region to run Rooms.ChangeHere.
+	ChangeRoom(ctx context.Context, region string, command *logpb.Command) error
+}
+
+// Config has the parts of a region that Rooms uses.
+type Config struct {
+	Region      string // its name
+	Shards      shard.Set
+	Peers       *peers.Peers
+	Zones       *zones.Zones
+	Invitations *invitations.Invitations
+	Remote      Remote // nil if the region never has links
+}
+
+// Rooms lists and changes rooms, whichever regions store them.
+type Rooms struct{ cfg Config }
+
+// New returns the Rooms of a region.
+func New(cfg Config) *Rooms { return &Rooms{cfg} }
+
+// CheckSupported returns a Refusal while this region or another one would ignore the settings of a room.
+func (r *Rooms) CheckSupported(ctx context.Context, conv event.Conv) error {
+	b, err := r.cfg.Shards.Of(conv).Bootstrap(ctx)
+	if err != nil || b.GetInUse() >= state.VersionRooms && r.cfg.Peers.CheckVersions(state.VersionRooms) == nil {
+		return err
+	}
+	return &state.Refusal{
+		Code:    state.Unsupported,
+		Message: "This isn't available until the upgrade of all regions is finalized.",
+	}
+}
+
+// Join adds a user to a public room. If another region has the room, its replica arrives here a moment later.
+func (r *Rooms) Join(ctx context.Context, conv event.Conv, member *logpb.Member) error {
+	region, err := r.locate(ctx, logpb.RoomsQuery_PUBLIC, conv)
+	if err != nil {
+		return err
+	}
+	if region == "" {
+		return state.NotPublic()
+	}
+	return r.cfg.Invitations.JoinPublic(ctx, region, conv, member)
+}
+
+// Administer changes a setting of a room, or deletes it, on behalf of an administrator. setting is the text of the
+// event, such as event.SettingArchived.
+func (r *Rooms) Administer(ctx context.Context, conv event.Conv, setting string) error {
+	region, err := r.locate(ctx, logpb.RoomsQuery_ALL, conv)
+	if err != nil {
+		return err
+	}
+	if region == "" {
+		return state.NoSuchRoom(conv)
+	}
+	change := &logpb.ConversationChange{Conv: conv[:], Settings: []string{setting}}
+	return r.changeIn(ctx, region, &logpb.Command{AdministerRoom: change})
+}
+
+// locate returns a region that lists a room, or "" if none does.
+func (r *Rooms) locate(ctx context.Context, scope logpb.RoomsQuery_Scope, conv event.Conv) (string, error) {
+	if err := r.CheckSupported(ctx, conv); err != nil {
+		return "", err
+	}
+	q := &logpb.RoomsQuery{Scope: scope, Conv: conv[:], Limit: 1, Region: r.cfg.Region, Zones: r.cfg.Zones.Names()}
+	own, err := r.cfg.Shards.Of(conv).Rooms(ctx, q)
+	if err != nil || len(own.GetRooms()) > 0 && own.GetRooms()[0].GetMembers() > 0 {
+		return r.cfg.Region, err
+	}
+	found, unreachable := r.listEverywhere(ctx, q)
+	if len(found.GetRooms()) > 0 {
+		return found.GetRooms()[0].GetRegion(), nil
+	}
+	return "", errUnreachable(unreachable)
+}
+
+// errUnreachable returns the error for a result that lacks the rooms of some regions, or nil if there are none.
+func errUnreachable(regions []string) error {
+	if len(regions) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%w: cannot list the rooms of %s", shard.ErrUnavailable, strings.Join(regions, ", "))
+}
+
+func (r *Rooms) changeIn(ctx context.Context, region string, command *logpb.Command) error {
+	if region == r.cfg.Region {
+		return r.ChangeHere(ctx, command)
+	}
+	return r.cfg.Remote.ChangeRoom(ctx, region, command)
+}
+
+// ChangeHere runs an administrator's change of a room of this region, or adds newcomers to it.
+func (r *Rooms) ChangeHere(ctx context.Context, command *logpb.Command) error {
+	if joins := command.GetJoinDefaultRoom(); joins != nil {
+		return r.addNewcomers(ctx, joins)
+	}
+	change := command.GetAdministerRoom()
+	conv, err := event.ConvFromBytes(change.GetConv())
+	if err == nil {
+		_, err = r.cfg.Shards.Of(conv).Execute(ctx, &logpb.Command{AdministerRoom: change})
+	}
+	return err
+}
