@@ -57,6 +57,8 @@ paths:
                 members: { type: array, maxItems: 200, items: { $ref: '#/components/schemas/typedName' }, description: The other members }
                 display_names: { $ref: '#/components/schemas/displayNames' }
                 zone: { type: string, pattern: '^[a-z][a-z0-9-]{0,31}$', description: Permanently pins the room to this zone }
+                public: { type: boolean, description: Everyone can find and join the room }
+                announcement: { type: boolean, description: Only owners can post }
             examples:
               room: { value: { name: Tea, members: [bob, carol] } }
               direct: { value: { kind: dm, members: [bob] } }
@@ -82,6 +84,36 @@ paths:
         content:
           application/json:
             schema: { type: object, required: [name], properties: { name: { type: string, maxLength: 256 } } }
+      responses:
+        '204': { description: Success }
+        default: { $ref: '#/components/responses/problem' }
+    delete:
+      operationId: deleteRoom
+      summary: Delete a room
+      description: Permanently deletes the room's messages and files in all regions. Only owners can delete a room.
+      tags: [conversations]
+      responses:
+        '204': { description: Success }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/conversations/{conv}/settings:
+    parameters:
+      - { $ref: '#/components/parameters/conv' }
+    patch:
+      operationId: configureRoom
+      summary: Update a room's settings
+      description: Omitted fields are left unchanged. Only owners can update the settings.
+      tags: [conversations]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              minProperties: 1
+              properties:
+                public: { type: boolean, description: Everyone can find and join the room }
+                announcement: { type: boolean, description: Only owners can post }
+                archived: { type: boolean, description: The room is read-only }
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
@@ -409,6 +441,28 @@ paths:
       tags: [members]
       responses:
         '204': { description: Success }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/rooms:
+    get:
+      operationId: listPublicRooms
+      summary: List or search the public rooms of all regions, by name
+      tags: [conversations]
+      parameters:
+        - { name: query, in: query, description: Words that must all occur in the name or topic, schema: { type: string, maxLength: 200 } }
+        - { name: after, in: query, description: The `next` of the previous page, schema: { type: string, maxLength: 2048 } }
+        - { $ref: '#/components/parameters/limit' }
+      responses:
+        '200': { description: A page of rooms, content: { application/json: { schema: { $ref: '#/components/schemas/server.rooms' } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/rooms/{conv}/join:
+    parameters:
+      - { $ref: '#/components/parameters/conv' }
+    post:
+      operationId: joinPublicRoom
+      summary: Join a public room
+      tags: [members]
+      responses:
+        '200': { description: The room, content: { application/json: { schema: { $ref: '#/components/schemas/server.conversation' } } } }
         default: { $ref: '#/components/responses/problem' }
   /v1/invitations/{invitation}:
     parameters:

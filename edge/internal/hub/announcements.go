@@ -87,6 +87,7 @@ func announcement(id event.Conv, info *state.ConversationInfo, user string) *wir
 		Head:        info.Head,
 		Zone:        info.Zone.GetName(),
 	}
+	addSettings(c, info.Settings)
 	if info.Kind == event.ConvRoom {
 		c.Role = event.RoleMember
 		if slices.Contains(info.Owners, user) {
@@ -119,11 +120,27 @@ func Describe(views []*state.View) []*wire.Conversation {
 			Blocked:     v.HasBlocked,
 			Zone:        v.Zone.GetName(),
 		}
+		addSettings(out[i], v.Settings)
 		if v.Unread != nil {
 			out[i].Unread = &wire.Unread{Messages: v.Unread.Messages, Mentions: v.Unread.Mentions, More: v.Unread.More}
 		}
 	}
 	return out
+}
+
+func addSettings(c *wire.Conversation, x *logpb.RoomSettings) {
+	c.Public, c.Announcement, c.Archived = x.IsPublic(), x.IsAnnouncement(), x.IsArchived()
+}
+
+// announceDeletionLocked tells a client that a room is gone, as if it had resumed with the room's cursor.
+func (s *Subscriber) announceDeletionLocked(id event.Conv) {
+	if !s.welcomed {
+		return // the replay finds out
+	}
+	delete(s.positions, id)
+	if s.Scope.CanRead() && s.Scope.HasConv(id) {
+		s.queue.Send(&wire.Error{Conv: id, Code: wire.CodeNotFound, Message: "This room was deleted."})
+	}
 }
 
 func wireMembers(members []event.Member) []wire.Member {

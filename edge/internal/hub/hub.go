@@ -242,7 +242,9 @@ func (h *Hub) removeMembersLocked(id event.Conv, info *state.ConversationInfo) {
 	for _, name := range info.Left {
 		if u := h.users[name]; u != nil && u.conversations[lc.id] != nil {
 			for _, s := range u.sessions {
-				s.endConversationLocked(lc)
+				if s.endConversationLocked(lc); info.Settings.IsDeleted() {
+					s.announceDeletionLocked(id)
+				}
 				go s.watches.reviewAll() // ends with the session at the latest
 			}
 			h.removeLocalMemberLocked(u, lc)

@@ -154,9 +154,13 @@ func (s *Subscriber) replay() {
 		}
 		h.mu.Lock()
 		p.isReading = false
-		if err == nil {
+		switch {
+		case s.positions[id] != p: // the room was deleted meanwhile
+		case page.IsDeleted:
+			s.announceDeletionLocked(id)
+		case err == nil:
 			s.queueReplayedLocked(id, p, page.Events)
-		} else if s.Context.Err() == nil {
+		case s.Context.Err() == nil:
 			s.replayQueue = append(s.replayQueue, id) // other conversations come first
 			s.replayFailedLocked(id, p, err)
 		}

@@ -151,34 +151,44 @@ func uninvite(ctx context.Context, s *Session, f *wire.Uninvite) (wire.ServerFra
 	return &wire.OK{Re: f.ID}, nil
 }
 
-// join adds the user to a room by an invitation. The response is the announcement of the room, as for create. If
-// another region has made the invitation, the announcement follows once this region has a replica.
+// join adds the user to a room by an invitation.
 func join(ctx context.Context, s *Session, f *wire.Join) (wire.ServerFrame, error) {
 	token, err := parseInvitationToken("invitation", f.Invitation)
 	if err != nil {
 		return nil, err
 	}
+	return enterRoom(ctx, s, f.ID, token.conv, func(member *logpb.Member) error {
+		x := token.change()
+		x.Joins = member
+		return s.Region.Invitations.Change(ctx, token.region, x)
+	})
+}
+
+// enterRoom calls add to add the user to a room. The response is the announcement of the room, as for create. If
+// another region writes the join, the announcement follows once this region has a replica.
+func enterRoom(
+	ctx context.Context, s *Session, id uint64, conv event.Conv, add func(*logpb.Member) error,
+) (wire.ServerFrame, error) {
 	members, err := s.Region.Homes.ResolveMembers(ctx, []string{s.User}, event.RoleMember)
 	if err != nil {
 		return nil, err
 	}
-	x := token.change()
-	x.Joins = logpb.FromMembers(members)[0]
+	member := logpb.FromMembers(members)[0]
 	if s.Subscriber == nil {
-		if err := s.Region.Invitations.Change(ctx, token.region, x); err != nil {
+		if err := add(member); err != nil {
 			return nil, err
 		}
-		return waitForRoomInfo(ctx, s, f.ID, token.conv)
+		return waitForRoomInfo(ctx, s, id, conv)
 	}
-	s.Subscriber.AwaitAnnouncement(token.conv, f.ID)
-	err = s.Region.Invitations.Change(ctx, token.region, x)
-	if !s.Subscriber.CancelAnnouncement(token.conv, f.ID, err == nil) {
+	s.Subscriber.AwaitAnnouncement(conv, id)
+	err = add(member)
+	if !s.Subscriber.CancelAnnouncement(conv, id, err == nil) {
 		return nil, nil //nolint:nilnil // the announcement is the response
 	}
 	if err != nil {
 		return nil, err
 	}
-	return describe(ctx, s, f.ID, token.conv)
+	return describe(ctx, s, id, conv)
 }
 
 // joinInterval is how often a session that receives no announcements looks for a room that it has joined.

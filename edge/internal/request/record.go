@@ -29,6 +29,8 @@ var records = newTable(
 	profileRecords,
 	readMarkRecords,
 	roomRecords,
+	roomDirectoryRecords,
+	roomSettingRecords,
 	searchRecords,
 	typingRecords,
 )

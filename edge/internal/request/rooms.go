@@ -38,12 +38,17 @@ func create(ctx context.Context, s *Session, f *wire.Create) (wire.ServerFrame, 
 	if f.Kind == event.ConvRoom {
 		members[0].Role = event.RoleOwner
 	}
+	settings, err := firstSettings(ctx, s, f, conv)
+	if err != nil {
+		return nil, err
+	}
 	command, err := createCommand(s, f.Zone, &logpb.ConversationChange{
-		Conv:    conv[:],
-		By:      s.User,
-		Kind:    f.Kind,
-		Name:    f.Name,
-		Members: logpb.FromMembers(members),
+		Conv:     conv[:],
+		By:       s.User,
+		Kind:     f.Kind,
+		Name:     f.Name,
+		Members:  logpb.FromMembers(members),
+		Settings: settings,
 	})
 	if err != nil {
 		return nil, err

@@ -1,0 +1,58 @@
+package request
+
+import (
+	"context"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// Archiving a room or limiting it to announcements ends a flood, so these are not shed with the room's events.
+var roomSettingRecords = []declaration{
+	declare(configure, serial, changePolicy.Costing(5)).route("PATCH /v1/conversations/{conv}/settings"),
+	declare(deleteRoom, serial, changePolicy.Costing(5)).route("DELETE /v1/conversations/{conv}"),
+}
+
+func configure(ctx context.Context, s *Session, f *wire.Configure) (wire.ServerFrame, error) {
+	var settings []string
+	add := func(isOn *bool, on, off string) {
+		if isOn != nil && *isOn {
+			settings = append(settings, on)
+		} else if isOn != nil {
+			settings = append(settings, off)
+		}
+	}
+	add(f.Public, event.SettingPublic, event.SettingPrivate)
+	add(f.Announcement, event.SettingAnnouncement, event.SettingDiscussion)
+	add(f.Archived, event.SettingArchived, event.SettingUnarchived)
+	return configureRoom(ctx, s, f.ID, f.Conv, settings...)
+}
+
+func deleteRoom(ctx context.Context, s *Session, f *wire.DeleteRoom) (wire.ServerFrame, error) {
+	return configureRoom(ctx, s, f.ID, f.Conv, event.SettingDeleted)
+}
+
+func configureRoom(
+	ctx context.Context, s *Session, id uint64, conv event.Conv, settings ...string,
+) (wire.ServerFrame, error) {
+	if err := s.Region.Rooms.CheckSupported(ctx, conv); err != nil {
+		return nil, err
+	}
+	change := &logpb.ConversationChange{Conv: conv[:], By: s.User, Settings: settings}
+	return s.execute(ctx, id, conv, &logpb.Command{ConfigureRoom: change})
+}
+
+// firstSettings returns the settings with which a room is created.
+func firstSettings(ctx context.Context, s *Session, f *wire.Create, conv event.Conv) (settings []string, err error) {
+	if f.Public {
+		settings = append(settings, event.SettingPublic)
+	}
+	if f.Announcement {
+		settings = append(settings, event.SettingAnnouncement)
+	}
+	if settings == nil {
+		return nil, nil
+	}
+	return settings, s.Region.Rooms.CheckSupported(ctx, conv)
+}
