@@ -29,6 +29,7 @@ PARLEY_CREDENTIAL environment variable, or from the file that PARLEY_CREDENTIAL_
 		newBind(api),
 		newBots(api),
 		newDeactivate(api),
+		newDefaultRooms(api),
 		newDemote(api),
 		newDisconnect(api),
 		newErase(api),

@@ -28,6 +28,8 @@ var routes = []route{
 	botsRoute,
 	deactivateRoute,
 	reactivateRoute,
+	defaultRoomsRoute,
+	setDefaultRoomRoute,
 	disconnectRoute,
 	eraseRoute,
 	failoverRoute,
