@@ -50,6 +50,9 @@ func RoomChange(e *event.Event) string {
 
 // settingChange describes an event of event.KindSetting. It returns "" for an unknown setting.
 func settingChange(who, setting string) string {
+	if who == event.Administrator {
+		who = "An administrator"
+	}
 	return map[string]string{
 		event.SettingPublic:       who + " made this room public",
 		event.SettingPrivate:      who + " made this room private",

@@ -28,4 +28,6 @@ func TestRoomChangeInPlainWords(t *testing.T) {
 	} {
 		require.Equal(t, test.want, RoomChange(&event.Event{From: "ann", Kind: test.kind, Text: test.text}))
 	}
+	byAdministrator := &event.Event{From: event.Administrator, Kind: event.KindSetting, Text: event.SettingPrivate}
+	require.Equal(t, "An administrator made this room private", RoomChange(byAdministrator))
 }

@@ -68,8 +68,11 @@ func (m *model) forgetRoom(conv event.Conv, by string) tea.Cmd {
 	if m.deleted[conv] {
 		return nil
 	}
-	if by == m.user {
+	switch by {
+	case m.user:
 		by = "You"
+	case event.Administrator:
+		by = "An administrator"
 	}
 	m.showNote("%s deleted %s.", by, m.title(conv))
 	m.deleted[conv] = true
