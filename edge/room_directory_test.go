@@ -6,7 +6,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 func TestUserFindsAndJoinsAPublicRoomUntilItIsDeleted(t *testing.T) {
@@ -62,4 +64,32 @@ func TestUserFindsAndJoinsAPublicRoomUntilItIsDeleted(t *testing.T) {
 	require.Equal(t, wire.CodeNotFound, answer[*wire.Error](ben, 58).Code)
 	_, welcome = n.connect("ben")
 	require.Empty(t, welcome.Conversations)
+}
+
+// The events that a session has yet to replay are gone, also those up to the removal of its user.
+func TestReplayEndsWhenItsRoomIsDeleted(t *testing.T) {
+	t.Parallel()
+	g := &gates{}
+	n := start(t, func(cfg *Config) {
+		var shards []shard.Shard
+		for _, s := range cfg.Region.Shards() {
+			shards = append(shards, shard.Shard{Client: gatedShard{s, g}})
+		}
+		cfg.Region = region.New("us-east", shards, nil)
+	})
+	ann, _ := n.connect("ann")
+	ben, _ := n.connect("ben")
+	conv := ann.room(ben)
+	openPages := g.pages.close()
+	member, _ := n.connect("ann", wire.ConvCursor{Conv: conv})
+	former, _ := n.connect("ben", wire.ConvCursor{Conv: conv})
+	ann.send(&wire.Remove{ID: 50, Conv: conv, Users: []string{"ben"}})
+	require.Equal(t, event.KindLeave, next[*wire.Event](ben).Event.Kind)
+	ann.send(&wire.DeleteRoom{ID: 51, Conv: conv})
+	require.Equal(t, wire.CodeNotFound, next[*wire.Error](member).Code)
+	answer[*wire.OK](ann, 51)
+	openPages()
+	require.Equal(t, wire.CodeNotFound, next[*wire.Error](former).Code)
+	member.send(&wire.Ping{ID: 52})
+	next[*wire.Pong](member)
 }
