@@ -12,8 +12,8 @@ import (
 
 // A deleted room leaves a tombstone with its ID and zone. A deletion is final, and wins against all that other regions
 // wrote meanwhile. The tombstone travels as a snapshot without heads, so it needs none of the room's events. It goes to
-// every region in the zone, since none may know all that have a copy, and each passes it on around a cut link. The event
-// of the deletion only tells clients and export targets.
+// every region in the zone, since none may know all that have a copy, and each passes it on around a cut link. The
+// event of the deletion only tells clients and export targets.
 //
 // The members go at once. The events go in steps, like those of a dropped replica, and the same row then tells the
 // database and the search index.

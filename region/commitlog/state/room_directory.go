@@ -113,8 +113,6 @@ func (t *txn) sweepRoom(key []byte) error {
 func (r Reader) Rooms(q *logpb.RoomsQuery) (page *logpb.ListedRooms, err error) {
 	r, done := r.pinned()
 	defer func() { err = errors.Join(err, done()) }()
-	from, to := directoryKey(q.GetScope(), q.GetAfter()), keyAfter(directoryKey(q.GetScope(), nil))
-	from = append(from, 0)
 	page = &logpb.ListedRooms{}
 	if id, err := event.ConvFromBytes(q.GetConv()); err == nil {
 		room, err := r.listedRoom(id, q)
@@ -124,8 +122,9 @@ func (r Reader) Rooms(q *logpb.RoomsQuery) (page *logpb.ListedRooms, err error) 
 		return page, err
 	}
 	words := bytes.Fields(fold(q.GetText()))
-	err = r.scan(from, to, func(key, topic []byte) (bool, error) {
-		position := key[len("#s"):]
+	prefix, from := directoryKey(q.GetScope(), nil), append(directoryKey(q.GetScope(), q.GetAfter()), 0)
+	err = r.scan(from, keyAfter(prefix), func(key, topic []byte) (bool, error) {
+		position := key[len(prefix):]
 		name, id := position[:len(position)-len(event.Conv{})], event.Conv(position[len(position)-len(event.Conv{}):])
 		for _, word := range words {
 			if !bytes.Contains(name, word) && !bytes.Contains(topic, word) {
