@@ -21,6 +21,14 @@ type Accounts struct {
 	AttemptsPerAddress int `yaml:"attempts_per_address"`
 }
 
+// completeDirectory lets the users of an installation with built-in accounts find each other, unless users.directory
+// is set. Such an installation serves one team, whereas tokens may stand for the customers of an application.
+func (r *reader) completeDirectory(c *Config) {
+	if _, isSet := r.keyPositions["users.directory"]; !isSet && c.Auth.Accounts.Enabled {
+		c.Users.Directory = "all"
+	}
+}
+
 // checkAccounts checks the settings for built-in accounts. Passwords, passkeys and session cookies all need TLS.
 func (r *reader) checkAccounts(c *Config) {
 	a := c.Auth.Accounts

@@ -28,3 +28,22 @@ func TestAccountSettingsAreChecked(t *testing.T) {
 		}
 	}
 }
+
+func TestAccountsDefaultToADirectoryOfAllUsers(t *testing.T) {
+	t.Parallel()
+	const accounts = "PARLEY_AUTH_ACCOUNTS_ENABLED=true"
+	for _, c := range []struct {
+		file      string
+		variables []string
+		want      string
+	}{
+		{minimal, nil, "contacts"},
+		{minimal, []string{accounts}, "all"},
+		{minimal, []string{accounts, "PARLEY_USERS_DIRECTORY=contacts"}, "contacts"},
+		{minimal + "\nusers: {directory: none}\n", []string{accounts}, "none"},
+	} {
+		loaded, _, err := load(t, c.file, c.variables...)
+		require.NoError(t, err)
+		require.Equal(t, c.want, loaded.Users.Directory, "%+v", c)
+	}
+}

@@ -35,6 +35,7 @@ func Load(file string, environ []string) (*Config, error) {
 	if len(r.errors) == 0 {
 		c.complete()
 		r.completeQuota(&c.Files)
+		r.completeDirectory(c)
 		r.check(c)
 	}
 	if len(r.errors) > 0 {

@@ -46,6 +46,7 @@ func (d *Deployment) configOf(r *Region, n *Node) *config.Config {
 	c.Auth.Accounts.Enabled, c.Auth.Accounts.PasskeyDomain = true, "localhost"
 	c.Log.Shards, c.Log.Keep = d.cfg.Shards, d.cfg.Keep
 	c.Log.FinalizeAfter = 0 // all nodes are upgraded together
+	c.Users.Directory = "all"
 	c.Store = config.Store{URL: d.cfg.Database, Zone: r.Name}
 	c.Files.To, c.Files.Zone, c.Files.UserBytes = d.filesDir(r), r.Name, 0
 	for _, voter := range r.Nodes {
