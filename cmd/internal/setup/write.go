@@ -130,6 +130,7 @@ func (n *Node) follow(planned *Node, ca *certs.Authority) error {
 	}
 	theirs.Auth.Accounts.Enabled = n.Auth.Accounts.Enabled // these differ on purpose, if at all
 	theirs.Auth.Accounts.PasskeyDomain = n.Auth.Accounts.PasskeyDomain
+	theirs.Users.Directory = n.Users.Directory // its default depends on accounts
 	planned.NotCopied = slices.DeleteFunc(theirs.Differences(n.Config), func(key string) bool {
 		section, _, _ := strings.Cut(key, ".")
 		if !isSibling {
