@@ -932,7 +932,7 @@ components:
         t: { const: rooms }
         id: { $ref: '#/components/schemas/id' }
         query: { type: string, maxLength: 200, description: Words that must all occur in the name or topic. }
-        after: { type: string, maxLength: 2048, description: The `next` of the previous page. }
+        after: { type: string, maxLength: 8192, description: The `next` of the previous page. }
         limit: { type: integer, minimum: 1, maximum: 200, default: 50 }
     client.pin:
       type: object

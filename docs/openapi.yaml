@@ -449,7 +449,7 @@ paths:
       tags: [conversations]
       parameters:
         - { name: query, in: query, description: Words that must all occur in the name or topic, schema: { type: string, maxLength: 200 } }
-        - { name: after, in: query, description: The `next` of the previous page, schema: { type: string, maxLength: 2048 } }
+        - { name: after, in: query, description: The `next` of the previous page, schema: { type: string, maxLength: 8192 } }
         - { $ref: '#/components/parameters/limit' }
       responses:
         '200': { description: A page of rooms, content: { application/json: { schema: { $ref: '#/components/schemas/server.rooms' } } } }

@@ -9,8 +9,8 @@ const (
 )
 
 const (
-	maxRoomQuery  = 200 // bytes
-	maxRoomCursor = 2048
+	maxRoomQuery  = 200  // bytes
+	maxRoomCursor = 8192 // two names, which Unicode normalization can make 11 times as long
 )
 
 // ListRooms requests a page of the public rooms of all regions, sorted by name.

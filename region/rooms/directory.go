@@ -4,13 +4,11 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/base64"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -40,14 +38,14 @@ type Page struct {
 
 // List returns a page of the rooms of all regions. It has a pinned room only if this region holds its zone.
 func (r *Rooms) List(ctx context.Context, q Query) (Page, error) {
-	after, err := base64.RawURLEncoding.DecodeString(q.After)
+	after, err := parseCursor(q.After)
 	if err != nil {
-		return Page{}, &state.Refusal{Code: state.BadRequest, Message: "after: want the next of the previous page"}
+		return Page{}, err
 	}
-	found, unreachable := r.listEverywhere(ctx, &logpb.RoomsQuery{
+	found, unreachable := r.listEverywhere(ctx, after, &logpb.RoomsQuery{
 		Scope:  q.Scope,
 		Text:   q.Text,
-		After:  after,
+		After:  after.position,
 		Limit:  uint32(min(cmp.Or(max(q.Limit, 0), maxPage), maxPage)), //nolint:gosec // at most maxPage
 		User:   q.User,
 		Region: r.cfg.Region,
@@ -55,7 +53,7 @@ func (r *Rooms) List(ctx context.Context, q Query) (Page, error) {
 	})
 	page := Page{Rooms: found.GetRooms(), Unreachable: unreachable}
 	if found.GetMore() {
-		page.Next = base64.RawURLEncoding.EncodeToString(page.Rooms[len(page.Rooms)-1].GetPosition())
+		page.Next = after.advance(page.Rooms).String()
 	}
 	return page, ctx.Err()
 }
@@ -72,8 +70,10 @@ func (r *Rooms) ListAll(ctx context.Context, q Query) (all Page, err error) {
 	}
 }
 
-// listEverywhere merges the pages of all regions.
-func (r *Rooms) listEverywhere(ctx context.Context, q *logpb.RoomsQuery) (_ *logpb.ListedRooms, unreachable []string) {
+// listEverywhere merges the pages of all regions. q.After is the position of after.
+func (r *Rooms) listEverywhere(
+	ctx context.Context, after cursor, q *logpb.RoomsQuery,
+) (_ *logpb.ListedRooms, unreachable []string) {
 	ctx, cancel := context.WithTimeout(ctx, regionTimeout)
 	defer cancel()
 	regions := append([]string{r.cfg.Region}, r.cfg.Peers.Names()...)
@@ -81,7 +81,7 @@ func (r *Rooms) listEverywhere(ctx context.Context, q *logpb.RoomsQuery) (_ *log
 		if i == 0 {
 			return r.ListHere(ctx, q), nil
 		}
-		return r.cfg.Remote.ListRooms(ctx, regions[i], q)
+		return r.listIn(ctx, regions[i], q, after)
 	})
 	for i, page := range pages {
 		if page.GetIncomplete() {

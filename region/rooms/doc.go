@@ -7,7 +7,7 @@
 // # Guarantees
 //
 //   - A page names the regions that did not answer. A room that any answering region lists is not missing.
-//   - Nothing of a pinned room is returned to a region outside its zone.
+//   - Nothing of a pinned room is sent to a region outside its zone, not even its name in a cursor.
 //   - A new user joins each default room once, also if its regions are unreachable for some days.
 //   - A deletion finishes, whichever node leads its shard next.
 //

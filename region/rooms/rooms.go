@@ -86,7 +86,7 @@ func (r *Rooms) locate(ctx context.Context, scope logpb.RoomsQuery_Scope, conv e
 	if err != nil || len(own.GetRooms()) > 0 && own.GetRooms()[0].GetMembers() > 0 {
 		return r.cfg.Region, err
 	}
-	found, unreachable := r.listEverywhere(ctx, q)
+	found, unreachable := r.listEverywhere(ctx, cursor{}, q)
 	if len(found.GetRooms()) > 0 {
 		return found.GetRooms()[0].GetRegion(), nil
 	}
