@@ -27,8 +27,6 @@ const (
 	finishTimeout = 2 * time.Second
 	// settleAfter is the age from which a reservation counts as abandoned, and settleInterval how often a shard looks.
 	settleAfter, settleInterval = 30 * time.Second, 15 * time.Second
-	// probePrefix begins the names of the users of parley probe, who sign in with tokens.
-	probePrefix = "parley-probe."
 )
 
 // Registration describes a new built-in account. It needs a password or a passkey.
@@ -54,8 +52,9 @@ func NormalizeName(name string) (string, error) {
 	switch name = strings.ToLower(name); {
 	case strings.ContainsAny(name[:1], "._@-") || strings.Contains(name, ":"):
 		return "", fmt.Errorf("%w: user %q: want a letter or digit first, and no colon", ErrBadName, name)
-	case strings.HasPrefix(name, probePrefix):
-		return "", fmt.Errorf("%w: user %q: want a name that doesn't start with %q", ErrBadName, name, probePrefix)
+	case strings.HasPrefix(name, state.ProbePrefix):
+		return "", fmt.Errorf("%w: user %q: want a name that doesn't start with %q",
+			ErrBadName, name, state.ProbePrefix)
 	}
 	return name, nil
 }

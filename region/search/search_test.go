@@ -138,6 +138,22 @@ func (w *world) texts(q commitlog.Search) []string {
 	return texts
 }
 
+func TestDeletedRoomLeavesTheIndex(t *testing.T) {
+	w := newWorld(t)
+	kept, deleted := w.room("kept", "ann"), w.room("deleted", "ann")
+	w.post(&event.Event{Conv: kept, From: "ann", Text: "green tea"})
+	w.post(&event.Event{Conv: deleted, From: "ann", Text: "secret tea"})
+	require.Len(t, w.find("ann", "tea"), 2)
+
+	require.NoError(t, w.region.Rooms.Administer(t.Context(), deleted, event.SettingDeleted))
+	require.Equal(t, []string{"green tea"}, w.find("ann", "tea"))
+	indexed := 0 // a search skips the rooms of which the user is no member, whatever the index has
+	for _, s := range w.log.Shards() {
+		indexed += int(w.indexes.indexerOf(s).index.meta.Load().Messages)
+	}
+	require.Equal(t, 1, indexed)
+}
+
 // Words are found whatever their case and accents, and in languages without spaces.
 func TestFindsWordsOfAllLanguages(t *testing.T) {
 	w := newWorld(t)

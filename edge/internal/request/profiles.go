@@ -150,6 +150,8 @@ func findUsers(ctx context.Context, s *Session, f *wire.Find) (wire.ServerFrame,
 	if err != nil {
 		return nil, err
 	}
+	isProbe := func(x *logpb.Profile) bool { return strings.HasPrefix(x.GetUser(), state.ProbePrefix) }
+	found = slices.DeleteFunc(found, isProbe)
 	response := &wire.Profiles{Re: f.ID}
 	for _, x := range found[:min(len(found), f.Limit)] {
 		response.Users = append(response.Users, DescribeProfile(x))

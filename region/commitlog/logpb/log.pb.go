@@ -5293,7 +5293,7 @@ type Meta struct {
 	NewUsersHome       string                 `protobuf:"bytes,720,opt,name=new_users_home,json=newUsersHome,proto3" json:"new_users_home,omitempty"`                      // the home of users who would be registered with this region; empty means this region
 	RemovedRegions     []*RemovedRegion       `protobuf:"bytes,950,rep,name=removed_regions,json=removedRegions,proto3" json:"removed_regions,omitempty"`                  // from version 4 on
 	LastDeletion       uint64                 `protobuf:"varint,850,opt,name=last_deletion,json=lastDeletion,proto3" json:"last_deletion,omitempty"`                       // index of the last entry that deleted content, or carried deleted content; from version 4 on
-	LastRowWithContent uint64                 `protobuf:"varint,851,opt,name=last_row_with_content,json=lastRowWithContent,proto3" json:"last_row_with_content,omitempty"` // number of the last row from before version 4: see Row.lacks_content
+	LastRowWithContent uint64                 `protobuf:"varint,851,opt,name=last_row_with_content,json=lastRowWithContent,proto3" json:"last_row_with_content,omitempty"` // number of the last row from before version 4 (see Row.lacks_content), or before the deletion of a room
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }

@@ -84,7 +84,7 @@ func (t *txn) removeRows(upto uint64) error {
 		return fmt.Errorf("remove rows: %w", err)
 	}
 	if meta.GetCompacted() < meta.GetLastRowWithContent() {
-		t.recordDeletion() // these rows may have the last copy of an erased profile or topic
+		t.recordDeletion() // these rows may have the last copy of an erased profile or topic, or a deleted room's name
 	}
 	meta.Compacted, meta.CompactedBytes = upto, last.GetBytes()
 	if meta.GetMeasured() > 0 {

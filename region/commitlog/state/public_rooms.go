@@ -3,6 +3,7 @@ package state
 import (
 	"encoding/binary"
 	"errors"
+	"strings"
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -17,6 +18,9 @@ import (
 
 // publicBacker stands for the room in place of the user on whom a join rests. No user has this name.
 const publicBacker = "#public"
+
+// ProbePrefix begins the names of the users of parley probe, who sign in with tokens. People never see them.
+const ProbePrefix = "parley-probe."
 
 const (
 	// A failed attempt to add newcomers is repeated after firstWelcomeDelay, which doubles up to maxWelcomeDelay.
@@ -86,7 +90,8 @@ func newcomerKey(x *logpb.Newcomer) []byte {
 func (t *txn) addNewcomer(u *logpb.UserHome) error {
 	b := t.s.meta.GetBootstrap()
 	isUserShard := event.UserShard(u.GetUser(), int(b.GetShards())) == int(b.GetShard())
-	if t.version < VersionRooms || !isUserShard || IsBot(u.GetUser()) || u.GetHome() != t.s.region && u.GetMoves() == 0 {
+	isPerson := !IsBot(u.GetUser()) && !strings.HasPrefix(u.GetUser(), ProbePrefix)
+	if t.version < VersionRooms || !isUserShard || !isPerson || u.GetHome() != t.s.region && u.GetMoves() == 0 {
 		return nil
 	}
 	x := &logpb.Newcomer{User: u.GetUser(), Home: u.GetHome()}

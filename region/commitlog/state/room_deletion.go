@@ -62,6 +62,7 @@ func (t *txn) buryRoom(c *conversation, informed string) error {
 	*c = conversation{id: c.id, kind: c.kind, zone: c.zone, settings: info.Settings, dirty: c.dirty}
 	t.markDirty(c)
 	t.recordDeletion()
+	t.s.meta.LastRowWithContent = t.s.meta.GetRows() // earlier rows have the room's name and members
 	errs = []error{
 		t.put(convKey(c.id), c.encode()), // as in setHistoryStart
 		t.indexRoom(c),

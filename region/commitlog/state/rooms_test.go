@@ -3,6 +3,7 @@ package state
 import (
 	"bytes"
 	"fmt"
+	"math"
 	"slices"
 	"testing"
 
@@ -174,6 +175,7 @@ func TestNewcomersJoinADefaultRoomOnce(t *testing.T) {
 	for _, u := range []*logpb.UserHome{
 		{User: "a1", Home: "aa"},
 		{User: "a1:bot", Home: "aa"},
+		{User: ProbePrefix + "aa", Home: "aa"},
 		{User: "a2", Home: "aa", Existing: true},
 		{User: "b1", Home: "bb"},
 	} {
@@ -257,6 +259,31 @@ func TestDeletionReachesEveryRegionAndWinsAgainstLaterWrites(t *testing.T) {
 		require.Equal(t, NotFound, bb.try(attempt(room, "b0", event.KindMessage, event.ID{})))
 		require.Equal(t, Forbidden, aa.try(&logpb.Command{CreateConversation: membership(room, "a0", "a0")}))
 	}
+}
+
+func TestNameOfADeletedRoomIsPurgedAfterCompaction(t *testing.T) {
+	aa, _, _ := newRoomRegions(t)
+	aa.do(configure(aa.publicRoom("secret plans", "a0"), "a0", event.SettingDeleted))
+	require.True(t, aa.recordsDeletion(func() { aa.do(&logpb.Command{Compact: &logpb.Compact{Upto: math.MaxUint64}}) }))
+	require.False(t, aa.stores("secret plans"))
+}
+
+// A node that hasn't reached a region since it started doesn't know its version, and accepts settings and deletions.
+func TestRegionThatFinalizesLateGetsSettingsAndDeletions(t *testing.T) {
+	aa, bb, _ := newRoomRegions(t)
+	bb.version, bb.meta.Version = 3, 3
+	archived, deleted := aa.publicRoom("tea", "a0", "b0"), aa.publicRoom("cake", "a0", "b0")
+	aa.say(deleted, "a0", "secret")
+	aa.do(configure(archived, "a0", event.SettingArchived))
+	aa.do(configure(deleted, "a0", event.SettingDeleted))
+	aa.w.replicateAll(true)
+	bb.say(archived, "b0", "still allowed")
+	require.False(t, bb.isBuried(deleted))
+
+	bb.indexAll(VersionRooms)
+	aa.w.replicateAll(true)
+	require.Equal(t, Forbidden, bb.try(attempt(archived, "b0", event.KindMessage, event.ID{})))
+	bb.checkBuried(deleted)
 }
 
 func TestLargeRoomIsEmptiedInSteps(t *testing.T) {
