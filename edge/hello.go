@@ -165,6 +165,9 @@ func (s *Server) findHome(ctx context.Context, h *clientHello, entry entryPoint)
 		if errors.Is(err, homes.ErrAway) && h.isOfNewUser() {
 			h.home, err = s.region.Homes.RegisterNew(ctx, h.identity.User)
 		}
+		if errors.Is(err, homes.ErrAdministratorName) {
+			return refuseToken(h, "token: "+err.Error(), "the token was rejected")
+		}
 		if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) { // a built-in account may have the name
 			if err := s.verifier.CheckNotRevoked(ctx, h.identity); errors.Is(err, auth.ErrInvalid) {
 				return refuseToken(h, err.Error(), "the token was rejected")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -92,4 +93,24 @@ func TestReplayEndsWhenItsRoomIsDeleted(t *testing.T) {
 	require.Equal(t, wire.CodeNotFound, next[*wire.Error](former).Code)
 	member.send(&wire.Ping{ID: 52})
 	next[*wire.Pong](member)
+}
+
+func TestNewUserCannotHaveTheAdministratorsName(t *testing.T) {
+	t.Parallel()
+	n := start(t, nil)
+	p := n.signIn(token(t, event.Administrator))
+	refusal := next[*wire.Error](p)
+	require.Equal(t, wire.CodeUnauthenticated, refusal.Code)
+	require.Contains(t, refusal.Message, "@admin is reserved")
+	require.Equal(t, wire.CloseNoHello, p.closed())
+}
+
+func TestDirectoryOfAllUsersHasStrangersButNoProbes(t *testing.T) {
+	t.Parallel()
+	n := start(t, func(cfg *Config) { cfg.Rules.Directory = "all" })
+	ann, _ := n.connect("ann")
+	n.connect("parker")
+	n.connect(state.ProbePrefix + "us-east")
+	ann.send(&wire.Find{ID: 50, Text: "par", Limit: 10})
+	require.Equal(t, []wire.Profile{{User: "parker"}}, answer[*wire.Profiles](ann, 50).Users)
 }

@@ -33,7 +33,8 @@ const SelfJoin = "public"
 // MentionRoom is a mention of all members of a conversation.
 const MentionRoom = "@room"
 
-// Administrator is the sender of the events by which an administrator or operator changes a room.
+// Administrator is the sender of the events by which an administrator or operator changes a room. No new user can
+// have this name.
 const Administrator = "@admin"
 
 // Member is a user in a conversation.

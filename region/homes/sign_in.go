@@ -17,6 +17,9 @@ import (
 // ErrAway is a shard.ErrUnavailable: some regions have been unreachable for longer than a short interruption.
 var ErrAway = fmt.Errorf("%w: some regions are unreachable", shard.ErrUnavailable)
 
+// ErrAdministratorName refuses a new user whose changes to rooms would look like those of an administrator.
+var ErrAdministratorName = fmt.Errorf("the username %s is reserved: want another one", event.Administrator)
+
 // Homes finds and assigns the home regions of users.
 type Homes struct {
 	*local
@@ -95,6 +98,9 @@ func (h *Homes) RegisterNew(ctx context.Context, user string) (string, error) {
 // register registers a user whom no region that answered knows, and returns the region that serves them. lacksAnswers
 // means that some regions did not answer. tokenHome is as in SignIn.
 func (h *Homes) register(ctx context.Context, user, tokenHome string, lacksAnswers bool) (string, error) {
+	if user == event.Administrator {
+		return "", ErrAdministratorName
+	}
 	lost := h.failovers.Lost()
 	switch home := cmp.Or(tokenHome, h.name); {
 	case home != h.name && lost[home] == h.name:
