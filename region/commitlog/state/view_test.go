@@ -2,6 +2,7 @@ package state
 
 import (
 	"errors"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -72,9 +73,16 @@ func TestUpdatedConversationsEqualNewOnes(t *testing.T) {
 				since[conv] = struct{}{}
 			}
 			for _, user := range users {
-				updated, err := s.UpdateConversations(user, lists[user], since, 1)
-				require.NoError(t, err)
 				again, err := s.Conversations(user, 1)
+				require.NoError(t, err)
+				for _, v := range again {
+					// A replica starts without a row if its members have all moved away: nobody here lists it.
+					isNew := !slices.ContainsFunc(lists[user], func(old *View) bool { return old.ID == v.ID })
+					if isNew && !v.NeedsReplica {
+						since[v.ID] = struct{}{}
+					}
+				}
+				updated, err := s.UpdateConversations(user, lists[user], since, 1)
 				require.NoError(t, err)
 				require.Len(t, updated, len(again))
 				for i, v := range again {
