@@ -265,6 +265,7 @@ check-notifications: ## send digests to a real mail server (mailpit), and pushes
 .PHONY: check-residency
 check-residency: ## check that cuts, failovers and moves leave no pinned data outside its zone (1 minute)
 	go test -count=1 -timeout 10m -run TestPinnedRoomStaysInItsZone -v ./cmd/parley
+	go test -count=1 -run TestRoomsOfAllRegionsAreListedJoinedAndDeleted -v ./region/link
 
 check-backup check-files: export PATH := $(dir $(VERSITY)):$(PATH)
 
@@ -273,8 +274,9 @@ check-backup: $(VERSITY) ## back up to a real S3-compatible server, and restore 
 	go test -race -count=1 -v ./region/backup
 
 .PHONY: check-files
-check-files: $(VERSITY) ## store files in a real S3-compatible server
+check-files: $(VERSITY) ## store files in a real S3-compatible server, and delete those of a room in two regions
 	go test -race -count=1 -v ./region/files
+	go test -count=1 -run TestNewUserJoinsADefaultRoomWhoseDeletionRemovesItsFiles -v ./cmd/parley
 
 ##@ Releases
 

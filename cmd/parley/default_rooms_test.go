@@ -7,13 +7,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
 )
 
 func TestNewUserJoinsADefaultRoomWhoseDeletionRemovesItsFiles(t *testing.T) {
-	t.Parallel()
+	slowtest.Mark(t, "check-files")
 	dir := t.TempDir()
 	d := startDev(t, "--regions", "us-east,eu-west", "--nodes", "1", "--wan", "2ms", "--shards", "1", "--data", dir)
 	defaultRooms := func(args ...string) result {
@@ -39,5 +40,5 @@ func TestNewUserJoinsADefaultRoomWhoseDeletionRemovesItsFiles(t *testing.T) {
 	require.Len(t, found["rooms"], 1)
 	status, problem := d.api(0, token, "DELETE", "conversations/"+room.ID.String(), "")
 	require.Equal(t, http.StatusNoContent, status, problem)
-	waitMatches(t, 0, dir, "*", "files", "*", file+".json")
+	waitMatches(t, 0, dir, "*", "files", "*", file+"*")
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -75,6 +76,9 @@ func TestRoomsOfAllRegionsAreListedJoinedAndDeleted(t *testing.T) {
 	aa.waitForMember(legal, "a1", true)
 	require.Equal(t, []string{"tea", "bb"}, cc.directory())
 	require.ErrorIs(t, cc.Rooms.Join(ctx, art, c0), shard.ErrUnavailable)
+	if !slowtest.Enabled() {
+		return // make check-residency also waits for regions to come back
+	}
 	w.start("bb")
 	aa.waitForMember(art, "a1", true)
 
