@@ -312,7 +312,7 @@ func TestPowerFailureDuringRestoreLeavesAWholeState(t *testing.T) {
 	}
 	apply := func(st *state.State, upto uint64) {
 		for i := uint64(1); i <= upto; i++ {
-			e := &logpb.Entry{Bootstrap: &logpb.Bootstrap{Origin: "us-east.1"}}
+			e := &logpb.Entry{Bootstrap: &logpb.Bootstrap{Origin: "us-east.1", Shards: 1}}
 			if i > 1 {
 				e = &logpb.Entry{Commands: []*logpb.Command{{RegisterUser: &logpb.UserHome{User: fmt.Sprint("user", i), Home: "us-east"}}}}
 			}
