@@ -83,6 +83,7 @@ func (er *Eraser) EraseLocal(ctx context.Context, user string, onlyCount bool) (
 		er.catchUp(ctx)
 		x.note(errors.Join(er.directory.eraseProfile(ctx, user), er.accounts.eraseNotifications(ctx, user)))
 		x.note(eraseLogin(ctx, er.shards.OfUser(user), user))
+		x.note(er.accounts.eraseSeen(ctx, user))
 	}
 	for _, sh := range er.shards {
 		x.note(x.eraseJoined(ctx, sh))

@@ -157,6 +157,12 @@ func (f *Files) checkQuota(ctx context.Context, folder string) error {
 	return nil
 }
 
+// Usage returns how many bytes count toward the quota of a user and their bots in this region.
+func (f *Files) Usage(ctx context.Context, user string) (int64, error) {
+	_, bytes, err := f.sumCharges(ctx, 0, usageFolder(user))
+	return bytes, err
+}
+
 // sumCharges adds up the charges below some prefixes: those before a day, and the others.
 func (f *Files) sumCharges(ctx context.Context, since int64, prefixes ...string) (earlier, recent int64, err error) {
 	for _, prefix := range prefixes {

@@ -139,6 +139,8 @@ func (s *Service) Read(q *linkpb.ReadRequest, stream grpc.ServerStreamingServer[
 				rows.Items = append(rows.Items, state.NoticesItem(c.Notices))
 			case *state.BotChanged:
 				rows.Items = append(rows.Items, state.BotItem(c.Bot))
+			case *state.AuditChanged:
+				rows.Items = append(rows.Items, state.AuditItem(c.Entry))
 			case *state.AccountChanged:
 				rows.Items = append(rows.Items, state.AccountItem(c.Account))
 			case *state.SnapshotSent:

@@ -151,6 +151,7 @@ type AskRequest struct {
 	//	*AskRequest_JoinedConversations
 	//	*AskRequest_BytesAfter
 	//	*AskRequest_Inventory
+	//	*AskRequest_List
 	//	*AskRequest_UnfinishedMoves
 	//	*AskRequest_IsMoving
 	//	*AskRequest_Revocation
@@ -381,6 +382,15 @@ func (x *AskRequest) GetInventory() *InventoryQuery {
 	if x != nil {
 		if x, ok := x.Of.(*AskRequest_Inventory); ok {
 			return x.Inventory
+		}
+	}
+	return nil
+}
+
+func (x *AskRequest) GetList() *logpb.ListQuery {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_List); ok {
+			return x.List
 		}
 	}
 	return nil
@@ -676,6 +686,10 @@ type AskRequest_Inventory struct {
 	Inventory *InventoryQuery `protobuf:"bytes,950,opt,name=inventory,proto3,oneof"`
 }
 
+type AskRequest_List struct {
+	List *logpb.ListQuery `protobuf:"bytes,1500,opt,name=list,proto3,oneof"`
+}
+
 type AskRequest_UnfinishedMoves struct {
 	UnfinishedMoves *UnfinishedMovesQuery `protobuf:"bytes,210,opt,name=unfinished_moves,json=unfinishedMoves,proto3,oneof"`
 }
@@ -803,6 +817,8 @@ func (*AskRequest_JoinedConversations) isAskRequest_Of() {}
 func (*AskRequest_BytesAfter) isAskRequest_Of() {}
 
 func (*AskRequest_Inventory) isAskRequest_Of() {}
+
+func (*AskRequest_List) isAskRequest_Of() {}
 
 func (*AskRequest_UnfinishedMoves) isAskRequest_Of() {}
 
@@ -2337,6 +2353,7 @@ type AskReply struct {
 	NotMember            bool                          `protobuf:"varint,61,opt,name=not_member,json=notMember,proto3" json:"not_member,omitempty"`                         // the answer is empty for this reason
 	IsMoving             bool                          `protobuf:"varint,211,opt,name=is_moving,json=isMoving,proto3" json:"is_moving,omitempty"`
 	Inventory            *Inventory                    `protobuf:"bytes,950,opt,name=inventory,proto3" json:"inventory,omitempty"`
+	Listed               []*logpb.Listed               `protobuf:"bytes,1500,rep,name=listed,proto3" json:"listed,omitempty"`
 	Contacts             []*Contact                    `protobuf:"bytes,270,rep,name=contacts,proto3" json:"contacts,omitempty"`
 	Bots                 []*logpb.Bot                  `protobuf:"bytes,330,rep,name=bots,proto3" json:"bots,omitempty"`
 	Account              *logpb.Account                `protobuf:"bytes,820,opt,name=account,proto3" json:"account,omitempty"`
@@ -2540,6 +2557,13 @@ func (x *AskReply) GetIsMoving() bool {
 func (x *AskReply) GetInventory() *Inventory {
 	if x != nil {
 		return x.Inventory
+	}
+	return nil
+}
+
+func (x *AskReply) GetListed() []*logpb.Listed {
+	if x != nil {
+		return x.Listed
 	}
 	return nil
 }
@@ -3245,7 +3269,7 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xb6\x10\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xe7\x10\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -3269,7 +3293,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x14joined_conversations\x18\x11 \x01(\v2).parley.query.v1.JoinedConversationsQueryH\x00R\x13joinedConversations\x12!\n" +
 	"\vbytes_after\x18\x12 \x01(\x04H\x00R\n" +
 	"bytesAfter\x12@\n" +
-	"\tinventory\x18\xb6\a \x01(\v2\x1f.parley.query.v1.InventoryQueryH\x00R\tinventory\x12S\n" +
+	"\tinventory\x18\xb6\a \x01(\v2\x1f.parley.query.v1.InventoryQueryH\x00R\tinventory\x12/\n" +
+	"\x04list\x18\xdc\v \x01(\v2\x18.parley.log.v1.ListQueryH\x00R\x04list\x12S\n" +
 	"\x10unfinished_moves\x18\xd2\x01 \x01(\v2%.parley.query.v1.UnfinishedMovesQueryH\x00R\x0funfinishedMoves\x12\x1e\n" +
 	"\tis_moving\x18\xd3\x01 \x01(\tH\x00R\bisMoving\x12;\n" +
 	"\n" +
@@ -3419,7 +3444,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\rthread_origin\x18\xfc\x02 \x01(\tR\fthreadOrigin\x12\x1e\n" +
 	"\n" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
-	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\xe5\x0e\n" +
+	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\x95\x0f\n" +
 	"\bAskReply\x126\n" +
 	"\tfailovers\x18\x98\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x19\n" +
 	"\blast_row\x18\x01 \x01(\x04R\alastRow\x126\n" +
@@ -3448,7 +3473,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
 	"not_member\x18= \x01(\bR\tnotMember\x12\x1c\n" +
 	"\tis_moving\x18\xd3\x01 \x01(\bR\bisMoving\x129\n" +
-	"\tinventory\x18\xb6\a \x01(\v2\x1a.parley.query.v1.InventoryR\tinventory\x125\n" +
+	"\tinventory\x18\xb6\a \x01(\v2\x1a.parley.query.v1.InventoryR\tinventory\x12.\n" +
+	"\x06listed\x18\xdc\v \x03(\v2\x15.parley.log.v1.ListedR\x06listed\x125\n" +
 	"\bcontacts\x18\x8e\x02 \x03(\v2\x18.parley.query.v1.ContactR\bcontacts\x12'\n" +
 	"\x04bots\x18\xca\x02 \x03(\v2\x12.parley.log.v1.BotR\x04bots\x121\n" +
 	"\aaccount\x18\xb4\x06 \x01(\v2\x16.parley.log.v1.AccountR\aaccount\x124\n" +
@@ -3573,33 +3599,35 @@ var file_region_querypb_query_proto_goTypes = []any{
 	(*Contact)(nil),                    // 29: parley.query.v1.Contact
 	(*View)(nil),                       // 30: parley.query.v1.View
 	(*Unread)(nil),                     // 31: parley.query.v1.Unread
-	(*logpb.Revocation)(nil),           // 32: parley.log.v1.Revocation
-	(*logpb.BindingsQuery)(nil),        // 33: parley.log.v1.BindingsQuery
-	(*logpb.LoginsQuery)(nil),          // 34: parley.log.v1.LoginsQuery
-	(*logpb.RoomsQuery)(nil),           // 35: parley.log.v1.RoomsQuery
-	(*logpb.Invitation)(nil),           // 36: parley.log.v1.Invitation
-	(*logpb.UserHome)(nil),             // 37: parley.log.v1.UserHome
-	(*logpb.Zone)(nil),                 // 38: parley.log.v1.Zone
-	(*logpb.Pos)(nil),                  // 39: parley.log.v1.Pos
-	(*logpb.Failover)(nil),             // 40: parley.log.v1.Failover
-	(*logpb.Bootstrap)(nil),            // 41: parley.log.v1.Bootstrap
-	(*logpb.LinkPosition)(nil),         // 42: parley.log.v1.LinkPosition
-	(*logpb.Event)(nil),                // 43: parley.log.v1.Event
-	(*logpb.ListedRooms)(nil),          // 44: parley.log.v1.ListedRooms
-	(*logpb.Member)(nil),               // 45: parley.log.v1.Member
-	(*logpb.ConversationSnapshot)(nil), // 46: parley.log.v1.ConversationSnapshot
-	(*logpb.ReplicationItem)(nil),      // 47: parley.log.v1.ReplicationItem
-	(*logpb.Bot)(nil),                  // 48: parley.log.v1.Bot
-	(*logpb.Account)(nil),              // 49: parley.log.v1.Account
-	(*logpb.FileUse)(nil),              // 50: parley.log.v1.FileUse
-	(*logpb.Profile)(nil),              // 51: parley.log.v1.Profile
-	(*logpb.Binding)(nil),              // 52: parley.log.v1.Binding
-	(*logpb.Logins)(nil),               // 53: parley.log.v1.Logins
-	(*logpb.ExportPosition)(nil),       // 54: parley.log.v1.ExportPosition
-	(*logpb.NotificationSettings)(nil), // 55: parley.log.v1.NotificationSettings
-	(*logpb.Notice)(nil),               // 56: parley.log.v1.Notice
-	(*logpb.Placement)(nil),            // 57: parley.log.v1.Placement
-	(*logpb.RoomSettings)(nil),         // 58: parley.log.v1.RoomSettings
+	(*logpb.ListQuery)(nil),            // 32: parley.log.v1.ListQuery
+	(*logpb.Revocation)(nil),           // 33: parley.log.v1.Revocation
+	(*logpb.BindingsQuery)(nil),        // 34: parley.log.v1.BindingsQuery
+	(*logpb.LoginsQuery)(nil),          // 35: parley.log.v1.LoginsQuery
+	(*logpb.RoomsQuery)(nil),           // 36: parley.log.v1.RoomsQuery
+	(*logpb.Invitation)(nil),           // 37: parley.log.v1.Invitation
+	(*logpb.UserHome)(nil),             // 38: parley.log.v1.UserHome
+	(*logpb.Zone)(nil),                 // 39: parley.log.v1.Zone
+	(*logpb.Pos)(nil),                  // 40: parley.log.v1.Pos
+	(*logpb.Failover)(nil),             // 41: parley.log.v1.Failover
+	(*logpb.Bootstrap)(nil),            // 42: parley.log.v1.Bootstrap
+	(*logpb.LinkPosition)(nil),         // 43: parley.log.v1.LinkPosition
+	(*logpb.Event)(nil),                // 44: parley.log.v1.Event
+	(*logpb.ListedRooms)(nil),          // 45: parley.log.v1.ListedRooms
+	(*logpb.Member)(nil),               // 46: parley.log.v1.Member
+	(*logpb.ConversationSnapshot)(nil), // 47: parley.log.v1.ConversationSnapshot
+	(*logpb.ReplicationItem)(nil),      // 48: parley.log.v1.ReplicationItem
+	(*logpb.Listed)(nil),               // 49: parley.log.v1.Listed
+	(*logpb.Bot)(nil),                  // 50: parley.log.v1.Bot
+	(*logpb.Account)(nil),              // 51: parley.log.v1.Account
+	(*logpb.FileUse)(nil),              // 52: parley.log.v1.FileUse
+	(*logpb.Profile)(nil),              // 53: parley.log.v1.Profile
+	(*logpb.Binding)(nil),              // 54: parley.log.v1.Binding
+	(*logpb.Logins)(nil),               // 55: parley.log.v1.Logins
+	(*logpb.ExportPosition)(nil),       // 56: parley.log.v1.ExportPosition
+	(*logpb.NotificationSettings)(nil), // 57: parley.log.v1.NotificationSettings
+	(*logpb.Notice)(nil),               // 58: parley.log.v1.Notice
+	(*logpb.Placement)(nil),            // 59: parley.log.v1.Placement
+	(*logpb.RoomSettings)(nil),         // 60: parley.log.v1.RoomSettings
 }
 var file_region_querypb_query_proto_depIdxs = []int32{
 	21, // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
@@ -3611,76 +3639,78 @@ var file_region_querypb_query_proto_depIdxs = []int32{
 	17, // 6: parley.query.v1.AskRequest.user_homes:type_name -> parley.query.v1.UserHomesQuery
 	15, // 7: parley.query.v1.AskRequest.joined_conversations:type_name -> parley.query.v1.JoinedConversationsQuery
 	4,  // 8: parley.query.v1.AskRequest.inventory:type_name -> parley.query.v1.InventoryQuery
-	16, // 9: parley.query.v1.AskRequest.unfinished_moves:type_name -> parley.query.v1.UnfinishedMovesQuery
-	32, // 10: parley.query.v1.AskRequest.revocation:type_name -> parley.log.v1.Revocation
-	14, // 11: parley.query.v1.AskRequest.contacts:type_name -> parley.query.v1.ContactsQuery
-	11, // 12: parley.query.v1.AskRequest.files:type_name -> parley.query.v1.FilesQuery
-	13, // 13: parley.query.v1.AskRequest.profiles:type_name -> parley.query.v1.ProfilesQuery
-	33, // 14: parley.query.v1.AskRequest.bindings:type_name -> parley.log.v1.BindingsQuery
-	34, // 15: parley.query.v1.AskRequest.logins:type_name -> parley.log.v1.LoginsQuery
-	12, // 16: parley.query.v1.AskRequest.notifications:type_name -> parley.query.v1.NotificationsQuery
-	3,  // 17: parley.query.v1.AskRequest.search:type_name -> parley.query.v1.SearchQuery
-	35, // 18: parley.query.v1.AskRequest.rooms:type_name -> parley.log.v1.RoomsQuery
-	20, // 19: parley.query.v1.AskRequest.messages:type_name -> parley.query.v1.MessagesQuery
-	10, // 20: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
-	0,  // 21: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
-	30, // 22: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
-	6,  // 23: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
-	36, // 24: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
-	37, // 25: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
-	7,  // 26: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
-	38, // 27: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
-	1,  // 28: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
-	4,  // 29: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
-	5,  // 30: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
-	39, // 31: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
-	39, // 32: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
-	39, // 33: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
-	40, // 34: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
-	41, // 35: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
-	42, // 36: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
-	43, // 37: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
-	30, // 38: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
-	44, // 39: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
-	45, // 40: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
-	46, // 41: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	47, // 42: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
-	39, // 43: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
-	37, // 44: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
-	32, // 45: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
-	5,  // 46: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
-	29, // 47: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
-	48, // 48: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
-	49, // 49: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
-	50, // 50: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
-	51, // 51: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
-	52, // 52: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
-	53, // 53: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
-	36, // 54: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
-	54, // 55: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
-	55, // 56: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
-	56, // 57: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
-	26, // 58: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
-	39, // 59: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
-	38, // 60: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
-	57, // 61: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
-	28, // 62: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
-	27, // 63: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
-	43, // 64: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
-	43, // 65: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
-	45, // 66: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
-	39, // 67: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
-	39, // 68: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
-	43, // 69: parley.query.v1.View.last:type_name -> parley.log.v1.Event
-	39, // 70: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
-	31, // 71: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	58, // 72: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
-	38, // 73: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
-	74, // [74:74] is the sub-list for method output_type
-	74, // [74:74] is the sub-list for method input_type
-	74, // [74:74] is the sub-list for extension type_name
-	74, // [74:74] is the sub-list for extension extendee
-	0,  // [0:74] is the sub-list for field type_name
+	32, // 9: parley.query.v1.AskRequest.list:type_name -> parley.log.v1.ListQuery
+	16, // 10: parley.query.v1.AskRequest.unfinished_moves:type_name -> parley.query.v1.UnfinishedMovesQuery
+	33, // 11: parley.query.v1.AskRequest.revocation:type_name -> parley.log.v1.Revocation
+	14, // 12: parley.query.v1.AskRequest.contacts:type_name -> parley.query.v1.ContactsQuery
+	11, // 13: parley.query.v1.AskRequest.files:type_name -> parley.query.v1.FilesQuery
+	13, // 14: parley.query.v1.AskRequest.profiles:type_name -> parley.query.v1.ProfilesQuery
+	34, // 15: parley.query.v1.AskRequest.bindings:type_name -> parley.log.v1.BindingsQuery
+	35, // 16: parley.query.v1.AskRequest.logins:type_name -> parley.log.v1.LoginsQuery
+	12, // 17: parley.query.v1.AskRequest.notifications:type_name -> parley.query.v1.NotificationsQuery
+	3,  // 18: parley.query.v1.AskRequest.search:type_name -> parley.query.v1.SearchQuery
+	36, // 19: parley.query.v1.AskRequest.rooms:type_name -> parley.log.v1.RoomsQuery
+	20, // 20: parley.query.v1.AskRequest.messages:type_name -> parley.query.v1.MessagesQuery
+	10, // 21: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
+	0,  // 22: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
+	30, // 23: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
+	6,  // 24: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
+	37, // 25: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
+	38, // 26: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
+	7,  // 27: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
+	39, // 28: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
+	1,  // 29: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
+	4,  // 30: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
+	5,  // 31: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
+	40, // 32: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
+	40, // 33: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
+	40, // 34: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
+	41, // 35: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
+	42, // 36: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
+	43, // 37: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
+	44, // 38: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
+	30, // 39: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
+	45, // 40: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
+	46, // 41: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
+	47, // 42: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	48, // 43: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
+	40, // 44: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
+	38, // 45: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
+	33, // 46: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
+	5,  // 47: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
+	49, // 48: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
+	29, // 49: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
+	50, // 50: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
+	51, // 51: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
+	52, // 52: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
+	53, // 53: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
+	54, // 54: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
+	55, // 55: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
+	37, // 56: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
+	56, // 57: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
+	57, // 58: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
+	58, // 59: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
+	26, // 60: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
+	40, // 61: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
+	39, // 62: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
+	59, // 63: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
+	28, // 64: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
+	27, // 65: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
+	44, // 66: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
+	44, // 67: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
+	46, // 68: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
+	40, // 69: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
+	40, // 70: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
+	44, // 71: parley.query.v1.View.last:type_name -> parley.log.v1.Event
+	40, // 72: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
+	31, // 73: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
+	60, // 74: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
+	39, // 75: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	76, // [76:76] is the sub-list for method output_type
+	76, // [76:76] is the sub-list for method input_type
+	76, // [76:76] is the sub-list for extension type_name
+	76, // [76:76] is the sub-list for extension extendee
+	0,  // [0:76] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }
@@ -3707,6 +3737,7 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_JoinedConversations)(nil),
 		(*AskRequest_BytesAfter)(nil),
 		(*AskRequest_Inventory)(nil),
+		(*AskRequest_List)(nil),
 		(*AskRequest_UnfinishedMoves)(nil),
 		(*AskRequest_IsMoving)(nil),
 		(*AskRequest_Revocation)(nil),

@@ -1489,6 +1489,8 @@ type Command struct {
 	EraseEvents         *EraseEvents           `protobuf:"bytes,11,opt,name=erase_events,json=eraseEvents,proto3" json:"erase_events,omitempty"`
 	BacklogFull         bool                   `protobuf:"varint,12,opt,name=backlog_full,json=backlogFull,proto3" json:"backlog_full,omitempty"`                         // replaces an event that the log refuses since the database is behind, so that answers keep their order
 	Measurements        *Measurements          `protobuf:"bytes,30,opt,name=measurements,proto3" json:"measurements,omitempty"`                                           // from version 2 on
+	Audit               *AuditEntry            `protobuf:"bytes,1500,opt,name=audit,proto3" json:"audit,omitempty"`                                                       // from version 4 on, in shard 0
+	Seen                *Seen                  `protobuf:"bytes,1501,opt,name=seen,proto3" json:"seen,omitempty"`                                                         // from version 4 on
 	RevokeTokens        *Revocation            `protobuf:"bytes,90,opt,name=revoke_tokens,json=revokeTokens,proto3" json:"revoke_tokens,omitempty"`                       // from version 3 on
 	ClaimAccount        *Binding               `protobuf:"bytes,870,opt,name=claim_account,json=claimAccount,proto3" json:"claim_account,omitempty"`                      // from version 4 on: a sign-in binds an account that is not bound
 	SetBinding          *Binding               `protobuf:"bytes,871,opt,name=set_binding,json=setBinding,proto3" json:"set_binding,omitempty"`                            // from version 4 on: an operator binds an account, or unbinds it
@@ -1655,6 +1657,20 @@ func (x *Command) GetBacklogFull() bool {
 func (x *Command) GetMeasurements() *Measurements {
 	if x != nil {
 		return x.Measurements
+	}
+	return nil
+}
+
+func (x *Command) GetAudit() *AuditEntry {
+	if x != nil {
+		return x.Audit
+	}
+	return nil
+}
+
+func (x *Command) GetSeen() *Seen {
+	if x != nil {
+		return x.Seen
 	}
 	return nil
 }
@@ -3134,6 +3150,7 @@ type UserHome struct {
 	Login         *Login                `protobuf:"bytes,1300,opt,name=login,proto3" json:"login,omitempty"`                // likewise
 	Notifications *NotificationSettings `protobuf:"bytes,520,opt,name=notifications,proto3" json:"notifications,omitempty"` // likewise
 	Bot           *Bot                  `protobuf:"bytes,560,opt,name=bot,proto3" json:"bot,omitempty"`                     // likewise
+	Audit         *AuditEntry           `protobuf:"bytes,1500,opt,name=audit,proto3" json:"audit,omitempty"`                // likewise
 	Account       *Account              `protobuf:"bytes,820,opt,name=account,proto3" json:"account,omitempty"`             // likewise
 	Notices       *Notices              `protobuf:"bytes,750,opt,name=notices,proto3" json:"notices,omitempty"`             // likewise
 	unknownFields protoimpl.UnknownFields
@@ -3243,6 +3260,13 @@ func (x *UserHome) GetNotifications() *NotificationSettings {
 func (x *UserHome) GetBot() *Bot {
 	if x != nil {
 		return x.Bot
+	}
+	return nil
+}
+
+func (x *UserHome) GetAudit() *AuditEntry {
+	if x != nil {
+		return x.Audit
 	}
 	return nil
 }
@@ -5289,6 +5313,7 @@ type Meta struct {
 	Compacted          uint64                 `protobuf:"varint,50,opt,name=compacted,proto3" json:"compacted,omitempty"`                                 // number of the last row that was removed
 	CompactedBytes     uint64                 `protobuf:"varint,51,opt,name=compacted_bytes,json=compactedBytes,proto3" json:"compacted_bytes,omitempty"` // of all rows up to that one
 	Outcomes           *Outcomes              `protobuf:"bytes,60,opt,name=outcomes,proto3" json:"outcomes,omitempty"`
+	AuditEntries       uint64                 `protobuf:"varint,1500,opt,name=audit_entries,json=auditEntries,proto3" json:"audit_entries,omitempty"`                      // how many are stored
 	Unindexed          []byte                 `protobuf:"bytes,380,opt,name=unindexed,proto3" json:"unindexed,omitempty"`                                                  // where the index of threads continues; empty if it is complete
 	NewUsersHome       string                 `protobuf:"bytes,720,opt,name=new_users_home,json=newUsersHome,proto3" json:"new_users_home,omitempty"`                      // the home of users who would be registered with this region; empty means this region
 	RemovedRegions     []*RemovedRegion       `protobuf:"bytes,950,rep,name=removed_regions,json=removedRegions,proto3" json:"removed_regions,omitempty"`                  // from version 4 on
@@ -5403,6 +5428,13 @@ func (x *Meta) GetOutcomes() *Outcomes {
 		return x.Outcomes
 	}
 	return nil
+}
+
+func (x *Meta) GetAuditEntries() uint64 {
+	if x != nil {
+		return x.AuditEntries
+	}
+	return 0
 }
 
 func (x *Meta) GetUnindexed() []byte {
@@ -5811,7 +5843,7 @@ var File_region_commitlog_logpb_log_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
-	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a$region/commitlog/logpb/binding.proto\x1a#region/commitlog/logpb/fields.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a&region/commitlog/logpb/placement.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xc3\x04\n" +
+	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a#region/commitlog/logpb/fields.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a&region/commitlog/logpb/placement.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xc3\x04\n" +
 	"\x05Event\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -5952,7 +5984,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\aversion\x18\x05 \x01(\rR\aversion\x12\x15\n" +
 	"\x06in_use\x18Z \x01(\rR\x05inUse\x12%\n" +
 	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12F\n" +
-	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\xe7\x17\n" +
+	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\xc3\x18\n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
@@ -5970,7 +6002,9 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	" \x01(\v2\x1a.parley.log.v1.DropReplicaR\vdropReplica\x12=\n" +
 	"\ferase_events\x18\v \x01(\v2\x1a.parley.log.v1.EraseEventsR\veraseEvents\x12!\n" +
 	"\fbacklog_full\x18\f \x01(\bR\vbacklogFull\x12?\n" +
-	"\fmeasurements\x18\x1e \x01(\v2\x1b.parley.log.v1.MeasurementsR\fmeasurements\x12>\n" +
+	"\fmeasurements\x18\x1e \x01(\v2\x1b.parley.log.v1.MeasurementsR\fmeasurements\x120\n" +
+	"\x05audit\x18\xdc\v \x01(\v2\x19.parley.log.v1.AuditEntryR\x05audit\x12(\n" +
+	"\x04seen\x18\xdd\v \x01(\v2\x13.parley.log.v1.SeenR\x04seen\x12>\n" +
 	"\rrevoke_tokens\x18Z \x01(\v2\x19.parley.log.v1.RevocationR\frevokeTokens\x12<\n" +
 	"\rclaim_account\x18\xe6\x06 \x01(\v2\x16.parley.log.v1.BindingR\fclaimAccount\x128\n" +
 	"\vset_binding\x18\xe7\x06 \x01(\v2\x16.parley.log.v1.BindingR\n" +
@@ -6133,7 +6167,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x05event\x18\xbf\x06 \x01(\v2\x12.parley.log.v1.PosR\x05event\x12\x1b\n" +
 	"\bsettings\x18\xf8\n" +
 	" \x03(\tR\bsettings\x12(\n" +
-	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\xa9\x04\n" +
+	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\xdb\x04\n" +
 	"\bUserHome\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x12\x1b\n" +
@@ -6149,7 +6183,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x05login\x18\x94\n" +
 	" \x01(\v2\x14.parley.log.v1.LoginR\x05login\x12J\n" +
 	"\rnotifications\x18\x88\x04 \x01(\v2#.parley.log.v1.NotificationSettingsR\rnotifications\x12%\n" +
-	"\x03bot\x18\xb0\x04 \x01(\v2\x12.parley.log.v1.BotR\x03bot\x121\n" +
+	"\x03bot\x18\xb0\x04 \x01(\v2\x12.parley.log.v1.BotR\x03bot\x120\n" +
+	"\x05audit\x18\xdc\v \x01(\v2\x19.parley.log.v1.AuditEntryR\x05audit\x121\n" +
 	"\aaccount\x18\xb4\x06 \x01(\v2\x16.parley.log.v1.AccountR\aaccount\x121\n" +
 	"\anotices\x18\xee\x05 \x01(\v2\x16.parley.log.v1.NoticesR\anotices\"\xb2\x02\n" +
 	"\aProfile\x12\x12\n" +
@@ -6345,7 +6380,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"duplicates\x18\x06 \x03(\v2\x12.parley.log.v1.PosR\n" +
 	"duplicates\x12\x18\n" +
-	"\adeleted\x18\a \x01(\bR\adeleted\"\xce\x04\n" +
+	"\adeleted\x18\a \x01(\bR\adeleted\"\xf4\x04\n" +
 	"\x04Meta\x12\x18\n" +
 	"\aapplied\x18\x01 \x01(\x04R\aapplied\x12\x12\n" +
 	"\x04rows\x18\x02 \x01(\x04R\x04rows\x126\n" +
@@ -6357,7 +6392,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\aversion\x18\x1f \x01(\rR\aversion\x12\x1c\n" +
 	"\tcompacted\x182 \x01(\x04R\tcompacted\x12'\n" +
 	"\x0fcompacted_bytes\x183 \x01(\x04R\x0ecompactedBytes\x123\n" +
-	"\boutcomes\x18< \x01(\v2\x17.parley.log.v1.OutcomesR\boutcomes\x12\x1d\n" +
+	"\boutcomes\x18< \x01(\v2\x17.parley.log.v1.OutcomesR\boutcomes\x12$\n" +
+	"\raudit_entries\x18\xdc\v \x01(\x04R\fauditEntries\x12\x1d\n" +
 	"\tunindexed\x18\xfc\x02 \x01(\fR\tunindexed\x12%\n" +
 	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12F\n" +
 	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\x12$\n" +
@@ -6481,14 +6517,16 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*Zone)(nil),                 // 60: parley.log.v1.Zone
 	(*FieldStamps)(nil),          // 61: parley.log.v1.FieldStamps
 	(*Measurements)(nil),         // 62: parley.log.v1.Measurements
-	(*Binding)(nil),              // 63: parley.log.v1.Binding
-	(*Reservation)(nil),          // 64: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 65: parley.log.v1.LoginChange
-	(*Login)(nil),                // 66: parley.log.v1.Login
-	(*Newcomers)(nil),            // 67: parley.log.v1.Newcomers
-	(*Account)(nil),              // 68: parley.log.v1.Account
-	(*Placement)(nil),            // 69: parley.log.v1.Placement
-	(*DeliveryTrace)(nil),        // 70: parley.log.v1.DeliveryTrace
+	(*AuditEntry)(nil),           // 63: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 64: parley.log.v1.Seen
+	(*Binding)(nil),              // 65: parley.log.v1.Binding
+	(*Reservation)(nil),          // 66: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 67: parley.log.v1.LoginChange
+	(*Login)(nil),                // 68: parley.log.v1.Login
+	(*Newcomers)(nil),            // 69: parley.log.v1.Newcomers
+	(*Account)(nil),              // 70: parley.log.v1.Account
+	(*Placement)(nil),            // 71: parley.log.v1.Placement
+	(*DeliveryTrace)(nil),        // 72: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	3,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
@@ -6526,111 +6564,114 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	29,  // 32: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
 	27,  // 33: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
 	62,  // 34: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	16,  // 35: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	63,  // 36: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	63,  // 37: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	64,  // 38: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	64,  // 39: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	65,  // 40: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	66,  // 41: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
-	11,  // 42: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
-	31,  // 43: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	31,  // 44: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
-	31,  // 45: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	44,  // 46: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	67,  // 47: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
-	20,  // 48: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	25,  // 49: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
-	21,  // 50: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
-	22,  // 51: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
-	23,  // 52: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	68,  // 53: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
-	17,  // 54: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
-	26,  // 55: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	33,  // 56: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	45,  // 57: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	39,  // 58: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	41,  // 59: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	32,  // 60: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	24,  // 61: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	43,  // 62: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	36,  // 63: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	44,  // 64: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	69,  // 65: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
-	32,  // 66: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	32,  // 67: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	4,   // 68: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	8,   // 69: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	4,   // 70: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	0,   // 71: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	4,   // 72: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	3,   // 73: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	4,   // 74: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	60,  // 75: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	16,  // 76: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	33,  // 77: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	63,  // 78: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	66,  // 79: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
-	34,  // 80: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	17,  // 81: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	68,  // 82: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	41,  // 83: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	61,  // 84: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	37,  // 85: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	38,  // 86: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	35,  // 87: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	61,  // 88: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	37,  // 89: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	38,  // 90: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	35,  // 91: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	4,   // 92: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	4,   // 93: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	4,   // 94: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	40,  // 95: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	40,  // 96: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	40,  // 97: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	40,  // 98: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	42,  // 99: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 100: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	42,  // 101: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 102: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	48,  // 103: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	47,  // 104: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 105: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	6,   // 106: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	49,  // 107: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	11,  // 108: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	70,  // 109: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	32,  // 110: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	4,   // 111: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	4,   // 112: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	4,   // 113: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	53,  // 114: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	52,  // 115: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	10,  // 116: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	8,   // 117: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	59,  // 118: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	60,  // 119: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	4,   // 120: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	14,  // 121: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	19,  // 122: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	24,  // 123: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	58,  // 124: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	6,   // 125: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	11,  // 126: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	70,  // 127: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	32,  // 128: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	11,  // 129: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	4,   // 130: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	3,   // 131: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	11,  // 132: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	59,  // 133: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	60,  // 134: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	135, // [135:135] is the sub-list for method output_type
-	135, // [135:135] is the sub-list for method input_type
-	135, // [135:135] is the sub-list for extension type_name
-	135, // [135:135] is the sub-list for extension extendee
-	0,   // [0:135] is the sub-list for field type_name
+	63,  // 35: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	64,  // 36: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	16,  // 37: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
+	65,  // 38: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	65,  // 39: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	66,  // 40: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	66,  // 41: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	67,  // 42: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	68,  // 43: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	11,  // 44: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
+	31,  // 45: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	31,  // 46: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
+	31,  // 47: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
+	44,  // 48: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	69,  // 49: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	20,  // 50: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
+	25,  // 51: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	21,  // 52: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
+	22,  // 53: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
+	23,  // 54: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
+	70,  // 55: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	17,  // 56: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
+	26,  // 57: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	33,  // 58: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	45,  // 59: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	39,  // 60: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	41,  // 61: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	32,  // 62: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	24,  // 63: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
+	43,  // 64: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	36,  // 65: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	44,  // 66: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	71,  // 67: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	32,  // 68: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	32,  // 69: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	4,   // 70: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	8,   // 71: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	4,   // 72: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	0,   // 73: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	4,   // 74: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	3,   // 75: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	4,   // 76: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	60,  // 77: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	16,  // 78: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	33,  // 79: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	65,  // 80: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	68,  // 81: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
+	34,  // 82: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	17,  // 83: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	63,  // 84: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
+	70,  // 85: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	41,  // 86: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	61,  // 87: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	37,  // 88: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	38,  // 89: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	35,  // 90: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	61,  // 91: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	37,  // 92: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	38,  // 93: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	35,  // 94: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	4,   // 95: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	4,   // 96: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	4,   // 97: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	40,  // 98: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	40,  // 99: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	40,  // 100: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	40,  // 101: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	42,  // 102: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 103: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	42,  // 104: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 105: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	48,  // 106: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	47,  // 107: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 108: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	6,   // 109: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	49,  // 110: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	11,  // 111: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	72,  // 112: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	32,  // 113: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	4,   // 114: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	4,   // 115: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	4,   // 116: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	53,  // 117: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	52,  // 118: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	10,  // 119: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	8,   // 120: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	59,  // 121: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	60,  // 122: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	4,   // 123: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	14,  // 124: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	19,  // 125: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	24,  // 126: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	58,  // 127: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	6,   // 128: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	11,  // 129: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	72,  // 130: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	32,  // 131: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	11,  // 132: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	4,   // 133: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	3,   // 134: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	11,  // 135: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	59,  // 136: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	60,  // 137: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	138, // [138:138] is the sub-list for method output_type
+	138, // [138:138] is the sub-list for method input_type
+	138, // [138:138] is the sub-list for extension type_name
+	138, // [138:138] is the sub-list for extension extendee
+	0,   // [0:138] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -6639,6 +6680,7 @@ func file_region_commitlog_logpb_log_proto_init() {
 		return
 	}
 	file_region_commitlog_logpb_access_proto_init()
+	file_region_commitlog_logpb_administration_proto_init()
 	file_region_commitlog_logpb_binding_proto_init()
 	file_region_commitlog_logpb_fields_proto_init()
 	file_region_commitlog_logpb_login_proto_init()

@@ -21,6 +21,8 @@ var commands = []command{
 	signal(1, (*logpb.Command).GetUpgrade, (*txn).acceptUpgrade),
 	signal(1, (*logpb.Command).GetBacklogFull, (*txn).refuseForBacklog),
 	field(2, (*logpb.Command).GetMeasurements, (*txn).addMeasurements),
+	field(versionAdministration, (*logpb.Command).GetAudit, (*txn).putAudit),
+	field(versionAdministration, (*logpb.Command).GetSeen, (*txn).setSeen),
 	field(3, (*logpb.Command).GetChangeRoom, (*txn).changeRoom),
 	field(VersionRooms, (*logpb.Command).GetConfigureRoom, (*txn).configureRoom),
 	field(VersionRooms, (*logpb.Command).GetAdministerRoom, (*txn).administerRoom),

@@ -68,6 +68,9 @@ const (
 	tableNotice        = 'n' // user, 0, conversation or nothing -> Notice
 	tableNoticeDue     = 'D' // home, 0, whether it is held, time, user, 0, conversation or nothing -> nothing: when a notice is due
 
+	tableAudit = '7' // time in Unix microseconds, ID -> AuditEntry
+	tableSeen  = '8' // user -> when they were last connected to this region
+
 	tableMailCount = 'q' // day since 1970, hash of a user or an address -> how many e-mails the user, or the address, has caused
 
 	tableFile        = 'y' // file, 0, conversation, origin, 0, seq -> nothing, or deletedFile: the messages that use a file

@@ -125,6 +125,7 @@ func (r Reader) reconciledTables(region string, add func(*logpb.ReplicationItem)
 		}},
 		{tableNotifications, r.notificationsFor(region, add)},
 		{tableNotice, r.noticesFor(region, add)},
+		{tableAudit, auditFor(add)},
 	}
 }
 

@@ -34,6 +34,7 @@ func RecordPrefixes(version uint32) (early, late [][]byte) {
 	if version >= 4 {
 		early = append(early, []byte{tableBinding}, []byte{tableLogin})
 		late = slices.Insert(late, 0, []byte{tableAccount})
+		late = append(late, []byte{tableAudit})
 	}
 	if version >= VersionRooms {
 		early = append(early, []byte{tableConv})
@@ -64,6 +65,8 @@ func RecordSource(row *Row) []byte {
 		return loginKey(c.Login.GetUser())
 	case *BotChanged:
 		return botKey(c.Bot.GetUser())
+	case *AuditChanged:
+		return auditKey(c.Entry)
 	case *AccountChanged:
 		return accountKey(c.Account.GetUser())
 	case *ProfileChanged:
@@ -100,6 +103,7 @@ func (r Reader) Records(source []byte) (records []Record, err error) {
 // recordTables are the tables in which AllRecords finds records, in ascending order.
 var recordTables = []byte{
 	tableLogin, tableBot, tableAccount, tableBinding, tableProfile, tableNotifications, tableConv, tableRevocation,
+	tableAudit,
 }
 
 // AllRecords returns a page of all records. start is nil for the first call, and then next from the call before. next is
@@ -132,7 +136,8 @@ func (r Reader) AllRecords(start []byte) (records []Record, next []byte, err err
 // decodeRecords returns the records for a key of recordTables and its value.
 func (r Reader) decodeRecords(key, value []byte) (records []Record, err error) {
 	add := func(item *logpb.ReplicationItem) {
-		records = append(records, Record{Key: bytes.Clone(key), Item: item, Expires: item.GetUserHome().GetRevocation().GetExpires()})
+		expires := max(item.GetUserHome().GetRevocation().GetExpires(), auditExpiry(item.GetUserHome().GetAudit()))
+		records = append(records, Record{Key: bytes.Clone(key), Item: item, Expires: expires})
 	}
 	switch key[0] {
 	case tableConv:

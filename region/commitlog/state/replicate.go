@@ -96,6 +96,8 @@ func (p *itemPlan) planItems(items []*logpb.ReplicationItem) (*Refusal, error) {
 			refusal = p.planNotices(item.GetUserHome().GetNotices())
 		case item.GetUserHome().GetBot() != nil && p.t.version >= 3:
 			refusal = p.planBot(item.GetUserHome().GetBot())
+		case item.GetUserHome().GetAudit() != nil && p.t.version >= versionAdministration:
+			refusal = p.planAudit(item.GetUserHome().GetAudit())
 		case item.GetUserHome().GetAccount() != nil && p.t.version >= VersionAccounts:
 			refusal = p.planAccount(item.GetUserHome().GetAccount())
 		case item.GetUserHome() != nil:

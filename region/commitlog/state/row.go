@@ -75,6 +75,9 @@ type NotificationsChanged struct {
 // NoticesChanged has changed notices of users whom another region may serve, for that region.
 type NoticesChanged struct{ Notices *logpb.Notices }
 
+// AuditChanged has a new entry of the audit log, or one that has its outcome now.
+type AuditChanged struct{ Entry *logpb.AuditEntry }
+
 // BotChanged has a bot that was created or removed.
 type BotChanged struct{ Bot *logpb.Bot }
 
@@ -102,6 +105,7 @@ func (*LoginChanged) isChange()            {}
 func (*NotificationsChanged) isChange()    {}
 func (*NoticesChanged) isChange()          {}
 func (*BotChanged) isChange()              {}
+func (*AuditChanged) isChange()            {}
 func (*AccountChanged) isChange()          {}
 func (*ReplicaDropped) isChange()          {}
 func (*ReconciliationRequested) isChange() {}
@@ -142,7 +146,7 @@ func (r *Row) IsFor(region string) bool {
 	switch c := r.Change.(type) {
 	case *UserHomeChanged:
 		isForAll = c.UserHome.GetMoves() > 0 && len(r.Destinations) == 0
-	case *TokensRevoked, *ProfileChanged, *BotChanged, *BindingChanged, *LoginChanged, *AccountChanged:
+	case *TokensRevoked, *ProfileChanged, *BotChanged, *BindingChanged, *LoginChanged, *AccountChanged, *AuditChanged:
 		isForAll = len(r.Destinations) == 0
 	case *ReconciliationRequested:
 		isForAll = true
@@ -186,6 +190,8 @@ func newRow(n uint64, change Change, destinations []string) *Row {
 		r.size = c.Notices.SizeVT()
 	case *BotChanged:
 		r.size = c.Bot.SizeVT()
+	case *AuditChanged:
+		r.size = c.Entry.SizeVT()
 	case *AccountChanged:
 		r.size = c.Account.SizeVT()
 	}
@@ -229,6 +235,8 @@ func (r *Row) Encode() *logpb.Row {
 		x.UserHome = NoticesItem(c.Notices).GetUserHome()
 	case *BotChanged:
 		x.UserHome = BotItem(c.Bot).GetUserHome()
+	case *AuditChanged:
+		x.UserHome = AuditItem(c.Entry).GetUserHome()
 	case *AccountChanged:
 		x.UserHome = AccountItem(c.Account).GetUserHome()
 	case *ReplicaDropped:
@@ -284,6 +292,8 @@ func decodeChange(x *logpb.Row, e *event.Event) Change {
 		return &NoticesChanged{x.GetUserHome().GetNotices()}
 	case x.GetUserHome().GetBot() != nil:
 		return &BotChanged{x.GetUserHome().GetBot()}
+	case x.GetUserHome().GetAudit() != nil:
+		return &AuditChanged{x.GetUserHome().GetAudit()}
 	case x.GetUserHome().GetAccount() != nil:
 		return &AccountChanged{x.GetUserHome().GetAccount()}
 	case x.GetUserHome() != nil:

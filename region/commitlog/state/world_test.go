@@ -300,6 +300,8 @@ func (s *testRegion) pull(from *testRegion, limit int, live bool) bool {
 			batch.Items = append(batch.Items, NoticesItem(c.Notices))
 		case *BotChanged:
 			batch.Items = append(batch.Items, BotItem(c.Bot))
+		case *AuditChanged:
+			batch.Items = append(batch.Items, AuditItem(c.Entry))
 		case *AccountChanged:
 			batch.Items = append(batch.Items, AccountItem(c.Account))
 		case *ReconciliationRequested:

@@ -1,0 +1,120 @@
+package state
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+)
+
+// Every region stores the audit log of all regions, so it outlives the region that wrote an entry. An entry changes
+// only once, when it gets its outcome. Adding one removes those that are too old or too many.
+
+const (
+	// versionAdministration is the first version of entries with the audit log and the times when users were seen.
+	versionAdministration = 4
+	// auditAge is how long the audit log keeps an entry, and maxAuditEntries how many it keeps.
+	auditAge        = 400 * 24 * time.Hour
+	maxAuditEntries = 500_000
+	// maxAuditBytes bounds an entry.
+	maxAuditBytes = 8 << 10
+)
+
+// auditKey returns the key of an entry. The latest entry has the first key.
+func auditKey(x *logpb.AuditEntry) []byte {
+	return timeKey(tableAudit, math.MaxInt64-x.GetTime(), x.GetId())
+}
+
+// auditExpiry returns when an entry may be removed, in Unix milliseconds, or 0 for nil.
+func auditExpiry(x *logpb.AuditEntry) int64 {
+	if x == nil {
+		return 0
+	}
+	return x.GetTime()/1000 + auditAge.Milliseconds()
+}
+
+func checkAudit(x *logpb.AuditEntry) *Refusal {
+	if x.GetTime() <= 0 || x.GetId() == "" || x.SizeVT() > maxAuditBytes {
+		return refuse(BadRequest, "audit entry: want a time, an ID and at most %d bytes", maxAuditBytes).Refusal
+	}
+	return nil
+}
+
+// putAudit writes an entry of this region.
+func (t *txn) putAudit(x *logpb.AuditEntry) (Result, error) {
+	if refusal := checkAudit(x); refusal != nil {
+		return Result{Refusal: refusal}, nil
+	}
+	return Result{}, t.addAudit(x)
+}
+
+// planAudit plans to apply an entry from another region.
+func (p *itemPlan) planAudit(x *logpb.AuditEntry) *Refusal {
+	if refusal := checkAudit(x); refusal != nil {
+		return refusal
+	}
+	p.add(func() error { return p.t.addAudit(x, p.destinations()...) })
+	return nil
+}
+
+// addAudit stores a new entry or its outcome, and writes a row for the destinations, or for all regions if there are
+// none.
+func (t *txn) addAudit(x *logpb.AuditEntry, destinations ...string) error {
+	old := &logpb.AuditEntry{}
+	isKnown, err := t.get(auditKey(x), old)
+	if err != nil || isKnown && (old.GetIsFinished() || !x.GetIsFinished()) || auditExpiry(x) < t.now {
+		return err
+	}
+	if !isKnown {
+		t.s.meta.AuditEntries++
+	}
+	if err := errors.Join(t.put(auditKey(x), x), t.pruneAudit()); err != nil {
+		return err
+	}
+	return t.addRow(&AuditChanged{x}, destinations...)
+}
+
+// pruneAudit removes the oldest entries while they have expired or are too many.
+func (t *txn) pruneAudit() error {
+	it, err := t.r.NewIter(&pebble.IterOptions{LowerBound: []byte{tableAudit}, UpperBound: []byte{tableAudit + 1}})
+	if err != nil {
+		return fmt.Errorf("read the audit log: %w", err)
+	}
+	var keys [][]byte
+	for ok := it.Last(); ok && len(keys) < maxPruned; ok = it.Prev() {
+		at := math.MaxInt64 - int64(binary.BigEndian.Uint64(it.Key()[1:])) //nolint:gosec // see auditKey
+		if t.s.meta.GetAuditEntries() <= maxAuditEntries && auditExpiry(&logpb.AuditEntry{Time: at}) >= t.now {
+			break
+		}
+		keys = append(keys, bytes.Clone(it.Key()))
+		t.s.meta.AuditEntries--
+	}
+	err = it.Close()
+	for _, key := range keys {
+		err = errors.Join(err, t.delete(key))
+	}
+	return err
+}
+
+// AuditItem returns an entry in the form in which rows and links carry it: see RevocationItem.
+func AuditItem(x *logpb.AuditEntry) *logpb.ReplicationItem {
+	return &logpb.ReplicationItem{UserHome: &logpb.UserHome{User: "_audit", Home: "none", Audit: x}}
+}
+
+// auditFor returns the function that converts the values of tableAudit to items.
+func auditFor(add func(*logpb.ReplicationItem)) func(key, value []byte) error {
+	return func(_, value []byte) error {
+		x := &logpb.AuditEntry{}
+		if err := x.UnmarshalVT(value); err != nil {
+			return err
+		}
+		add(AuditItem(x))
+		return nil
+	}
+}

@@ -1,0 +1,80 @@
+package state
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+)
+
+// audit writes an entry whose ID is its action, dated in Unix milliseconds.
+func (s *testRegion) audit(at int64, action string, isFinished bool) {
+	x := &logpb.AuditEntry{Time: at * 1000, Id: action, Action: action, IsFinished: isFinished}
+	s.do(&logpb.Command{Audit: x})
+}
+
+// audited returns the actions in the audit log. Those without an outcome end in a question mark.
+func (s *testRegion) audited() (actions []string) {
+	for _, item := range s.list(logpb.ListQuery_AUDIT, 2) {
+		action := item.GetAudit().GetAction()
+		if !item.GetAudit().GetIsFinished() {
+			action += "?"
+		}
+		actions = append(actions, action)
+	}
+	return actions
+}
+
+func TestAllRegionsGetTheAuditLog(t *testing.T) {
+	rs := newTestRegions(t, "aa", "bb", "cc")
+	defer rs.close()
+	aa, bb, cc := rs.at("aa"), rs.at("bb"), rs.at("cc")
+	aa.audit(1, "erase", false)
+	bb.audit(2, "move", false)
+	aa.audit(3, "revoke", true)
+	aa.audit(3, "revoke", false) // a write that had timed out
+	aa.audit(1, "erase", true)
+	rs.replicateAll(false)
+	want := []string{"revoke", "move?", "erase"}
+	for _, s := range rs.sites {
+		require.Equal(t, want, s.audited(), s.region)
+	}
+
+	// A new region gets it by reconciliation, and a recovered one from its database.
+	reconciled, _, err := cc.Reconcile("dd", nil)
+	require.NoError(t, err)
+	records, _, err := cc.AllRecords(nil)
+	require.NoError(t, err)
+	var stored []*logpb.ReplicationItem
+	for _, r := range records {
+		require.Greater(t, r.Expires, auditAge.Milliseconds())
+		stored = append(stored, r.Item)
+	}
+	for _, items := range [][]*logpb.ReplicationItem{reconciled, stored} {
+		empty := newTestRegions(t, "dd")
+		empty.at("dd").apply(&logpb.Entry{Replicated: &logpb.ReplicationBatch{Database: true, Items: items}})
+		require.Equal(t, want, empty.at("dd").audited())
+		empty.close()
+	}
+}
+
+func TestAuditLogIsBounded(t *testing.T) {
+	rs := newTestRegions(t, "aa")
+	defer rs.close()
+	s := rs.at("aa")
+	s.audit(1, "old", true)
+	s.audit(5000, "a", true)
+	s.clock = auditAge.Milliseconds() + 2000
+	s.audit(s.clock, "b", true)
+	s.audit(2, "expired", true)
+	require.Equal(t, []string{"b", "a"}, s.audited())
+
+	s.meta.AuditEntries = maxAuditEntries
+	s.audit(s.clock+1, "c", false)
+	s.audit(s.clock+1, "c", true)
+	require.Equal(t, []string{"c", "b"}, s.audited())
+
+	tooLarge := &logpb.AuditEntry{Time: 1, Id: "x", Request: string(make([]byte, maxAuditBytes))}
+	require.Equal(t, BadRequest, s.append(&logpb.Command{Audit: tooLarge})[0].Refusal.Code)
+}

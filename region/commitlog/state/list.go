@@ -1,0 +1,176 @@
+package state
+
+import (
+	"encoding/hex"
+	"slices"
+	"strings"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// The lists for administrators follow the order of their tables, so a page costs the same wherever it begins. A search
+// reads on until its page is full: it is rare enough to need no index.
+
+// listChunk is how many users are read together while a page is filled.
+const listChunk = 256
+
+// List returns a page of users, bots or audit entries, by ascending key.
+func (r Reader) List(q *logpb.ListQuery) ([]*logpb.Listed, error) {
+	switch q.GetKind() {
+	case logpb.ListQuery_USERS:
+		return r.listUsers(q)
+	case logpb.ListQuery_BOTS:
+		return r.listBots(q)
+	case logpb.ListQuery_AUDIT:
+		return r.listAudit(q)
+	}
+	return nil, unsupportedCommand()
+}
+
+// containsAll reports whether each word occurs in one of the texts, in any case.
+func containsAll(words []string, texts ...string) bool {
+	for _, word := range words {
+		if !slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(strings.ToLower(text), word) }) {
+			return false
+		}
+	}
+	return true
+}
+
+// scanAfter is scan for the keys of a table that sort after a key without its first byte.
+func (r Reader) scanAfter(table byte, after string, f func(key, value []byte) (more bool, err error)) error {
+	return r.scan(append(append([]byte{table}, after...), 0), []byte{table + 1}, f)
+}
+
+// listUsers lists the people of this shard whom the region knows, whatever their home.
+func (r Reader) listUsers(q *logpb.ListQuery) (page []*logpb.Listed, err error) {
+	meta, err := r.Meta()
+	if err != nil {
+		return nil, err
+	}
+	shard, shards := int(meta.GetBootstrap().GetShard()), max(1, int(meta.GetBootstrap().GetShards()))
+	for after, more := q.GetAfter(), true; more && len(page) < int(q.GetLimit()); {
+		var names []string
+		err := r.scanAfter(tableUserHome, after, func(key, _ []byte) (bool, error) {
+			after = string(key[1:])
+			isLeftOut := q.GetExcept() != "" && strings.HasPrefix(after, q.GetExcept())
+			if !isLeftOut && event.UserShard(after, shards) == shard { // every shard has the users who have moved
+				names = append(names, after)
+			}
+			return len(names) < listChunk, nil
+		})
+		if err != nil {
+			return nil, err
+		}
+		more = len(names) == listChunk
+		if page, err = r.appendUsers(page, names, q); err != nil {
+			return nil, err
+		}
+	}
+	return page, nil
+}
+
+// appendUsers adds the people among some users who match a query to a page, until that is full.
+func (r Reader) appendUsers(page []*logpb.Listed, names []string, q *logpb.ListQuery) ([]*logpb.Listed, error) {
+	found, err := r.Profiles(names)
+	if err != nil {
+		return nil, err
+	}
+	profiles := make(map[string]*logpb.Profile, len(found))
+	for _, x := range found {
+		profiles[x.GetUser()] = x
+	}
+	names = slices.DeleteFunc(names, func(user string) bool {
+		x := profiles[user]
+		return !containsAll(q.GetWords(), append(x.GetWords(), user, x.GetName())...) // the words have no accents
+	})
+	seen, err := r.lastSeen(names)
+	if err != nil {
+		return nil, err
+	}
+	for _, user := range names {
+		// Another shard knows whether a name with a colon is a bot's. But only people are ever seen.
+		if IsBot(user) && seen[user] == 0 || len(page) == int(q.GetLimit()) {
+			continue
+		}
+		u := &logpb.ListedUser{User: user, Name: profiles[user].GetName(), LastSeen: seen[user]}
+		if err := r.describeUser(u); err != nil {
+			return nil, err
+		}
+		if u.GetHome() != "none" { // see RevocationItem
+			page = append(page, &logpb.Listed{Key: user, User: u})
+		}
+	}
+	return page, nil
+}
+
+// describeUser adds a user's home, account and number of bots.
+func (r Reader) describeUser(u *logpb.ListedUser) error {
+	home, err := r.UserHome(u.GetUser())
+	if err != nil {
+		return err
+	}
+	u.Home, u.Moves = home.GetHome(), home.GetMoves()
+	if u.IsDeactivated, err = r.isDeactivated(u.GetUser()); err != nil {
+		return err
+	}
+	bots, err := r.Bots(u.GetUser())
+	for _, b := range bots {
+		isValid, err := r.hasValidToken(b)
+		if err != nil {
+			return err
+		}
+		if isValid {
+			u.Bots++
+		}
+	}
+	return err
+}
+
+// hasValidToken reports whether a bot has neither ended, nor lost its token to a revocation that this shard has.
+func (r Reader) hasValidToken(b *logpb.Bot) (bool, error) {
+	creator, err := r.Account(BotCreator(b.GetUser()))
+	if err != nil || hasEnded(b, creator) {
+		return false, err
+	}
+	x, err := r.RevocationInForce(&logpb.Revocation{User: b.GetUser()})
+	return x == nil || b.GetCreated()/1000 > x.GetUpto(), err
+}
+
+// listBots lists the bots whose tokens are valid.
+func (r Reader) listBots(q *logpb.ListQuery) (page []*logpb.Listed, err error) {
+	err = r.scanAfter(tableBot, q.GetAfter(), func(key, value []byte) (bool, error) {
+		if !containsAll(q.GetWords(), string(key[1:])) {
+			return true, nil
+		}
+		b := &logpb.Bot{}
+		if err := b.UnmarshalVT(value); err != nil {
+			return false, err
+		}
+		isValid, err := r.hasValidToken(b)
+		if isValid {
+			bot := &logpb.ListedBot{User: b.GetUser(), Convs: b.GetConvs(), Access: b.GetAccess(), Created: b.GetCreated()}
+			page = append(page, &logpb.Listed{Key: b.GetUser(), Bot: bot})
+		}
+		return len(page) < int(q.GetLimit()), err
+	})
+	return page, err
+}
+
+// listAudit lists the audit log, the latest entry first.
+func (r Reader) listAudit(q *logpb.ListQuery) (page []*logpb.Listed, err error) {
+	after, err := hex.DecodeString(q.GetAfter())
+	if err != nil {
+		return nil, refuse(BadRequest, "after: want the value of next from the previous page").Refusal
+	}
+	err = r.scanAfter(tableAudit, string(after), func(key, value []byte) (bool, error) {
+		x := &logpb.AuditEntry{}
+		err := x.UnmarshalVT(value)
+		if containsAll(q.GetWords(), x.GetWho(), x.GetAction(), x.GetRequest()) {
+			page = append(page, &logpb.Listed{Key: hex.EncodeToString(key[1:]), Audit: x})
+		}
+		return len(page) < int(q.GetLimit()), err
+	})
+	return page, err
+}

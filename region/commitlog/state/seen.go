@@ -1,0 +1,45 @@
+package state
+
+import (
+	"encoding/binary"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// The region that serves a person records when they were last connected, in their shard. The time has no row, and
+// stays in that region: a list of users takes the latest of all regions.
+
+// MaxSeen is how many users one command can name.
+const MaxSeen = 1000
+
+func seenKey(user string) []byte { return append([]byte{tableSeen}, user...) }
+
+// setSeen skips deactivated users, so that the end of their sessions does not undo an erasure.
+func (t *txn) setSeen(x *logpb.Seen) (Result, error) {
+	if len(x.GetUsers()) > MaxSeen {
+		return refuse(BadRequest, "users: want at most %d", MaxSeen), nil
+	}
+	isDeactivated, err := t.deactivatedAmong(x.GetUsers()...)
+	now := binary.AppendVarint(nil, t.now)
+	for _, user := range x.GetUsers() {
+		switch {
+		case err != nil:
+		case x.GetForget():
+			err = t.delete(seenKey(user))
+		case !isDeactivated[user] && event.CheckUser(user) == nil:
+			err = t.set(seenKey(user), now)
+		}
+	}
+	return Result{}, err
+}
+
+// lastSeen returns when users were last connected, in Unix milliseconds.
+func (r Reader) lastSeen(users []string) (map[string]int64, error) {
+	seen := make(map[string]int64)
+	err := r.getForUsers([]byte{tableSeen}, users, func(user string, value []byte) error {
+		seen[user], _ = binary.Varint(value)
+		return nil
+	})
+	return seen, err
+}
