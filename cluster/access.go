@@ -102,6 +102,12 @@ func (a Access) refuse(code codes.Code, method string, err error) error {
 	return status.Errorf(code, "region %s: %v", a.Region, err)
 }
 
+// adminCall is the request of the admin service, whose package is above this one.
+type adminCall interface {
+	GetRegion() string
+	GetJson() []byte
+}
+
 // claimedSender returns the region and the node that a message names as its sender, or "".
 func claimedSender(m any) (region, node string) {
 	switch m := m.(type) {
@@ -128,6 +134,8 @@ func claimedSender(m any) (region, node string) {
 	case *linkpb.PageRequest:
 		return m.GetRegion(), ""
 	case *linkpb.IntroduceRequest:
+		return m.GetRegion(), ""
+	case adminCall:
 		return m.GetRegion(), ""
 	case *linkpb.RelayedFrames:
 		return m.GetEntryPoint().GetRegion(), m.GetEntryPoint().GetNode()

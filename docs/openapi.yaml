@@ -4,7 +4,7 @@ info:
   title: Parley HTTP API
   version: '1'
   description: >-
-    Each request maps to one frame of the client protocol, and the response body is the response frame without `re`.
+    Most requests map to one frame of the client protocol, and the response body is the response frame without `re`.
     The protocol's limits, permissions and errors apply. Clients must ignore unknown fields.
   license:
     name: Apache 2.0
@@ -22,6 +22,7 @@ tags:
   - { name: bots }
   - { name: files }
   - { name: stream }
+  - { name: administration, description: 'Only for users with the administrator role. The admin port has the same commands without the prefix, for operators. Requests with unknown fields are rejected, and changes go to the audit log.' }
   - { name: service }
 
 paths:
@@ -1167,6 +1168,144 @@ paths:
         '200': { description: The thumbnail or the original, content: { '*/*': { schema: { type: string, format: binary } } } }
         '206': { description: The requested range }
         default: { $ref: '#/components/responses/problem' }
+  /v1/admin/users:
+    post:
+      operationId: adminListUsers
+      summary: List and search the users of all regions, by user name
+      description: Searches user names and display names.
+      tags: [administration]
+      requestBody: { $ref: '#/components/requestBodies/adminPage' }
+      responses:
+        '200': { description: A page of users, content: { application/json: { schema: { $ref: '#/components/schemas/admin.users' } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/locate:
+    post:
+      operationId: adminLocateUser
+      summary: Get a user's home region and sessions
+      tags: [administration]
+      requestBody: { $ref: '#/components/requestBodies/adminUser' }
+      responses:
+        '200': { description: The user's location, content: { application/json: { schema: { $ref: '#/components/schemas/admin.location' } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/deactivate:
+    post:
+      operationId: adminDeactivateUser
+      summary: Lock a user out of all regions
+      description: You can't deactivate yourself.
+      tags: [administration]
+      requestBody: { $ref: '#/components/requestBodies/adminUser' }
+      responses:
+        '200': { description: The result, content: { application/json: { schema: { $ref: '#/components/schemas/admin.account' } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/reactivate:
+    post:
+      operationId: adminReactivateUser
+      summary: Let a deactivated user sign in again
+      tags: [administration]
+      requestBody: { $ref: '#/components/requestBodies/adminUser' }
+      responses:
+        '200': { description: The result, content: { application/json: { schema: { $ref: '#/components/schemas/admin.account' } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/revoke:
+    post:
+      operationId: adminRevokeTokens
+      summary: Sign a user out everywhere, or revoke a bot or a token
+      tags: [administration]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, properties: { user: { type: string }, token_id: { type: string, description: Instead of user } } }
+      responses:
+        '200': { description: The result, content: { application/json: { schema: { $ref: '#/components/schemas/admin.revocation' } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/erase:
+    post:
+      operationId: adminEraseUser
+      summary: Deactivate a user and permanently delete their content
+      description: Can take minutes, and continues if you disconnect. You can't erase yourself.
+      tags: [administration]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [user], properties: { user: { type: string }, only_count: { type: boolean, description: Change nothing } } }
+      responses:
+        '200': { description: The result, content: { application/json: { schema: { $ref: '#/components/schemas/admin.erasure' } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/users/move:
+    post:
+      operationId: adminMoveUser
+      summary: Move a user and their bots to another home region
+      description: Can take minutes, and continues if you disconnect.
+      tags: [administration]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [user, to], properties: { user: { type: string }, to: { type: string, description: A region } } }
+      responses:
+        '200': { description: Success, content: { application/json: { schema: { type: object } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/rooms/members:
+    post:
+      operationId: adminListMembers
+      summary: List a room's members, by user name
+      tags: [administration]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [room], properties: { room: { $ref: '#/components/schemas/conv' }, after: { type: string }, limit: { type: integer, minimum: 1, maximum: 200, default: 50 } } }
+      responses:
+        '200': { description: A page of members, content: { application/json: { schema: { $ref: '#/components/schemas/admin.members' } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/bots:
+    post:
+      operationId: adminListUserBots
+      summary: List a user's bots
+      tags: [administration]
+      requestBody: { $ref: '#/components/requestBodies/adminUser' }
+      responses:
+        '200': { description: All of their bots, content: { application/json: { schema: { $ref: '#/components/schemas/admin.bots' } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/bots/search:
+    post:
+      operationId: adminListBots
+      summary: List and search all bots, by name
+      tags: [administration]
+      requestBody: { $ref: '#/components/requestBodies/adminPage' }
+      responses:
+        '200': { description: A page of bots, content: { application/json: { schema: { $ref: '#/components/schemas/admin.bots' } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/regions:
+    post:
+      operationId: adminListRegions
+      summary: Get the status and the problems of every region
+      tags: [administration]
+      responses:
+        '200': { description: All regions, content: { application/json: { schema: { $ref: '#/components/schemas/admin.regions' } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/audit:
+    post:
+      operationId: adminListAudit
+      summary: List and search the audit log of all regions, most recent first
+      description: Searches `who`, `action` and `request`.
+      tags: [administration]
+      requestBody: { $ref: '#/components/requestBodies/adminPage' }
+      responses:
+        '200': { description: A page of entries, content: { application/json: { schema: { $ref: '#/components/schemas/admin.audit' } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/slo/report:
+    get:
+      operationId: adminGetReport
+      summary: Get the SLO report of all regions
+      tags: [administration]
+      parameters:
+        - { name: since, in: query, schema: { type: string, enum: [15m, 1h, 6h, 24h, 7d, 30d], default: 24h } }
+      responses:
+        '200': { description: The report, content: { text/html: { schema: { type: string } } } }
+        default: { $ref: '#/components/responses/problem' }
   /v1/stream:
     post:
       operationId: openStream
@@ -1236,6 +1375,21 @@ components:
       in: header
       description: Makes the request idempotent, so you can safely retry it with the same key.
       schema: { $ref: '#/components/schemas/key' }
+  requestBodies:
+    adminPage:
+      content:
+        application/json:
+          schema:
+            type: object
+            properties:
+              query: { type: string, maxLength: 200, description: 'Each word must occur, in any case' }
+              after: { type: string, description: The value of `next` on the previous page }
+              limit: { type: integer, minimum: 1, maximum: 200, default: 50 }
+    adminUser:
+      required: true
+      content:
+        application/json:
+          schema: { type: object, required: [user], properties: { user: { type: string } } }
   responses:
     session:
       description: You are signed in. The response sets the session cookie unless you asked for a token
@@ -1295,6 +1449,134 @@ components:
         created: { type: integer, description: Unix milliseconds }
         expires: { type: integer, description: Unix milliseconds }
         current: { type: boolean }
+    admin.users:
+      type: object
+      required: [users]
+      properties:
+        users:
+          type: array
+          items:
+            type: object
+            required: [user, home, bots]
+            properties:
+              user: { type: string }
+              name: { type: string, description: The display name }
+              home: { type: string }
+              administrator: { type: boolean }
+              deactivated: { type: boolean }
+              online: { type: boolean }
+              last_seen: { type: string, format: date-time }
+              bots: { type: integer }
+              storage_bytes: { type: integer, description: What counts toward their quota. Missing if unknown }
+        next: { type: string, description: Missing on the last page }
+        unreachable: { type: array, items: { type: string }, description: The regions whose rows may be missing }
+    admin.members:
+      type: object
+      required: [members]
+      properties:
+        members:
+          type: array
+          items:
+            type: object
+            required: [user, home, role]
+            properties:
+              user: { type: string }
+              home: { type: string }
+              role: { type: string, enum: [owner, member] }
+        next: { type: string, description: Missing on the last page }
+    admin.bots:
+      type: object
+      required: [bots]
+      properties:
+        bots:
+          type: array
+          items:
+            type: object
+            required: [user, creator, created]
+            properties:
+              user: { type: string }
+              creator: { type: string }
+              access: { type: string, enum: [read, write], description: Missing for both }
+              convs: { type: array, items: { $ref: '#/components/schemas/conv' } }
+              created: { type: string, format: date-time }
+        next: { type: string, description: Missing on the last page }
+        unknown: { type: boolean, description: No region knows the user }
+    admin.regions:
+      type: object
+      required: [regions]
+      properties:
+        regions:
+          type: array
+          items:
+            type: object
+            required: [region, problems]
+            properties:
+              region: { type: string }
+              error: { type: string, description: Why the region didn't respond }
+              problems: { type: array, items: { type: object, properties: { where: { type: string }, what: { type: string } } } }
+              status: { type: object, description: The output of `parley status --json` in that region }
+    admin.audit:
+      type: object
+      required: [entries]
+      properties:
+        entries:
+          type: array
+          items:
+            type: object
+            required: [id, time, region, node, who, role, from, action, request, outcome]
+            properties:
+              id: { type: string }
+              time: { type: string, format: date-time }
+              region: { type: string }
+              node: { type: string }
+              who: { type: string }
+              role: { type: string, enum: [administrator, operator] }
+              from: { type: string, description: The caller's address }
+              action: { type: string, description: The command's path }
+              request: { type: string, description: The first KiB of the request }
+              outcome: { type: string, enum: [ok, failed, unknown] }
+              error: { type: string }
+        next: { type: string, description: Missing on the last page }
+    admin.location:
+      type: object
+      required: [user, home, status]
+      properties:
+        user: { type: string }
+        home: { type: string }
+        status: { type: string }
+        since: { type: integer, description: Unix milliseconds }
+        nodes: { type: array, items: { type: string } }
+        deactivated: { type: boolean }
+    admin.pending:
+      type: array
+      description: The regions in which the change isn't in effect yet
+      items:
+        type: object
+        required: [region, why]
+        properties:
+          region: { type: string }
+          why: { type: string }
+          again: { type: boolean, description: The command must be repeated }
+    admin.account:
+      type: object
+      properties:
+        pending: { $ref: '#/components/schemas/admin.pending' }
+        unknown: { type: boolean, description: No region knows the user }
+        unchanged: { type: boolean, description: The user wasn't deactivated }
+    admin.revocation:
+      type: object
+      properties:
+        upto: { type: string, format: date-time, description: Later tokens are valid }
+        pending: { $ref: '#/components/schemas/admin.pending' }
+        unknown: { type: boolean, description: No region knows the user }
+        bots: { type: array, items: { type: string }, description: "The user's bots, which stay valid" }
+    admin.erasure:
+      type: object
+      required: [events]
+      properties:
+        events: { type: integer, description: 'The messages that were deleted, or would be' }
+        error: { type: string, description: Why the erasure is incomplete. Repeat it }
+        still_active: { type: boolean, description: The user couldn't be deactivated }
     problem:
       type: object
       required: [title, status, detail, code]

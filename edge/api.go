@@ -44,6 +44,9 @@ func (s *Server) Authenticate(ctx context.Context, token string) (api.Caller, *w
 	return c, nil
 }
 
+// WriteError responds with an error of the HTTP API. It is for Config.Admin.
+func WriteError(w http.ResponseWriter, e *wire.Error) { api.WriteError(w, e) }
+
 // FramePolicy implements api.Server.
 func (*Server) FramePolicy(frame string) policy.Policy { return request.PolicyOf(frame) }
 

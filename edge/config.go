@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/cluster/latency"
 	"github.com/parley-chat/parley/cluster/presence"
 	"github.com/parley-chat/parley/edge/auth"
+	"github.com/parley-chat/parley/edge/internal/api"
 	"github.com/parley-chat/parley/edge/internal/limits"
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/signin"
@@ -107,6 +108,8 @@ type Config struct {
 	Downloads int
 	// Notifier notifies users who have no active client; nil for none.
 	Notifier *notify.Notifier
+	// Admin serves the administration API; nil for none.
+	Admin api.AdminFunc
 	// RegionURLs returns the present regions with their public URLs, including this one; nil for none.
 	RegionURLs func() []wire.Place
 	Rules

@@ -33,6 +33,9 @@ func (s *Server) Handler(page http.Handler) http.Handler {
 	}, signin.NewHandler(signInNode{s}, s.cfg.Metrics, s.log).Routes()...)
 	routes = append(routes, recipients.Routes(s.region.Recipients, s.cfg.Notifier, s.log)...)
 	routes = append(routes, s.login.Routes()...)
+	if s.cfg.Admin != nil {
+		routes = append(routes, api.AdminRoutes(s.cfg.Admin)...)
+	}
 	if page != nil {
 		routes = append(routes, api.Route{Pattern: "/", Policy: policy.Public, Serve: page.ServeHTTP})
 	}

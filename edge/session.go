@@ -69,6 +69,7 @@ func (s *Server) openSession(c sendqueue.Client, entry entryPoint, h clientHello
 		s.startEvents(sess, welcome, h)
 	}
 	s.sessions[sess] = struct{}{}
+	s.noteSeenLocked(sess)
 	sess.Token.OnInvalid(sess.Queue.Close)
 	return sess, nil
 }
@@ -169,6 +170,7 @@ func (s *Server) closeSession(sess *session) {
 	sess.cancel()
 	s.mu.Lock()
 	delete(s.sessions, sess)
+	s.noteSeenLocked(sess)
 	if sess.Subscriber != nil {
 		sess.limit.RemoveSession()
 	}

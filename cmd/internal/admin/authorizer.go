@@ -2,7 +2,6 @@ package admin
 
 import (
 	"bytes"
-	"context"
 	"io"
 	"log/slog"
 	"net"
@@ -11,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
-	"time"
 
 	"golang.org/x/time/rate"
 
@@ -35,7 +33,7 @@ func NewRules(c *config.Config, credentials Credentials, log *slog.Logger) *Rule
 	return &Rules{credentials: credentials.all, hosts: c.Admin.Hosts, open: c.IsAdminOpen()}
 }
 
-// Authorizer is a handler that enforces Rules, and writes the audit log.
+// Authorizer is a handler that enforces Rules, and logs the commands that are audited.
 type Authorizer struct {
 	next     http.Handler
 	log      *slog.Logger
@@ -64,9 +62,9 @@ func (a *Authorizer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		a.next.ServeHTTP(w, r)
 		return
 	}
-	caller, readOnly, status, problem := rules.identify(r)
+	name, readOnly, status, problem := rules.identify(r)
 	if problem != "" {
-		a.reject(w, r, caller, status, problem)
+		a.reject(w, r, name, status, problem)
 		return
 	}
 	request, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxRequestBytes))
@@ -79,11 +77,11 @@ func (a *Authorizer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case isReadOnly(r.URL.Path, request):
 		a.next.ServeHTTP(w, r)
 	case readOnly:
-		a.reject(w, r, caller, http.StatusForbidden, readOnlyCredential)
+		a.reject(w, r, name, http.StatusForbidden, readOnlyCredential)
 	case strings.HasPrefix(r.URL.Path, "/debug/pprof/"):
 		a.next.ServeHTTP(w, r)
 	default:
-		a.audit(w, r, caller, request)
+		logCommand(a.log, a.next, w, withCaller(r, caller{name: name}), request)
 	}
 }
 
@@ -99,21 +97,6 @@ func (a *Authorizer) reject(w http.ResponseWriter, r *http.Request, caller strin
 		}
 	}
 	http.Error(w, problem, status)
-}
-
-// audit serves a request and logs its sender and its result, even if the response is interrupted. It ignores the log
-// level.
-func (a *Authorizer) audit(w http.ResponseWriter, r *http.Request, caller string, request []byte) {
-	response := &auditedResponse{ResponseWriter: w, status: http.StatusOK}
-	result := "the response is incomplete"
-	defer func() {
-		line := slog.NewRecord(time.Now(), slog.LevelInfo, "audit", 0)
-		line.Add("who", caller, "from", r.RemoteAddr, "action", r.URL.Path, "question", shorten(request),
-			"status", response.status, "result", result)
-		_ = a.log.Handler().Handle(context.WithoutCancel(r.Context()), line) // there is nowhere to report an error
-	}()
-	a.next.ServeHTTP(response, r)
-	result = response.result()
 }
 
 const (
@@ -180,46 +163,4 @@ func isLocalName(host string) bool {
 func fromLoopback(r *http.Request) bool {
 	from, err := netip.ParseAddrPort(r.RemoteAddr)
 	return err == nil && from.Addr().Unmap().IsLoopback()
-}
-
-// maxAudited bounds the request and the response in a line of the audit log, in bytes.
-const maxAudited = 1024
-
-func shorten(text []byte) string {
-	if len(text) > maxAudited {
-		return string(text[:maxAudited]) + "..."
-	}
-	return string(text)
-}
-
-// auditedResponse records the status of a response and the end of its text.
-type auditedResponse struct {
-	http.ResponseWriter
-	status int
-	end    []byte // the latest write, up to maxAudited bytes
-}
-
-// WriteHeader implements http.ResponseWriter.
-func (a *auditedResponse) WriteHeader(status int) {
-	a.status = status
-	a.ResponseWriter.WriteHeader(status)
-}
-
-// Write implements http.ResponseWriter.
-func (a *auditedResponse) Write(p []byte) (int, error) {
-	a.end = append(a.end[:0], p[:min(len(p), maxAudited)]...)
-	return a.ResponseWriter.Write(p)
-}
-
-// Unwrap is for http.ResponseController.
-func (a *auditedResponse) Unwrap() http.ResponseWriter { return a.ResponseWriter }
-
-// result returns the text of the response; for a response with several stages, that of the last one. It leaves out
-// binary content and secrets.
-func (a *auditedResponse) result() string {
-	isSecret := a.status == http.StatusOK && a.Header().Get("Cache-Control") == "no-store"
-	if isSecret || a.Header().Get("Content-Type") == "" { // a backup has no type
-		return "done"
-	}
-	return string(bytes.TrimSpace(a.end))
 }

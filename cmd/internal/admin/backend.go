@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"log/slog"
 	"time"
 
 	"github.com/parley-chat/parley/cluster"
@@ -12,7 +13,9 @@ import (
 	"github.com/parley-chat/parley/cluster/presence"
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/link"
@@ -40,6 +43,21 @@ type Backend struct {
 	Database  *store.Store // nil without a database
 	Files     *files.Files // nil without file storage
 	WAN       *wan.WAN     // nil except in parley dev
+	Logger    *slog.Logger
+	Now       func() time.Time // dates audit entries
+
+	// IsAdministrator reports whether a user has the administrator role.
+	IsAdministrator func(ctx context.Context, user string) (bool, error)
+	// Problems interprets the status of a region.
+	Problems func(*Status) []Problem
+
+	pendingAudits chan *logpb.AuditEntry // nil before Start
+	report        *reportPage            // likewise; both ports share its cache
+}
+
+// Start completes a Backend whose exported fields are set. It must precede Handler and ServeAdministrator.
+func (b *Backend) Start() {
+	b.pendingAudits, b.report = make(chan *logpb.AuditEntry, maxPendingAudits), newReportPage(b)
 }
 
 // SignIn describes how users currently sign in at a node.
@@ -85,7 +103,7 @@ func (b *Backend) homeOf(ctx context.Context, user string) (string, error) {
 	}
 	home, err := b.Region.Homes.Home(ctx, user)
 	if err == nil && home == "" {
-		err = fmt.Errorf("user %s is not registered", user)
+		err = refusef(wire.CodeNotFound, "user %s is not registered", user)
 	}
 	return home, err
 }

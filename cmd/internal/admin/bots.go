@@ -4,10 +4,15 @@ import (
 	"context"
 	"time"
 
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
-var botsRoute = route{"/bots", readAccess, jsonHandler((*Backend).bots)}
+var (
+	botsRoute       = route{"/bots", readAccess, jsonHandler((*Backend).bots)}
+	searchBotsRoute = route{"/bots/search", readAccess, jsonHandler((*Backend).searchBots)}
+)
 
 // BotList has the bots of a user.
 type BotList struct {
@@ -18,6 +23,7 @@ type BotList struct {
 // Bot is a bot whose token is valid.
 type Bot struct {
 	User    string    `json:"user"`
+	Creator string    `json:"creator"`
 	Access  string    `json:"access,omitempty"` // "read" or "write"; empty for both
 	Convs   []string  `json:"convs,omitempty"`  // the rooms to which the token is limited
 	Created time.Time `json:"created"`
@@ -42,20 +48,59 @@ func (b *Backend) bots(ctx context.Context, req userRequest) (BotList, error) {
 		if bot.GetRemoved() {
 			continue
 		}
-		revoked, err := b.Region.Accounts.Revocations(ctx, bot.GetUser(), "")
-		if err != nil {
+		if list.Bots, err = b.appendUnlessRevoked(ctx, list.Bots, bot); err != nil {
 			return list, err
 		}
-		if len(revoked) > 0 && bot.GetCreated()/1000 <= revoked[0].GetUpto() {
-			continue
-		}
-		listed := Bot{User: bot.GetUser(), Access: bot.GetAccess(), Created: time.UnixMilli(bot.GetCreated()).UTC()}
-		for _, id := range bot.GetConvs() {
-			if conv, err := event.ConvFromBytes(id); err == nil {
-				listed.Convs = append(listed.Convs, conv.String())
-			}
-		}
-		list.Bots = append(list.Bots, listed)
 	}
 	return list, nil
+}
+
+// BotPage is a page of the bots of all users, sorted by name.
+type BotPage struct {
+	Bots []Bot `json:"bots"`
+	Page
+}
+
+// SearchBots returns a page of the bots whose name, which includes their creator's, matches the query.
+func (c *Client) SearchBots(ctx context.Context, req PageRequest) (BotPage, error) {
+	return call[BotPage](ctx, c, searchBotsRoute, req)
+}
+
+// searchBots asks no other region, because each has all bots.
+func (b *Backend) searchBots(ctx context.Context, req PageRequest) (BotPage, error) {
+	page := BotPage{Bots: []Bot{}}
+	found, err := listShards(ctx, b.Region.Shards(), logpb.ListQuery_BOTS, req)
+	found, page.Next = cutPage(found, req, (*logpb.Listed).GetKey)
+	for i := 0; i < len(found) && err == nil; i++ {
+		page.Bots, err = b.appendUnlessRevoked(ctx, page.Bots, found[i].GetBot())
+	}
+	return page, err
+}
+
+// storedBot is a bot as the commit log returns it.
+type storedBot interface {
+	GetUser() string
+	GetAccess() string
+	GetConvs() [][]byte
+	GetCreated() int64
+}
+
+// appendUnlessRevoked appends a bot to a list if its token is valid.
+func (b *Backend) appendUnlessRevoked(ctx context.Context, list []Bot, bot storedBot) ([]Bot, error) {
+	revoked, err := b.Region.Accounts.Revocations(ctx, bot.GetUser(), "")
+	if err != nil || len(revoked) > 0 && bot.GetCreated()/1000 <= revoked[0].GetUpto() {
+		return list, err
+	}
+	listed := Bot{
+		User:    bot.GetUser(),
+		Creator: state.BotCreator(bot.GetUser()),
+		Access:  bot.GetAccess(),
+		Created: time.UnixMilli(bot.GetCreated()).UTC(),
+	}
+	for _, id := range bot.GetConvs() {
+		if conv, err := event.ConvFromBytes(id); err == nil {
+			listed.Convs = append(listed.Convs, conv.String())
+		}
+	}
+	return append(list, listed), nil
 }

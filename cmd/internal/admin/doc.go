@@ -1,20 +1,24 @@
 // Package admin implements the admin API of a node, and its client.
 //
 // Each feature is one file with its route, its request and response types, its handler (a method of Backend) and its
-// client (a method of Client). The routes are listed in server.go.
+// client (a method of Client). The routes are listed in server.go, except those that administrators may send too, on
+// the client port: see administrators.go. A regionCall runs a part of a command in other regions.
 //
 // # Guarantees
 //
 //   - Paths, status codes and JSON are compatible with released binaries in both directions. A node rejects a request
 //     with an unknown field, so a new request field must be omitempty.
-//   - Every request passes the Authorizer. A read-only credential is accepted only if the route's guard says that the
-//     request changes nothing and reads no messages. All other commands are written to the audit log, whatever the
-//     log level. Profiles need a full credential, and /metrics needs none.
+//   - Every operator passes the Authorizer. A read-only credential is accepted only if the route's guard says that the
+//     request changes nothing and reads no messages. Profiles need a full credential, and /metrics needs none.
+//   - An administrator's role is checked with each request. Package edge authenticates them.
+//   - All commands but read-only ones are logged, whatever the log level, and written to the audit log before they run.
+//     An operator's command also runs while the commit log is unavailable, and is written later.
 //   - A web page cannot call the API: requests need a JSON content type, and DNS rebinding is detected by host name.
 //     The SLO report is the only page for browsers, and the only path that accepts a credential as a Basic password.
 //
 // # Ownership
 //
 // The node owns everything in a Backend, and closes it after the admin listener. The only state that outlives a
-// request is the Authorizer's rules and the cached SLO reports, which are replaced atomically.
+// request is the Authorizer's rules and the cached SLO reports, which are replaced atomically, and a bounded queue of
+// audit entries, which WritePendingAudits empties.
 package admin

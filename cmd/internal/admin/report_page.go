@@ -16,6 +16,7 @@ import (
 	"github.com/parley-chat/parley/cluster/latency/latencypb"
 	"github.com/parley-chat/parley/cmd/internal/sloreport"
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -95,13 +96,14 @@ func (p *reportPage) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	since := cmp.Or(r.URL.Query().Get("since"), defaultReportPeriod)
 	period := slices.Index(reportPeriodNames(), since)
 	if period < 0 {
-		http.Error(w, "since: want one of "+strings.Join(reportPeriodNames(), ", "), http.StatusBadRequest)
+		err := errors.New("since: want one of " + strings.Join(reportPeriodNames(), ", "))
+		failWithStatus(w, r, err, http.StatusBadRequest)
 		return
 	}
 	html, err := p.get(r.Context(), period)
 	if err != nil {
 		h.Set("Retry-After", "60")
-		http.Error(w, err.Error(), http.StatusServiceUnavailable)
+		failWithStatus(w, r, refusef(wire.CodeUnavailable, "%v", err), http.StatusServiceUnavailable)
 		return
 	}
 	h.Set("Content-Type", "text/html; charset=utf-8")

@@ -5,15 +5,15 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"net/http"
 	"net/http/pprof"
+	"slices"
 
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
-// routes are the commands of the API.
+// routes are the commands that only operators may send. The others are sharedRoutes.
 var routes = []route{
 	backupInfoRoute,
 	copyShardRoute,
@@ -25,26 +25,22 @@ var routes = []route{
 	demoteRoute,
 	bindRoute,
 	unbindRoute,
-	botsRoute,
-	deactivateRoute,
-	reactivateRoute,
 	defaultRoomsRoute,
 	setDefaultRoomRoute,
 	disconnectRoute,
-	eraseRoute,
 	failoverRoute,
-	locateRoute,
 	measurementsRoute,
 	moveCandidatesRoute,
 	moveRoute,
 	removeRegionRoute,
-	revokeRoute,
 	statusRoute,
 	finalizeUpgradeRoute,
 	votersRoute,
 	databaseRowsRoute,
 	placesRoute,
 }
+
+func allRoutes() []route { return slices.Concat(routes, sharedRoutes) }
 
 // route is a command of the API. All are POST requests with a JSON body.
 type route struct {
@@ -70,7 +66,7 @@ func readAccessIf[Request any](isReadOnly func(Request) bool) guard {
 
 // isReadOnly applies the guard of the route at path. Any other path but the SLO report needs full access.
 func isReadOnly(path string, body []byte) bool {
-	for _, r := range routes {
+	for _, r := range allRoutes() {
 		if r.path == path {
 			return r.guard(body)
 		}
@@ -83,12 +79,12 @@ func isReadOnly(path string, body []byte) bool {
 func Handler(b *Backend, metrics http.Handler) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", metrics)
-	mux.Handle("GET "+ReportPath, newReportPage(b))
+	mux.Handle("GET "+ReportPath, b.report)
 	mux.HandleFunc("/debug/pprof/", pprof.Index)
 	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)
 	mux.HandleFunc("/debug/pprof/symbol", pprof.Symbol)
 	mux.HandleFunc("/debug/pprof/trace", pprof.Trace)
-	for _, r := range routes {
+	for _, r := range allRoutes() {
 		r.register(mux, b)
 	}
 	if b.WAN != nil {
@@ -104,9 +100,24 @@ func (rt route) register(mux *http.ServeMux, b *Backend) {
 			http.Error(w, "Content-Type: want application/json", http.StatusUnsupportedMediaType)
 			return
 		}
-		r.Body = http.MaxBytesReader(w, r.Body, maxRequestBytes)
-		rt.handler(b, w, r)
+		body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxRequestBytes))
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusBadRequest)
+			return
+		}
+		rt.serve(b, w, r, body)
 	})
+}
+
+// serve runs the command for a request from either port, whose body has been read. It audits all that are not
+// read-only.
+func (rt route) serve(b *Backend, w http.ResponseWriter, r *http.Request, body []byte) {
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	if rt.guard(body) {
+		rt.handler(b, w, r)
+	} else {
+		b.serveAudited(rt, w, r, body)
+	}
 }
 
 // maxRequestBytes limits the size of a request body.
@@ -114,20 +125,17 @@ const maxRequestBytes = 64 << 10
 
 type handler func(*Backend, http.ResponseWriter, *http.Request)
 
-// jsonHandler returns a handler that decodes a JSON request and encodes the JSON response. Errors are plain text.
+// jsonHandler returns a handler that decodes a JSON request and encodes the JSON response.
 func jsonHandler[Request, Response any](serve func(*Backend, context.Context, Request) (Response, error)) handler {
 	return func(b *Backend, w http.ResponseWriter, r *http.Request) {
 		var req Request
 		if err := decodeStrictly(r.Body, &req); err != nil {
-			http.Error(w, err.Error(), http.StatusBadRequest)
+			failWithStatus(w, r, err, http.StatusBadRequest)
 			return
 		}
 		resp, err := serve(b, r.Context(), req)
-		if isUnsupported(err) {
-			err = fmt.Errorf("%w: see parley admin finalize-upgrade", err)
-		}
 		if err != nil {
-			http.Error(w, err.Error(), http.StatusUnprocessableEntity)
+			fail(w, r, err)
 			return
 		}
 		w.Header().Set("Content-Type", "application/json")

@@ -3,10 +3,8 @@ package admin
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/parley-chat/parley/cluster/inventory"
-	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/store"
 )
 
@@ -41,11 +39,8 @@ func (req PlacesRequest) subject() (inventory.Subject, error) {
 	case req.User != "":
 		return inventory.Subject{User: req.User}, checkUser(req.User)
 	}
-	conv, err := event.ParseConv(req.Room)
-	if err != nil {
-		return inventory.Subject{}, fmt.Errorf("room: want the room ID from the web client's URL: %w", err)
-	}
-	return inventory.Subject{Room: conv}, nil
+	conv, err := parseRoom(req.Room)
+	return inventory.Subject{Room: conv}, err
 }
 
 // DatabaseRows returns how much of a user's data each partition of the node's database holds.

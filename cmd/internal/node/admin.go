@@ -1,6 +1,37 @@
 package node
 
-import "github.com/parley-chat/parley/cmd/internal/admin"
+import (
+	"context"
+	"net/http"
+
+	"github.com/parley-chat/parley/cmd/internal/admin"
+	"github.com/parley-chat/parley/cmd/internal/status"
+)
+
+// adminPart runs the commands of operators and administrators, and the parts of them that other regions ask for.
+func adminPart(n *Node) part {
+	var service *admin.Service
+	return part{
+		open: func(context.Context) error {
+			service = admin.RegisterService(n.peerServer)
+			return nil
+		},
+		start: func(context.Context) error {
+			n.admin = n.adminBackend()
+			n.admin.Start()
+			return nil
+		},
+		run: func(ctx context.Context) {
+			service.SetBackend(n.admin)
+			n.admin.WritePendingAudits(ctx)
+		},
+	}
+}
+
+// serveAdministrator serves the administration API on the client port, which opens after all parts have started.
+func (n *Node) serveAdministrator(w http.ResponseWriter, r *http.Request, user, path string, body []byte) {
+	n.admin.ServeAdministrator(w, r, user, path, body)
+}
 
 // adminBackend returns what the admin API uses of a started node.
 func (n *Node) adminBackend() *admin.Backend {
@@ -21,7 +52,18 @@ func (n *Node) adminBackend() *admin.Backend {
 		Database:         n.database,
 		Files:            n.files,
 		WAN:              n.dev.WAN,
+		Logger:           n.log,
+		IsAdministrator:  func(context.Context, string) (bool, error) { return false, nil },
+		Problems:         problemsOf,
+		Now:              n.cluster.Time,
 	}
+}
+
+func problemsOf(s *admin.Status) (all []admin.Problem) {
+	for _, p := range status.Problems(s) {
+		all = append(all, admin.Problem(p))
+	}
+	return all
 }
 
 // reloadAdmin applies new credentials and host names.

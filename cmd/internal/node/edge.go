@@ -37,6 +37,7 @@ func edgePart(n *Node) part {
 				Streams:      streams,
 				Latency:      n.latency,
 				Notifier:     n.notifier,
+				Admin:        n.serveAdministrator,
 				Files:        n.files,
 				FilesURL:     n.cfg.Files.CDNURL,
 				Downloads:    downloadLimit(descriptorLimit()),
@@ -54,6 +55,7 @@ func edgePart(n *Node) part {
 			return nil
 		},
 		status: func(s *report.Sources) { s.Self, s.Misrouted = n.edge, n.misrouted },
+		run:    func(ctx context.Context) { n.edge.RecordSeen(ctx) },
 		reload: func(r *reload) {
 			n.setRules(rulesOf(r.next, r.loaded))
 			r.inUse.Auth, r.inUse.Limits, r.inUse.Users = r.next.Auth, r.next.Limits, r.next.Users

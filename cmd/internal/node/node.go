@@ -97,6 +97,7 @@ type Node struct {
 	latency    *latency.Recorder
 	edge       *edge.Server
 	presence   *presence.Tracker
+	admin      *admin.Backend
 	issuer     *signin.Issuer         // nil without single sign-on; changes with a reload
 	signInPage atomic.Pointer[string] // changes with a reload
 
@@ -157,7 +158,7 @@ func (n *Node) Start(ctx context.Context) error {
 	n.publishStatus()
 	n.runParts()
 	n.http.clients.set(n.clientHandler())
-	n.http.admin.set(admin.Handler(n.adminBackend(), n.metrics.handler()))
+	n.http.admin.set(admin.Handler(n.admin, n.metrics.handler()))
 	return nil
 }
 

@@ -35,6 +35,7 @@ var parts = []func(*Node) part{
 	signInPart,
 	presencePart,
 	replicationPart,
+	adminPart,
 
 	maintenancePart,
 	probesPart,

@@ -134,7 +134,7 @@ func (m *Monitor) probeAll(ctx context.Context, s *Settings, start time.Time) {
 		outcomes[region] = &outcome{region: region, previous: m.kinds[region]}
 	}
 	m.mu.Unlock()
-	conv := event.KeyedRoom(userPrefix, strconv.FormatInt(start.Unix(), 10)) // each round tests one shard
+	conv := event.KeyedRoom(UserPrefix, strconv.FormatInt(start.Unix(), 10)) // each round tests one shard
 	began := time.Now()
 	var probing sync.WaitGroup
 	for _, o := range outcomes {

@@ -18,11 +18,11 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// userPrefix starts the names of probe users.
-const userPrefix = "parley-probe."
+// UserPrefix starts the names of probe users.
+const UserPrefix = "parley-probe."
 
 // IsUser reports whether a name is that of a probe user.
-func IsUser(name string) bool { return strings.HasPrefix(name, userPrefix) }
+func IsUser(name string) bool { return strings.HasPrefix(name, UserPrefix) }
 
 // Prober keeps a probe user connected to each region.
 type Prober struct {
@@ -71,7 +71,7 @@ func (p *Prober) connect(urls map[string][]string) error {
 		if p.byRegion[region] != nil || len(at) == 0 {
 			continue
 		}
-		u := &user{name: userPrefix + region, urls: at, arrivals: make(map[string]chan time.Time)}
+		u := &user{name: UserPrefix + region, urls: at, arrivals: make(map[string]chan time.Time)}
 		var err error
 		u.Client, err = client.New(client.Config{
 			URLs: at, Device: "probe", Handlers: client.Handlers{Event: u.handleEvent},

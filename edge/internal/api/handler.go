@@ -29,7 +29,7 @@ func New(server Server, streams *Streams, files Files, frames []FrameRoute, more
 		if err := route.Policy.Check(); err != nil {
 			panic("route " + route.Pattern + ": " + err.Error())
 		}
-		route.checksOrigin = i < len(own)
+		route.checksOrigin = route.checksOrigin || i < len(own)
 		h.mux.HandleFunc(route.Pattern, func(w http.ResponseWriter, r *http.Request) { h.enforce(&route, w, r) })
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

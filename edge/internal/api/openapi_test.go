@@ -23,7 +23,7 @@ func TestDescriptionHasAllRoutes(t *testing.T) {
 	described := []string{}
 	for path, operations := range doc.Paths {
 		for method := range operations {
-			if method != "parameters" {
+			if method != "parameters" && !strings.HasPrefix(path, api.AdminPrefix) { // package admin tests those
 				described = append(described, strings.ToUpper(method)+" "+path)
 			}
 		}

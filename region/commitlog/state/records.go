@@ -102,8 +102,8 @@ func (r Reader) Records(source []byte) (records []Record, err error) {
 
 // recordTables are the tables in which AllRecords finds records, in ascending order.
 var recordTables = []byte{
-	tableLogin, tableBot, tableAccount, tableBinding, tableProfile, tableNotifications, tableConv, tableRevocation,
-	tableAudit,
+	tableAudit, tableLogin, tableBot, tableAccount, tableBinding, tableProfile, tableNotifications, tableConv,
+	tableRevocation,
 }
 
 // AllRecords returns a page of all records. start is nil for the first call, and then next from the call before. next is

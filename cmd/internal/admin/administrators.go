@@ -1,0 +1,114 @@
+package admin
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/parley-chat/parley/edge/wire"
+)
+
+// sharedRoutes are the commands that administrators may send too, on the client port. None of them may let its caller
+// read a private conversation, sign in as somebody else, or change the deployment.
+var sharedRoutes = []route{
+	auditRoute,
+	botsRoute,
+	searchBotsRoute,
+	deactivateRoute,
+	reactivateRoute,
+	eraseRoute,
+	locateRoute,
+	regionsRoute,
+	revokeRoute,
+	membersRoute,
+	usersRoute,
+	moveUserRoute,
+}
+
+// administratorTimeout limits a command on the client port.
+const administratorTimeout = 15 * time.Minute
+
+// caller is the sender of a command.
+type caller struct {
+	name            string
+	isAdministrator bool // name is a user on the client port, and not an operator
+	hidesResponse   bool // see confidential
+}
+
+type callerKey struct{}
+
+func withCaller(r *http.Request, c caller) *http.Request {
+	return r.WithContext(context.WithValue(r.Context(), callerKey{}, &c))
+}
+
+// callerOf returns the sender of the command that ctx belongs to.
+func callerOf(ctx context.Context) *caller {
+	if c, ok := ctx.Value(callerKey{}).(*caller); ok {
+		return c
+	}
+	return &caller{}
+}
+
+// checkNotSelf keeps administrators from locking themselves out.
+func checkNotSelf(ctx context.Context, user string) error {
+	if c := callerOf(ctx); c.isAdministrator && c.name == user {
+		return refusef(wire.CodeForbidden, "You can't do this to your own account. Ask another administrator.")
+	}
+	return nil
+}
+
+// ServeAdministrator serves an authenticated user's request for the command at path, if the user is an administrator.
+// The body has been read.
+func (b *Backend) ServeAdministrator(w http.ResponseWriter, r *http.Request, user, path string, body []byte) {
+	r = withCaller(r, caller{name: user, isAdministrator: true})
+	if err := b.checkAdministrator(r.Context(), user); err != nil {
+		fail(w, r, err)
+		return
+	}
+	if r.Method != http.MethodPost { // the only other route of the edge
+		b.report.ServeHTTP(w, r)
+		return
+	}
+	hasPath := func(rt route) bool { return rt.path == path }
+	i := slices.IndexFunc(sharedRoutes, hasPath)
+	switch {
+	case slices.ContainsFunc(routes, hasPath):
+		fail(w, r, refusef(wire.CodeForbidden, "Only operators can do this, with parley admin."))
+		return
+	case i < 0:
+		fail(w, r, refusef(wire.CodeNotFound, "unknown path: see GET /v1/openapi.json"))
+		return
+	}
+	rt, ctx := sharedRoutes[i], r.Context()
+	isReadOnly := rt.guard(body)
+	if !isReadOnly {
+		ctx = context.WithoutCancel(ctx) // closing the page must not leave a change half done
+	}
+	ctx, cancel := context.WithTimeout(ctx, administratorTimeout)
+	defer cancel()
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(administratorTimeout)) // as the next write does
+	w.Header().Set("Cache-Control", "no-store")
+	w.Header().Set("X-Content-Type-Options", "nosniff")
+	r = r.WithContext(ctx)
+	serve := func(w http.ResponseWriter, r *http.Request) { rt.serve(b, w, r, body) }
+	if isReadOnly {
+		serve(w, r)
+	} else {
+		logCommand(b.Logger, http.HandlerFunc(serve), w, r, body)
+	}
+}
+
+func (b *Backend) checkAdministrator(ctx context.Context, user string) error {
+	ctx, cancel := context.WithTimeout(ctx, otherRegionsTimeout)
+	defer cancel()
+	isAdministrator, err := b.IsAdministrator(ctx, user)
+	if err != nil {
+		return fmt.Errorf("look up your role: %w", err)
+	}
+	if !isAdministrator {
+		return refusef(wire.CodeForbidden, "Only administrators can do this.")
+	}
+	return nil
+}

@@ -1,0 +1,198 @@
+package admin
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/goccy/go-yaml"
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/docs"
+	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/region/shard"
+)
+
+// failingShard is a shard whose writes can be made to fail.
+type failingShard struct {
+	shard.Client
+	isDown atomic.Bool
+}
+
+func (s *failingShard) AppendSync(ctx context.Context, cmd *logpb.Command) (state.Result, error) {
+	if s.isDown.Load() {
+		return state.Result{}, shard.ErrUnavailable
+	}
+	return s.Client.AppendSync(ctx, cmd)
+}
+
+// newAuditedBackend returns a backend with only a commit log, in which ann is the administrator.
+func newAuditedBackend(t *testing.T) (*Backend, *failingShard) {
+	t.Helper()
+	logger := slog.New(slog.DiscardHandler)
+	cfg := commitlog.Config{Region: "aa", Dir: t.TempDir(), Shards: 1, SegmentBytes: 256 << 10, Logger: logger}
+	log, err := commitlog.Open(t.Context(), cfg)
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, log.Close()) })
+	require.NoError(t, log.WaitLeadership(t.Context()))
+	sh := &failingShard{Client: shard.Local(log.Shards()[0]).Client}
+	b := &Backend{
+		RegionName:      "aa",
+		Region:          region.New("aa", []shard.Shard{{Client: sh}}, nil),
+		Logger:          logger,
+		Now:             time.Now,
+		IsAdministrator: func(_ context.Context, user string) (bool, error) { return user == "ann", nil },
+	}
+	b.Start()
+	return b, sh
+}
+
+// send serves a command with a handler, and returns the status.
+func send(t *testing.T, b *Backend, c caller, h handler) int {
+	t.Helper()
+	w := httptest.NewRecorder()
+	r := withCaller(httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/x", http.NoBody), c)
+	route{"/x", fullAccess, h}.serve(b, w, r, []byte(`{"user":"bob"}`))
+	return w.Code
+}
+
+func auditEntries(t *testing.T, b *Backend) []AuditEntry {
+	t.Helper()
+	page, err := b.audit(t.Context(), PageRequest{})
+	require.NoError(t, err)
+	return page.Entries
+}
+
+func TestAuditEntryPrecedesItsCommandAndGetsItsOutcome(t *testing.T) {
+	t.Parallel()
+	b, _ := newAuditedBackend(t)
+	for _, test := range []struct {
+		caller
+		response, outcome, failure string // no response means an error
+	}{
+		{caller{name: "ann", isAdministrator: true}, `{"secret":"s"}`, "ok", ""},
+		{caller{name: "ann", isAdministrator: true}, "", "failed", "user: unknown"},
+		{caller{name: "loopback"}, "", "failed", "user: unknown"},
+		{caller{name: "loopback"}, `{"events":2,"error":"incomplete"}`, "failed", "incomplete"},
+	} {
+		send(t, b, test.caller, func(_ *Backend, w http.ResponseWriter, r *http.Request) {
+			require.Equal(t, "unknown", auditEntries(t, b)[0].Outcome)
+			if test.response == "" {
+				fail(w, r, errors.New("user: unknown"))
+				return
+			}
+			_, _ = io.WriteString(w, test.response)
+		})
+		e := auditEntries(t, b)[0]
+		require.Equal(t, []string{test.name, "/x", `{"user":"bob"}`, test.outcome, test.failure},
+			[]string{e.Who, e.Action, e.Request, e.Outcome, e.Error})
+		require.Equal(t, test.isAdministrator, e.Role == "administrator")
+	}
+	require.Len(t, auditEntries(t, b), 4)
+}
+
+func TestOnlyOperatorsActWhileTheAuditLogIsDown(t *testing.T) {
+	t.Parallel()
+	b, sh := newAuditedBackend(t)
+	runs := 0
+	count := func(*Backend, http.ResponseWriter, *http.Request) { runs++ }
+	sh.isDown.Store(true)
+	require.Equal(t, http.StatusServiceUnavailable, send(t, b, caller{name: "ann", isAdministrator: true}, count))
+	require.Zero(t, runs)
+	require.Equal(t, http.StatusOK, send(t, b, caller{name: "loopback"}, count))
+	require.Equal(t, 1, runs)
+
+	ctx, cancel := context.WithCancel(t.Context())
+	var writing sync.WaitGroup
+	defer writing.Wait()
+	defer cancel()
+	writing.Go(func() { b.WritePendingAudits(ctx) })
+	sh.isDown.Store(false)
+	require.NoError(t, retry.Until(ctx, func() (bool, error) { return len(auditEntries(t, b)) == 1, nil }))
+	require.Equal(t, "ok", auditEntries(t, b)[0].Outcome)
+}
+
+func TestAdministratorsGetOnlySharedCommands(t *testing.T) {
+	t.Parallel()
+	b, _ := newAuditedBackend(t)
+	status := func(user, path, body string) int {
+		w := httptest.NewRecorder()
+		r := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/v1/admin"+path, http.NoBody)
+		b.ServeAdministrator(w, r, user, path, []byte(body))
+		return w.Code
+	}
+	for _, rt := range allRoutes() {
+		require.Equal(t, http.StatusForbidden, status("bob", rt.path, "{}"), rt.path)
+	}
+	for _, rt := range []route{copyShardRoute, copyFilesRoute, bindRoute, unbindRoute, failoverRoute, votersRoute} {
+		require.Equal(t, http.StatusForbidden, status("ann", rt.path, "{}"), rt.path)
+	}
+	for _, path := range []string{"/wan", "/debug/pprof/", "/metrics"} {
+		require.Equal(t, http.StatusNotFound, status("ann", path, "{}"), path)
+	}
+	for _, body := range []string{`{"limit":201}`, `{"limit":-1}`, `{"after":"?"}`, `{"page":2}`, `[`} {
+		require.Equal(t, http.StatusBadRequest, status("ann", "/audit", body), body)
+	}
+	require.Equal(t, http.StatusOK, status("ann", "/audit", ""))
+	require.Empty(t, auditEntries(t, b))
+}
+
+func TestSecretsAndFilesAreNotLogged(t *testing.T) {
+	respond := func(contentType string) handler {
+		return func(_ *Backend, w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Type", contentType)
+			_, _ = io.WriteString(w, `{"link":"secret"}`)
+		}
+	}
+	for _, h := range []handler{confidential(respond("application/json")), respond("application/zip")} {
+		var log bytes.Buffer
+		r := withCaller(httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/x", http.NoBody), caller{})
+		next := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { h(nil, w, r) })
+		logCommand(slog.New(slog.NewTextHandler(&log, nil)), next, httptest.NewRecorder(), r, nil)
+		require.Contains(t, log.String(), "status=200 result=done")
+	}
+}
+
+func TestOpenAPIDescribesTheSharedRoutes(t *testing.T) {
+	var doc struct{ Paths map[string]any }
+	require.NoError(t, yaml.Unmarshal(docs.OpenAPI, &doc))
+	var described []string
+	for path := range doc.Paths {
+		if path, ok := strings.CutPrefix(path, "/v1/admin"); ok {
+			described = append(described, path)
+		}
+	}
+	want := []string{ReportPath}
+	for _, rt := range sharedRoutes {
+		want = append(want, rt.path)
+	}
+	require.ElementsMatch(t, want, described)
+}
+
+func TestUserIsDescribedByTheLatestHome(t *testing.T) {
+	seen, stored := time.Unix(100, 0), int64(5)
+	former := knownUser{User: User{Home: "bb", LastSeen: seen}, Moves: 2}
+	home := knownUser{User: User{Home: "bb", StorageBytes: &stored, Online: true}, Moves: 2}
+	stale := knownUser{User: User{Home: "aa"}}
+	known := map[string]knownUser{"aa": former, "bb": home, "cc": stale}
+	for _, order := range [][]string{{"aa", "bb", "cc"}, {"cc", "bb", "aa"}, {"bb", "cc", "aa"}} {
+		var u knownUser
+		for _, name := range order {
+			u = mergeUser(u, known[name], name)
+		}
+		require.Equal(t, User{Home: "bb", LastSeen: seen, StorageBytes: &stored, Online: true}, u.User, order)
+	}
+}

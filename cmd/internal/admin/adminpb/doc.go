@@ -1,0 +1,2 @@
+// Package adminpb is generated from admin.proto.
+package adminpb

@@ -1,0 +1,155 @@
+package admin
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/retry"
+)
+
+var auditRoute = route{"/audit", readAccess, jsonHandler((*Backend).audit)}
+
+const (
+	// operatorAuditTimeout is how long an operator's command waits for the audit log. It must work without a leader.
+	operatorAuditTimeout = time.Second
+	// maxPendingAudits is how many entries wait for the commit log. Any more are only in the node's logging.
+	maxPendingAudits = 1000
+)
+
+// AuditPage is a page of the audit log of all regions, the latest entry first.
+type AuditPage struct {
+	Entries []AuditEntry `json:"entries"`
+	Page
+}
+
+// AuditEntry describes a command that could change something or copy messages.
+type AuditEntry struct {
+	ID      string    `json:"id"`
+	Time    time.Time `json:"time"`
+	Region  string    `json:"region"`
+	Node    string    `json:"node"`
+	Who     string    `json:"who"`
+	Role    string    `json:"role"` // "administrator" or "operator"
+	From    string    `json:"from"`
+	Action  string    `json:"action"`
+	Request string    `json:"request"`
+	Outcome string    `json:"outcome"` // "ok", "failed", or "unknown" if it is running or was interrupted
+	Error   string    `json:"error,omitempty"`
+}
+
+// Audit returns a page of the audit log.
+func (c *Client) Audit(ctx context.Context, req PageRequest) (AuditPage, error) {
+	return call[AuditPage](ctx, c, auditRoute, req)
+}
+
+func (b *Backend) audit(ctx context.Context, req PageRequest) (AuditPage, error) {
+	page := AuditPage{Entries: []AuditEntry{}}
+	found, err := listShards(ctx, b.Region.Shards()[:1], logpb.ListQuery_AUDIT, req)
+	found, page.Next = cutPage(found, req, (*logpb.Listed).GetKey)
+	for _, item := range found {
+		page.Entries = append(page.Entries, toAuditEntry(item.GetAudit()))
+	}
+	return page, err
+}
+
+func toAuditEntry(x *logpb.AuditEntry) AuditEntry {
+	e := AuditEntry{
+		ID:      x.GetId(),
+		Time:    time.UnixMicro(x.GetTime()).UTC(),
+		Region:  x.GetRegion(),
+		Node:    x.GetNode(),
+		Who:     x.GetWho(),
+		Role:    "operator",
+		From:    x.GetFrom(),
+		Action:  x.GetAction(),
+		Request: x.GetRequest(),
+		Outcome: "unknown",
+		Error:   x.GetError(),
+	}
+	if x.GetIsAdministrator() {
+		e.Role = "administrator"
+	}
+	if x.GetIsFinished() {
+		e.Outcome = "ok"
+	}
+	if e.Error != "" {
+		e.Outcome = "failed"
+	}
+	return e
+}
+
+// serveAudited serves a command between two writes to the audit log, so that even a crash leaves an entry. If the
+// first one fails, an administrator's command does not run. An operator's does, because it may be the repair.
+func (b *Backend) serveAudited(rt route, w http.ResponseWriter, r *http.Request, request []byte) {
+	c, id, began := callerOf(r.Context()), rand.Text()[:16], b.Now()
+	entry := func(isFinished bool, failure string) *logpb.AuditEntry {
+		return &logpb.AuditEntry{
+			Time:            began.UnixMicro(),
+			Id:              id,
+			Region:          b.RegionName,
+			Node:            b.Node,
+			Who:             auditText(c.name),
+			IsAdministrator: c.isAdministrator,
+			From:            r.RemoteAddr,
+			Action:          rt.path,
+			Request:         auditText(string(request)),
+			IsFinished:      isFinished,
+			Error:           auditText(failure),
+		}
+	}
+	timeout := operatorAuditTimeout
+	if c.isAdministrator {
+		timeout = otherRegionsTimeout
+	}
+	ctx := context.WithoutCancel(r.Context())
+	err := b.writeAudit(ctx, entry(false, ""), timeout)
+	if err != nil && c.isAdministrator {
+		fail(w, r, fmt.Errorf("nothing was changed, because the audit log cannot be written: %w", err))
+		return
+	}
+	response, failure := &auditedResponse{ResponseWriter: w, status: http.StatusOK}, incompleteResponse
+	defer func() {
+		finished := entry(true, failure)
+		if isUnreachable := err != nil && !isUnsupported(err); !isUnreachable {
+			err = b.writeAudit(ctx, finished, timeout)
+		}
+		if err != nil && !isUnsupported(err) {
+			select {
+			case b.pendingAudits <- finished:
+			default:
+			}
+		}
+	}()
+	rt.handler(b, response, r)
+	failure = response.failure()
+}
+
+func auditText(text string) string {
+	return strings.ToValidUTF8(shorten([]byte(strings.TrimSpace(text))), "?")
+}
+
+func (b *Backend) writeAudit(ctx context.Context, x *logpb.AuditEntry, timeout time.Duration) error {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	_, err := b.Region.Shards()[0].Execute(ctx, &logpb.Command{Audit: x})
+	return err
+}
+
+// WritePendingAudits writes the entries that the commit log could not take in time, until ctx is done.
+func (b *Backend) WritePendingAudits(ctx context.Context) {
+	for ctx.Err() == nil {
+		select {
+		case <-ctx.Done():
+		case x := <-b.pendingAudits:
+			_ = retry.Until(ctx, func() (bool, error) { // fails only with ctx
+				err := b.writeAudit(ctx, x, otherRegionsTimeout)
+				return err == nil || isUnsupported(err), nil
+			})
+		}
+	}
+}

@@ -1,0 +1,97 @@
+package admin
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/event"
+)
+
+var (
+	membersRoute = route{"/rooms/members", readAccess, jsonHandler((*Backend).members)}
+	membersCall  = newRegionCall("members", (*Backend).membersHere)
+)
+
+// MembersRequest selects a page of a room's members.
+type MembersRequest struct {
+	Room  string `json:"room"`
+	After string `json:"after,omitempty"`
+	Limit int    `json:"limit,omitempty"`
+}
+
+func (req MembersRequest) page() PageRequest { return PageRequest{After: req.After, Limit: req.Limit} }
+
+// MemberPage is a page of a room's members, sorted by user name.
+type MemberPage struct {
+	Members []Member `json:"members"`
+	Page
+}
+
+// Member is a member of a room.
+type Member struct {
+	User string `json:"user"`
+	Home string `json:"home"`
+	Role string `json:"role"`
+}
+
+// Members returns a page of a room's members.
+func (c *Client) Members(ctx context.Context, req MembersRequest) (MemberPage, error) {
+	return call[MemberPage](ctx, c, membersRoute, req)
+}
+
+func parseRoom(room string) (event.Conv, error) {
+	conv, err := event.ParseConv(room)
+	if err != nil {
+		return conv, fmt.Errorf("room: want the room ID from the web client's URL: %w", err)
+	}
+	return conv, nil
+}
+
+// members asks the other regions only if this one has no replica.
+func (b *Backend) members(ctx context.Context, req MembersRequest) (*MemberPage, error) {
+	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	defer cancel()
+	page, err := membersCall.in(ctx, b, b.RegionName, req)
+	if page != nil || err != nil {
+		return page, err
+	}
+	err = refusef(wire.CodeNotFound, "This room doesn't exist, or is pinned to a zone outside %s.", b.RegionName)
+	for _, a := range membersCall.everywhere(ctx, b, req) {
+		if a.value != nil {
+			return a.value, nil
+		}
+		if a.err != nil {
+			err = refusef(wire.CodeUnavailable, "This room may be in %s, which is unreachable.", a.region)
+		}
+	}
+	return nil, err
+}
+
+// membersHere returns nil if this region has no replica that the asking region may see.
+func (b *Backend) membersHere(ctx context.Context, req MembersRequest) (*MemberPage, error) {
+	conv, err := parseRoom(req.Room)
+	if err == nil {
+		err = req.page().check()
+	}
+	if err != nil {
+		return nil, err
+	}
+	sh := b.Region.ShardOf(conv)
+	v, err := sh.Conversation(ctx, conv)
+	if err != nil || v == nil || v.Kind != event.ConvRoom || !v.NeedsReplica ||
+		!b.Region.Zones.MayHold(askingRegion(ctx), v.Zone) {
+		return nil, err
+	}
+	found, err := sh.Members(ctx, conv, "", req.After, req.page().size())
+	if err != nil {
+		return nil, err
+	}
+	page := &MemberPage{Members: []Member{}}
+	for _, m := range found.List {
+		if page.Members = append(page.Members, Member{m.User, m.Home, m.Role}); found.More {
+			page.Next = m.User
+		}
+	}
+	return page, nil
+}

@@ -1,0 +1,90 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/parley-chat/parley/cmd/internal/probe"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/shard"
+)
+
+const (
+	defaultPageSize = 50
+	// MaxPageSize is the largest PageRequest.Limit.
+	MaxPageSize   = 200
+	maxQueryBytes = 200
+	// listTimeout is how long a region may take for its part of a page.
+	listTimeout = 8 * time.Second
+)
+
+// PageRequest selects a page of a list.
+type PageRequest struct {
+	Query string `json:"query,omitempty"` // each word must occur, in any case
+	After string `json:"after,omitempty"` // Page.Next of the previous page
+	Limit int    `json:"limit,omitempty"`
+}
+
+// Page is what all pages have beside their items.
+type Page struct {
+	Next        string   `json:"next,omitempty"`        // empty on the last page
+	Unreachable []string `json:"unreachable,omitempty"` // the regions whose items may be missing
+}
+
+func (req PageRequest) check() error {
+	switch {
+	case req.Limit < 0 || req.Limit > MaxPageSize:
+		return fmt.Errorf("limit: %d: want 1 to %d", req.Limit, MaxPageSize)
+	case len(req.Query) > maxQueryBytes:
+		return fmt.Errorf("query: %d bytes: want at most %d", len(req.Query), maxQueryBytes)
+	}
+	return nil
+}
+
+func (req PageRequest) size() int { return cmp.Or(req.Limit, defaultPageSize) }
+
+// listShards returns the items of a page in order, and one more if there is another page.
+func listShards(
+	ctx context.Context, shards []shard.Shard, kind logpb.ListQuery_Kind, req PageRequest,
+) ([]*logpb.Listed, error) {
+	if err := req.check(); err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	defer cancel()
+	q := &logpb.ListQuery{
+		Kind:   kind,
+		Words:  strings.Fields(strings.ToLower(req.Query)),
+		After:  req.After,
+		Limit:  uint32(req.size() + 1), //nolint:gosec // checked above
+		Except: probe.UserPrefix,
+	}
+	found := make([][]*logpb.Listed, len(shards))
+	reads, ctx := errgroup.WithContext(ctx)
+	for i, sh := range shards {
+		reads.Go(func() (err error) {
+			found[i], err = sh.List(ctx, q)
+			return err
+		})
+	}
+	if err := reads.Wait(); err != nil {
+		return nil, err
+	}
+	all := slices.Concat(found...)
+	slices.SortFunc(all, func(a, b *logpb.Listed) int { return strings.Compare(a.GetKey(), b.GetKey()) })
+	return all[:min(len(all), req.size()+1)], nil
+}
+
+// cutPage returns the first page of sorted items, and the value of Page.Next.
+func cutPage[Item any](items []Item, req PageRequest, key func(Item) string) (page []Item, next string) {
+	if size := req.size(); size > 0 && len(items) > size {
+		return items[:size], key(items[size-1])
+	}
+	return items, ""
+}

@@ -1,0 +1,130 @@
+package admin
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"google.golang.org/grpc"
+
+	"github.com/parley-chat/parley/cmd/internal/admin/adminpb"
+	"github.com/parley-chat/parley/region/shard"
+)
+
+// regionCall is a part of a command that runs in a given region. The node that has the command authorizes and audits
+// it. Its name and its JSON must stay compatible between releases.
+type regionCall[Request, Response any] struct {
+	name  string
+	serve func(*Backend, context.Context, Request) (Response, error)
+}
+
+// regionCalls has the serving half of each regionCall, by name. It does not change after initialization.
+var regionCalls = make(map[string]func(*Backend, context.Context, []byte) (any, error))
+
+func newRegionCall[Request, Response any](
+	name string, serve func(*Backend, context.Context, Request) (Response, error),
+) regionCall[Request, Response] {
+	regionCalls[name] = func(b *Backend, ctx context.Context, request []byte) (any, error) {
+		var req Request
+		if err := json.Unmarshal(request, &req); err != nil {
+			return nil, err
+		}
+		return serve(b, ctx, req)
+	}
+	return regionCall[Request, Response]{name, serve}
+}
+
+type askingRegionKey struct{}
+
+// askingRegion returns the region that gets the response to a regionCall.
+func askingRegion(ctx context.Context) string {
+	region, _ := ctx.Value(askingRegionKey{}).(string)
+	return region
+}
+
+// in runs the call in a region, which may be this node's.
+func (c regionCall[Request, Response]) in(
+	ctx context.Context, b *Backend, region string, req Request,
+) (resp Response, err error) {
+	if region == b.RegionName {
+		return c.serve(b, context.WithValue(ctx, askingRegionKey{}, region), req)
+	}
+	request, err := json.Marshal(req)
+	if err != nil {
+		return resp, err
+	}
+	conn, err := b.Links.Conn(region)
+	if err != nil {
+		return resp, err
+	}
+	q := &adminpb.CallRequest{Region: b.RegionName, Name: c.name, Json: request}
+	switch reply, err := adminpb.NewAdminClient(conn).Call(ctx, q); {
+	case err != nil:
+		return resp, err
+	case reply.GetCode() != "":
+		return resp, &problem{reply.GetCode(), reply.GetMessage()}
+	default:
+		err = json.Unmarshal(reply.GetJson(), &resp)
+		return resp, err
+	}
+}
+
+// answer is a region's response to a regionCall.
+type answer[Response any] struct {
+	region string
+	value  Response
+	err    error
+}
+
+// everywhere runs the call in all regions in parallel, and returns their answers sorted by region.
+func (c regionCall[Request, Response]) everywhere(ctx context.Context, b *Backend, req Request) []answer[Response] {
+	regions := slices.Sorted(slices.Values(b.allRegions()))
+	answers := make([]answer[Response], len(regions))
+	var calls sync.WaitGroup
+	for i, region := range regions {
+		calls.Go(func() {
+			value, err := c.in(ctx, b, region, req)
+			answers[i] = answer[Response]{region, value, err}
+		})
+	}
+	calls.Wait()
+	return answers
+}
+
+// Service serves the calls of other regions on the peer port.
+type Service struct {
+	adminpb.UnimplementedAdminServer
+
+	backend atomic.Pointer[Backend]
+}
+
+// RegisterService adds a Service to a node's server. It is unavailable until SetBackend.
+func RegisterService(server grpc.ServiceRegistrar) *Service {
+	s := &Service{}
+	adminpb.RegisterAdminServer(server, s)
+	return s
+}
+
+// SetBackend makes the service available.
+func (s *Service) SetBackend(b *Backend) { s.backend.Store(b) }
+
+// Call implements the gRPC service.
+func (s *Service) Call(ctx context.Context, q *adminpb.CallRequest) (*adminpb.CallReply, error) {
+	b, serve := s.backend.Load(), regionCalls[q.GetName()]
+	switch {
+	case b == nil:
+		return nil, shard.ToStatus(fmt.Errorf("%w: the node is starting", shard.ErrUnavailable))
+	case serve == nil:
+		return nil, shard.ToStatus(shard.ErrUnsupported)
+	}
+	resp, err := serve(b, context.WithValue(ctx, askingRegionKey{}, q.GetRegion()), q.GetJson())
+	if err != nil {
+		p := problemOf(err)
+		return &adminpb.CallReply{Code: p.code, Message: p.message}, nil
+	}
+	text, err := json.Marshal(resp)
+	return &adminpb.CallReply{Json: text}, err
+}

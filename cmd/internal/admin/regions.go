@@ -1,0 +1,50 @@
+package admin
+
+import (
+	"context"
+	"time"
+)
+
+var (
+	regionsRoute = route{"/regions", readAccess, jsonHandler((*Backend).regions)}
+	statusCall   = newRegionCall("status", (*Backend).status)
+)
+
+// RegionList has all regions, sorted by name.
+type RegionList struct {
+	Regions []RegionSummary `json:"regions"`
+}
+
+// RegionSummary is the state of a region as that region sees it.
+type RegionSummary struct {
+	Region   string    `json:"region"`
+	Error    string    `json:"error,omitempty"` // why there is no status
+	Problems []Problem `json:"problems"`
+	Status   *Status   `json:"status,omitempty"`
+}
+
+// Problem is a condition that needs an operator's attention.
+type Problem struct {
+	Where string `json:"where"`
+	What  string `json:"what"`
+}
+
+// Regions returns the state of all regions.
+func (c *Client) Regions(ctx context.Context) (RegionList, error) {
+	return call[RegionList](ctx, c, regionsRoute, struct{}{})
+}
+
+func (b *Backend) regions(ctx context.Context, _ struct{}) (list RegionList, _ error) {
+	ctx, cancel := context.WithTimeout(ctx, StatusTimeout+2*time.Second)
+	defer cancel()
+	for _, a := range statusCall.everywhere(ctx, b, struct{}{}) {
+		summary := RegionSummary{Region: a.region, Problems: []Problem{}}
+		if a.err != nil {
+			summary.Error = a.err.Error()
+		} else {
+			summary.Status, summary.Problems = &a.value, append(summary.Problems, b.Problems(&a.value)...)
+		}
+		list.Regions = append(list.Regions, summary)
+	}
+	return list, nil
+}
