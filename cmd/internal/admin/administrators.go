@@ -34,21 +34,18 @@ const administratorTimeout = 15 * time.Minute
 type caller struct {
 	name            string
 	isAdministrator bool // name is a user on the client port, and not an operator
-	hidesResponse   bool // see confidential
 }
 
 type callerKey struct{}
 
 func withCaller(r *http.Request, c caller) *http.Request {
-	return r.WithContext(context.WithValue(r.Context(), callerKey{}, &c))
+	return r.WithContext(context.WithValue(r.Context(), callerKey{}, c))
 }
 
 // callerOf returns the sender of the command that ctx belongs to.
-func callerOf(ctx context.Context) *caller {
-	if c, ok := ctx.Value(callerKey{}).(*caller); ok {
-		return c
-	}
-	return &caller{}
+func callerOf(ctx context.Context) caller {
+	c, _ := ctx.Value(callerKey{}).(caller)
+	return c
 }
 
 // checkNotSelf keeps administrators from locking themselves out.

@@ -32,15 +32,13 @@ func logCommand(log *slog.Logger, next http.Handler, w http.ResponseWriter, r *h
 		_ = log.Handler().Handle(context.WithoutCancel(r.Context()), line) // there is nowhere to report an error
 	}()
 	next.ServeHTTP(response, r)
-	if result = response.result(); c.hidesResponse {
-		result = cmp.Or(response.failure(), "done")
-	}
+	result = response.result()
 }
 
-// confidential returns a handler whose response is not logged, because it has a secret or what users wrote.
+// confidential returns a handler whose response is neither cached nor logged: it has a secret, or what users wrote.
 func confidential(h handler) handler {
 	return func(b *Backend, w http.ResponseWriter, r *http.Request) {
-		callerOf(r.Context()).hidesResponse = true
+		w.Header().Set("Cache-Control", "no-store")
 		h(b, w, r)
 	}
 }
@@ -75,10 +73,12 @@ func (a *auditedResponse) Write(p []byte) (int, error) {
 func (a *auditedResponse) Unwrap() http.ResponseWriter { return a.ResponseWriter }
 
 // result returns the text of the response; for a response with several stages, that of the last one. It leaves out
-// binary content.
+// files and confidential responses.
 func (a *auditedResponse) result() string {
-	if a.status < http.StatusBadRequest && !strings.HasSuffix(a.Header().Get("Content-Type"), "json") {
-		return "done"
+	h := a.Header()
+	isLeftOut := h.Get("Cache-Control") == "no-store" || !strings.HasSuffix(h.Get("Content-Type"), "json")
+	if isLeftOut && a.status < http.StatusBadRequest {
+		return cmp.Or(a.failure(), "done")
 	}
 	return shorten(bytes.TrimSpace(a.end))
 }
@@ -89,7 +89,7 @@ func (a *auditedResponse) failure() string {
 	var last struct{ Error, Detail string }
 	_ = json.Unmarshal(a.end, &last) // it may be text, a list or a file
 	if a.status >= http.StatusBadRequest {
-		return cmp.Or(last.Detail, a.result(), http.StatusText(a.status))
+		return cmp.Or(last.Detail, string(bytes.TrimSpace(a.end)), http.StatusText(a.status))
 	}
 	return last.Error
 }
