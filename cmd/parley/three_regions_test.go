@@ -28,6 +28,7 @@ func TestThreeRegionsTalk(t *testing.T) {
 	t.Run("roaming", func(t *testing.T) { testRoamingUserIsFoundFromAThirdRegion(t, d) })
 	t.Run("deactivated", func(t *testing.T) { testDeactivatedUserIsRefusedInAllRegions(t, d) })
 	t.Run("revoked", func(t *testing.T) { testRevokedTokenIsRefusedInAllRegions(t, d) })
+	t.Run("administered", func(t *testing.T) { testAdministrationOfAllRegions(t, d) })
 	t.Run("crowd", func(t *testing.T) { testCrowdedRooms(t, d) })
 }
 
