@@ -110,6 +110,8 @@ func (c *clientFilter) isNeededLocked(r *state.Row) bool {
 		return !state.IsForInvitation(change.Revocation)
 	case *state.BindingChanged, *state.LoginChanged: // for other regions
 		return false
+	case *state.RetentionChanged: // likewise
+		return false
 	case *state.UserHomeChanged:
 		return change.UserHome.GetMoves() > 0
 	case *state.SnapshotSent, *state.ReplicaDropped, *state.ReconciliationRequested, *state.NoticesChanged: // for other regions

@@ -54,6 +54,9 @@ func (s *Service) itemsFor(ctx context.Context, to requester, items []*logpb.Rep
 			}
 			item, isAllowed = state.NoticesItem(notices), notices.SizeVT() > 0
 		}
+		if zone := item.GetUserHome().GetRetention().GetZone(); zone != nil {
+			isAllowed = zones.MayStore(to.GetRegion(), to.GetZones(), zone)
+		}
 		if isAllowed {
 			allowed = append(allowed, item)
 		}

@@ -19,6 +19,7 @@ func FromViews(views []*state.View) []*View {
 			ActiveTs: v.Active.Packed(), ActiveN: uint32(v.Active.N), Read: logpb.FromCursor(v.Read), Role: v.Role, Hidden: v.Hidden, HasBlocked: v.HasBlocked, IsBlocked: v.IsBlocked,
 			Zone: v.Zone, Settings: v.Settings,
 		}
+		x.RetentionDays, x.ExpiredBefore = v.RetentionDays, v.ExpiredBefore
 		if u := v.Unread; u != nil {
 			x.Unread = &Unread{Messages: uint32(u.Messages), Mentions: uint32(u.Mentions), More: u.More} //nolint:gosec // counts
 		}
@@ -45,6 +46,7 @@ func ToViews(views []*View) ([]*state.View, error) {
 			Read: logpb.ToCursor(x.GetRead()), Role: x.GetRole(), Hidden: x.GetHidden(), HasBlocked: x.GetHasBlocked(), IsBlocked: x.GetIsBlocked(),
 			Zone: x.GetZone(), Settings: x.GetSettings(),
 		}
+		out[i].RetentionDays, out[i].ExpiredBefore = x.GetRetentionDays(), x.GetExpiredBefore()
 		if u := x.GetUnread(); u != nil {
 			out[i].Unread = &state.Unread{Messages: int(u.GetMessages()), Mentions: int(u.GetMentions()), More: u.GetMore()}
 		}

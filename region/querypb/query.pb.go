@@ -172,6 +172,7 @@ type AskRequest struct {
 	//	*AskRequest_Rooms
 	//	*AskRequest_Messages
 	//	*AskRequest_Forwarded
+	//	*AskRequest_Retention
 	//	*AskRequest_StorePosition
 	//	*AskRequest_StoredZones
 	//	*AskRequest_Placement
@@ -576,6 +577,15 @@ func (x *AskRequest) GetForwarded() *ForwardedQuery {
 	return nil
 }
 
+func (x *AskRequest) GetRetention() *logpb.RetentionQuery {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_Retention); ok {
+			return x.Retention
+		}
+	}
+	return nil
+}
+
 func (x *AskRequest) GetStorePosition() bool {
 	if x != nil {
 		if x, ok := x.Of.(*AskRequest_StorePosition); ok {
@@ -770,6 +780,10 @@ type AskRequest_Forwarded struct {
 	Forwarded *ForwardedQuery `protobuf:"bytes,890,opt,name=forwarded,proto3,oneof"`
 }
 
+type AskRequest_Retention struct {
+	Retention *logpb.RetentionQuery `protobuf:"bytes,1550,opt,name=retention,proto3,oneof"`
+}
+
 type AskRequest_StorePosition struct {
 	StorePosition bool `protobuf:"varint,960,opt,name=store_position,json=storePosition,proto3,oneof"`
 }
@@ -859,6 +873,8 @@ func (*AskRequest_Rooms) isAskRequest_Of() {}
 func (*AskRequest_Messages) isAskRequest_Of() {}
 
 func (*AskRequest_Forwarded) isAskRequest_Of() {}
+
+func (*AskRequest_Retention) isAskRequest_Of() {}
 
 func (*AskRequest_StorePosition) isAskRequest_Of() {}
 
@@ -2354,6 +2370,7 @@ type AskReply struct {
 	IsMoving             bool                          `protobuf:"varint,211,opt,name=is_moving,json=isMoving,proto3" json:"is_moving,omitempty"`
 	Inventory            *Inventory                    `protobuf:"bytes,950,opt,name=inventory,proto3" json:"inventory,omitempty"`
 	Listed               []*logpb.Listed               `protobuf:"bytes,1500,rep,name=listed,proto3" json:"listed,omitempty"`
+	Retention            *logpb.RetentionReply         `protobuf:"bytes,1550,opt,name=retention,proto3" json:"retention,omitempty"`
 	Contacts             []*Contact                    `protobuf:"bytes,270,rep,name=contacts,proto3" json:"contacts,omitempty"`
 	Bots                 []*logpb.Bot                  `protobuf:"bytes,330,rep,name=bots,proto3" json:"bots,omitempty"`
 	Account              *logpb.Account                `protobuf:"bytes,820,opt,name=account,proto3" json:"account,omitempty"`
@@ -2564,6 +2581,13 @@ func (x *AskReply) GetInventory() *Inventory {
 func (x *AskReply) GetListed() []*logpb.Listed {
 	if x != nil {
 		return x.Listed
+	}
+	return nil
+}
+
+func (x *AskReply) GetRetention() *logpb.RetentionReply {
+	if x != nil {
+		return x.Retention
 	}
 	return nil
 }
@@ -2985,6 +3009,8 @@ type View struct {
 	DirectMembers  []*logpb.Member        `protobuf:"bytes,5,rep,name=direct_members,json=directMembers,proto3" json:"direct_members,omitempty"`
 	Head           []*logpb.Pos           `protobuf:"bytes,6,rep,name=head,proto3" json:"head,omitempty"`
 	HistoryStart   []*logpb.Pos           `protobuf:"bytes,7,rep,name=history_start,json=historyStart,proto3" json:"history_start,omitempty"`
+	RetentionDays  uint32                 `protobuf:"varint,1550,opt,name=retention_days,json=retentionDays,proto3" json:"retention_days,omitempty"`
+	ExpiredBefore  int64                  `protobuf:"varint,1551,opt,name=expired_before,json=expiredBefore,proto3" json:"expired_before,omitempty"`
 	HistoryRegion  string                 `protobuf:"bytes,8,opt,name=history_region,json=historyRegion,proto3" json:"history_region,omitempty"`
 	HistoryStartTs int64                  `protobuf:"varint,9,opt,name=history_start_ts,json=historyStartTs,proto3" json:"history_start_ts,omitempty"`
 	HistoryStartN  uint32                 `protobuf:"varint,10,opt,name=history_start_n,json=historyStartN,proto3" json:"history_start_n,omitempty"`
@@ -3083,6 +3109,20 @@ func (x *View) GetHistoryStart() []*logpb.Pos {
 		return x.HistoryStart
 	}
 	return nil
+}
+
+func (x *View) GetRetentionDays() uint32 {
+	if x != nil {
+		return x.RetentionDays
+	}
+	return 0
+}
+
+func (x *View) GetExpiredBefore() int64 {
+	if x != nil {
+		return x.ExpiredBefore
+	}
+	return 0
 }
 
 func (x *View) GetHistoryRegion() string {
@@ -3269,7 +3309,7 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xe7\x10\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xa7\x11\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -3318,7 +3358,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x05rooms\x18\xf8\n" +
 	" \x01(\v2\x19.parley.log.v1.RoomsQueryH\x00R\x05rooms\x12=\n" +
 	"\bmessages\x18\xbf\x06 \x01(\v2\x1e.parley.query.v1.MessagesQueryH\x00R\bmessages\x12@\n" +
-	"\tforwarded\x18\xfa\x06 \x01(\v2\x1f.parley.query.v1.ForwardedQueryH\x00R\tforwarded\x12(\n" +
+	"\tforwarded\x18\xfa\x06 \x01(\v2\x1f.parley.query.v1.ForwardedQueryH\x00R\tforwarded\x12>\n" +
+	"\tretention\x18\x8e\f \x01(\v2\x1d.parley.log.v1.RetentionQueryH\x00R\tretention\x12(\n" +
 	"\x0estore_position\x18\xc0\a \x01(\bH\x00R\rstorePosition\x12$\n" +
 	"\fstored_zones\x18\xfc\a \x01(\bH\x00R\vstoredZones\x12\x1f\n" +
 	"\tplacement\x18\xcc\b \x01(\bH\x00R\tplacement\x12\x16\n" +
@@ -3444,7 +3485,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\rthread_origin\x18\xfc\x02 \x01(\tR\fthreadOrigin\x12\x1e\n" +
 	"\n" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
-	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\x95\x0f\n" +
+	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\xd3\x0f\n" +
 	"\bAskReply\x126\n" +
 	"\tfailovers\x18\x98\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x19\n" +
 	"\blast_row\x18\x01 \x01(\x04R\alastRow\x126\n" +
@@ -3474,7 +3515,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"not_member\x18= \x01(\bR\tnotMember\x12\x1c\n" +
 	"\tis_moving\x18\xd3\x01 \x01(\bR\bisMoving\x129\n" +
 	"\tinventory\x18\xb6\a \x01(\v2\x1a.parley.query.v1.InventoryR\tinventory\x12.\n" +
-	"\x06listed\x18\xdc\v \x03(\v2\x15.parley.log.v1.ListedR\x06listed\x125\n" +
+	"\x06listed\x18\xdc\v \x03(\v2\x15.parley.log.v1.ListedR\x06listed\x12<\n" +
+	"\tretention\x18\x8e\f \x01(\v2\x1d.parley.log.v1.RetentionReplyR\tretention\x125\n" +
 	"\bcontacts\x18\x8e\x02 \x03(\v2\x18.parley.query.v1.ContactR\bcontacts\x12'\n" +
 	"\x04bots\x18\xca\x02 \x03(\v2\x12.parley.log.v1.BotR\x04bots\x121\n" +
 	"\aaccount\x18\xb4\x06 \x01(\v2\x16.parley.log.v1.AccountR\aaccount\x124\n" +
@@ -3517,7 +3559,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
 	"knows_user\x18\x03 \x01(\bR\tknowsUser\x12\x1d\n" +
 	"\n" +
-	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\xdf\x06\n" +
+	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\xaf\a\n" +
 	"\x04View\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -3525,7 +3567,9 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\amembers\x18\x04 \x01(\rR\amembers\x12<\n" +
 	"\x0edirect_members\x18\x05 \x03(\v2\x15.parley.log.v1.MemberR\rdirectMembers\x12&\n" +
 	"\x04head\x18\x06 \x03(\v2\x12.parley.log.v1.PosR\x04head\x127\n" +
-	"\rhistory_start\x18\a \x03(\v2\x12.parley.log.v1.PosR\fhistoryStart\x12%\n" +
+	"\rhistory_start\x18\a \x03(\v2\x12.parley.log.v1.PosR\fhistoryStart\x12&\n" +
+	"\x0eretention_days\x18\x8e\f \x01(\rR\rretentionDays\x12&\n" +
+	"\x0eexpired_before\x18\x8f\f \x01(\x03R\rexpiredBefore\x12%\n" +
 	"\x0ehistory_region\x18\b \x01(\tR\rhistoryRegion\x12(\n" +
 	"\x10history_start_ts\x18\t \x01(\x03R\x0ehistoryStartTs\x12&\n" +
 	"\x0fhistory_start_n\x18\n" +
@@ -3604,30 +3648,32 @@ var file_region_querypb_query_proto_goTypes = []any{
 	(*logpb.BindingsQuery)(nil),        // 34: parley.log.v1.BindingsQuery
 	(*logpb.LoginsQuery)(nil),          // 35: parley.log.v1.LoginsQuery
 	(*logpb.RoomsQuery)(nil),           // 36: parley.log.v1.RoomsQuery
-	(*logpb.Invitation)(nil),           // 37: parley.log.v1.Invitation
-	(*logpb.UserHome)(nil),             // 38: parley.log.v1.UserHome
-	(*logpb.Zone)(nil),                 // 39: parley.log.v1.Zone
-	(*logpb.Pos)(nil),                  // 40: parley.log.v1.Pos
-	(*logpb.Failover)(nil),             // 41: parley.log.v1.Failover
-	(*logpb.Bootstrap)(nil),            // 42: parley.log.v1.Bootstrap
-	(*logpb.LinkPosition)(nil),         // 43: parley.log.v1.LinkPosition
-	(*logpb.Event)(nil),                // 44: parley.log.v1.Event
-	(*logpb.ListedRooms)(nil),          // 45: parley.log.v1.ListedRooms
-	(*logpb.Member)(nil),               // 46: parley.log.v1.Member
-	(*logpb.ConversationSnapshot)(nil), // 47: parley.log.v1.ConversationSnapshot
-	(*logpb.ReplicationItem)(nil),      // 48: parley.log.v1.ReplicationItem
-	(*logpb.Listed)(nil),               // 49: parley.log.v1.Listed
-	(*logpb.Bot)(nil),                  // 50: parley.log.v1.Bot
-	(*logpb.Account)(nil),              // 51: parley.log.v1.Account
-	(*logpb.FileUse)(nil),              // 52: parley.log.v1.FileUse
-	(*logpb.Profile)(nil),              // 53: parley.log.v1.Profile
-	(*logpb.Binding)(nil),              // 54: parley.log.v1.Binding
-	(*logpb.Logins)(nil),               // 55: parley.log.v1.Logins
-	(*logpb.ExportPosition)(nil),       // 56: parley.log.v1.ExportPosition
-	(*logpb.NotificationSettings)(nil), // 57: parley.log.v1.NotificationSettings
-	(*logpb.Notice)(nil),               // 58: parley.log.v1.Notice
-	(*logpb.Placement)(nil),            // 59: parley.log.v1.Placement
-	(*logpb.RoomSettings)(nil),         // 60: parley.log.v1.RoomSettings
+	(*logpb.RetentionQuery)(nil),       // 37: parley.log.v1.RetentionQuery
+	(*logpb.Invitation)(nil),           // 38: parley.log.v1.Invitation
+	(*logpb.UserHome)(nil),             // 39: parley.log.v1.UserHome
+	(*logpb.Zone)(nil),                 // 40: parley.log.v1.Zone
+	(*logpb.Pos)(nil),                  // 41: parley.log.v1.Pos
+	(*logpb.Failover)(nil),             // 42: parley.log.v1.Failover
+	(*logpb.Bootstrap)(nil),            // 43: parley.log.v1.Bootstrap
+	(*logpb.LinkPosition)(nil),         // 44: parley.log.v1.LinkPosition
+	(*logpb.Event)(nil),                // 45: parley.log.v1.Event
+	(*logpb.ListedRooms)(nil),          // 46: parley.log.v1.ListedRooms
+	(*logpb.Member)(nil),               // 47: parley.log.v1.Member
+	(*logpb.ConversationSnapshot)(nil), // 48: parley.log.v1.ConversationSnapshot
+	(*logpb.ReplicationItem)(nil),      // 49: parley.log.v1.ReplicationItem
+	(*logpb.Listed)(nil),               // 50: parley.log.v1.Listed
+	(*logpb.RetentionReply)(nil),       // 51: parley.log.v1.RetentionReply
+	(*logpb.Bot)(nil),                  // 52: parley.log.v1.Bot
+	(*logpb.Account)(nil),              // 53: parley.log.v1.Account
+	(*logpb.FileUse)(nil),              // 54: parley.log.v1.FileUse
+	(*logpb.Profile)(nil),              // 55: parley.log.v1.Profile
+	(*logpb.Binding)(nil),              // 56: parley.log.v1.Binding
+	(*logpb.Logins)(nil),               // 57: parley.log.v1.Logins
+	(*logpb.ExportPosition)(nil),       // 58: parley.log.v1.ExportPosition
+	(*logpb.NotificationSettings)(nil), // 59: parley.log.v1.NotificationSettings
+	(*logpb.Notice)(nil),               // 60: parley.log.v1.Notice
+	(*logpb.Placement)(nil),            // 61: parley.log.v1.Placement
+	(*logpb.RoomSettings)(nil),         // 62: parley.log.v1.RoomSettings
 }
 var file_region_querypb_query_proto_depIdxs = []int32{
 	21, // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
@@ -3652,65 +3698,67 @@ var file_region_querypb_query_proto_depIdxs = []int32{
 	36, // 19: parley.query.v1.AskRequest.rooms:type_name -> parley.log.v1.RoomsQuery
 	20, // 20: parley.query.v1.AskRequest.messages:type_name -> parley.query.v1.MessagesQuery
 	10, // 21: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
-	0,  // 22: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
-	30, // 23: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
-	6,  // 24: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
-	37, // 25: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
-	38, // 26: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
-	7,  // 27: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
-	39, // 28: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
-	1,  // 29: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
-	4,  // 30: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
-	5,  // 31: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
-	40, // 32: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
-	40, // 33: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
-	40, // 34: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
-	41, // 35: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
-	42, // 36: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
-	43, // 37: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
-	44, // 38: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
-	30, // 39: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
-	45, // 40: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
-	46, // 41: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
-	47, // 42: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	48, // 43: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
-	40, // 44: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
-	38, // 45: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
-	33, // 46: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
-	5,  // 47: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
-	49, // 48: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
-	29, // 49: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
-	50, // 50: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
-	51, // 51: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
-	52, // 52: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
-	53, // 53: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
-	54, // 54: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
-	55, // 55: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
-	37, // 56: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
-	56, // 57: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
-	57, // 58: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
-	58, // 59: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
-	26, // 60: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
-	40, // 61: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
-	39, // 62: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
-	59, // 63: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
-	28, // 64: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
-	27, // 65: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
-	44, // 66: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
-	44, // 67: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
-	46, // 68: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
-	40, // 69: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
-	40, // 70: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
-	44, // 71: parley.query.v1.View.last:type_name -> parley.log.v1.Event
-	40, // 72: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
-	31, // 73: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	60, // 74: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
-	39, // 75: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
-	76, // [76:76] is the sub-list for method output_type
-	76, // [76:76] is the sub-list for method input_type
-	76, // [76:76] is the sub-list for extension type_name
-	76, // [76:76] is the sub-list for extension extendee
-	0,  // [0:76] is the sub-list for field type_name
+	37, // 22: parley.query.v1.AskRequest.retention:type_name -> parley.log.v1.RetentionQuery
+	0,  // 23: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
+	30, // 24: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
+	6,  // 25: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
+	38, // 26: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
+	39, // 27: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
+	7,  // 28: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
+	40, // 29: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
+	1,  // 30: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
+	4,  // 31: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
+	5,  // 32: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
+	41, // 33: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
+	41, // 34: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
+	41, // 35: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
+	42, // 36: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
+	43, // 37: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
+	44, // 38: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
+	45, // 39: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
+	30, // 40: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
+	46, // 41: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
+	47, // 42: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
+	48, // 43: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	49, // 44: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
+	41, // 45: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
+	39, // 46: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
+	33, // 47: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
+	5,  // 48: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
+	50, // 49: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
+	51, // 50: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
+	29, // 51: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
+	52, // 52: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
+	53, // 53: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
+	54, // 54: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
+	55, // 55: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
+	56, // 56: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
+	57, // 57: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
+	38, // 58: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
+	58, // 59: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
+	59, // 60: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
+	60, // 61: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
+	26, // 62: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
+	41, // 63: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
+	40, // 64: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
+	61, // 65: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
+	28, // 66: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
+	27, // 67: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
+	45, // 68: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
+	45, // 69: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
+	47, // 70: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
+	41, // 71: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
+	41, // 72: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
+	45, // 73: parley.query.v1.View.last:type_name -> parley.log.v1.Event
+	41, // 74: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
+	31, // 75: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
+	62, // 76: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
+	40, // 77: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	78, // [78:78] is the sub-list for method output_type
+	78, // [78:78] is the sub-list for method input_type
+	78, // [78:78] is the sub-list for extension type_name
+	78, // [78:78] is the sub-list for extension extendee
+	0,  // [0:78] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }
@@ -3758,6 +3806,7 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_Rooms)(nil),
 		(*AskRequest_Messages)(nil),
 		(*AskRequest_Forwarded)(nil),
+		(*AskRequest_Retention)(nil),
 		(*AskRequest_StorePosition)(nil),
 		(*AskRequest_StoredZones)(nil),
 		(*AskRequest_Placement)(nil),

@@ -87,6 +87,7 @@ func examples(f *fixture) []example {
 		call(shard.Shard.PendingBackfills, 10),
 		call(shard.Shard.Reconcile, "bb", []byte(nil)),
 		call(shard.Shard.StoredZones),
+		call(shard.Shard.Retention, &logpb.RetentionQuery{Limit: 1, CountBefore: event.MaxTS}),
 		call(shard.Shard.Inventory, &querypb.InventoryQuery{Part: querypb.InventoryQuery_INVITATIONS}),
 	}
 }

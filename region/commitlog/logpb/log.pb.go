@@ -1487,6 +1487,9 @@ type Command struct {
 	Backfill            *Backfill              `protobuf:"bytes,9,opt,name=backfill,proto3" json:"backfill,omitempty"`
 	DropReplica         *DropReplica           `protobuf:"bytes,10,opt,name=drop_replica,json=dropReplica,proto3" json:"drop_replica,omitempty"`
 	EraseEvents         *EraseEvents           `protobuf:"bytes,11,opt,name=erase_events,json=eraseEvents,proto3" json:"erase_events,omitempty"`
+	SetRetention        *Retention             `protobuf:"bytes,1550,opt,name=set_retention,json=setRetention,proto3" json:"set_retention,omitempty"`                     // from version 4 on
+	AdvanceRetention    int64                  `protobuf:"varint,1551,opt,name=advance_retention,json=advanceRetention,proto3" json:"advance_retention,omitempty"`        // from version 4 on: milliseconds that have passed on the leader's monotonic clock
+	ExpireEvents        [][]byte               `protobuf:"bytes,1552,rep,name=expire_events,json=expireEvents,proto3" json:"expire_events,omitempty"`                     // from version 4 on: the conversations whose oldest events are to expire
 	BacklogFull         bool                   `protobuf:"varint,12,opt,name=backlog_full,json=backlogFull,proto3" json:"backlog_full,omitempty"`                         // replaces an event that the log refuses since the database is behind, so that answers keep their order
 	Measurements        *Measurements          `protobuf:"bytes,30,opt,name=measurements,proto3" json:"measurements,omitempty"`                                           // from version 2 on
 	Audit               *AuditEntry            `protobuf:"bytes,1500,opt,name=audit,proto3" json:"audit,omitempty"`                                                       // from version 4 on, in shard 0
@@ -1643,6 +1646,27 @@ func (x *Command) GetDropReplica() *DropReplica {
 func (x *Command) GetEraseEvents() *EraseEvents {
 	if x != nil {
 		return x.EraseEvents
+	}
+	return nil
+}
+
+func (x *Command) GetSetRetention() *Retention {
+	if x != nil {
+		return x.SetRetention
+	}
+	return nil
+}
+
+func (x *Command) GetAdvanceRetention() int64 {
+	if x != nil {
+		return x.AdvanceRetention
+	}
+	return 0
+}
+
+func (x *Command) GetExpireEvents() [][]byte {
+	if x != nil {
+		return x.ExpireEvents
 	}
 	return nil
 }
@@ -3151,6 +3175,7 @@ type UserHome struct {
 	Notifications *NotificationSettings `protobuf:"bytes,520,opt,name=notifications,proto3" json:"notifications,omitempty"` // likewise
 	Bot           *Bot                  `protobuf:"bytes,560,opt,name=bot,proto3" json:"bot,omitempty"`                     // likewise
 	Audit         *AuditEntry           `protobuf:"bytes,1500,opt,name=audit,proto3" json:"audit,omitempty"`                // likewise
+	Retention     *Retention            `protobuf:"bytes,1550,opt,name=retention,proto3" json:"retention,omitempty"`        // likewise
 	Account       *Account              `protobuf:"bytes,820,opt,name=account,proto3" json:"account,omitempty"`             // likewise
 	Notices       *Notices              `protobuf:"bytes,750,opt,name=notices,proto3" json:"notices,omitempty"`             // likewise
 	unknownFields protoimpl.UnknownFields
@@ -3267,6 +3292,13 @@ func (x *UserHome) GetBot() *Bot {
 func (x *UserHome) GetAudit() *AuditEntry {
 	if x != nil {
 		return x.Audit
+	}
+	return nil
+}
+
+func (x *UserHome) GetRetention() *Retention {
+	if x != nil {
+		return x.Retention
 	}
 	return nil
 }
@@ -4817,9 +4849,11 @@ type Conversation struct {
 	Ts             int64                  `protobuf:"varint,7,opt,name=ts,proto3" json:"ts,omitempty"` // the latest stamp
 	N              uint32                 `protobuf:"varint,8,opt,name=n,proto3" json:"n,omitempty"`
 	Last           *EventRef              `protobuf:"bytes,9,opt,name=last,proto3" json:"last,omitempty"`
-	Gaps           []*Gap                 `protobuf:"bytes,12,rep,name=gaps,proto3" json:"gaps,omitempty"`                                         // at most one for each origin
-	NeedsBackfill  bool                   `protobuf:"varint,13,opt,name=needs_backfill,json=needsBackfill,proto3" json:"needs_backfill,omitempty"` // events below the history start are to be copied here
-	NameTs         int64                  `protobuf:"varint,60,opt,name=name_ts,json=nameTs,proto3" json:"name_ts,omitempty"`                      // as in ConversationSnapshot
+	Gaps           []*Gap                 `protobuf:"bytes,12,rep,name=gaps,proto3" json:"gaps,omitempty"`                                           // at most one for each origin
+	Expired        []*Pos                 `protobuf:"bytes,1550,rep,name=expired,proto3" json:"expired,omitempty"`                                   // retention is done with the events up to here
+	ExpiredBefore  int64                  `protobuf:"varint,1551,opt,name=expired_before,json=expiredBefore,proto3" json:"expired_before,omitempty"` // later than all of these events, Unix milliseconds
+	NeedsBackfill  bool                   `protobuf:"varint,13,opt,name=needs_backfill,json=needsBackfill,proto3" json:"needs_backfill,omitempty"`   // events below the history start are to be copied here
+	NameTs         int64                  `protobuf:"varint,60,opt,name=name_ts,json=nameTs,proto3" json:"name_ts,omitempty"`                        // as in ConversationSnapshot
 	NameN          uint32                 `protobuf:"varint,61,opt,name=name_n,json=nameN,proto3" json:"name_n,omitempty"`
 	NameOrigin     string                 `protobuf:"bytes,62,opt,name=name_origin,json=nameOrigin,proto3" json:"name_origin,omitempty"`
 	Successor      string                 `protobuf:"bytes,63,opt,name=successor,proto3" json:"successor,omitempty"`                                  // the member who became the owner when the last owner left
@@ -4945,6 +4979,20 @@ func (x *Conversation) GetGaps() []*Gap {
 		return x.Gaps
 	}
 	return nil
+}
+
+func (x *Conversation) GetExpired() []*Pos {
+	if x != nil {
+		return x.Expired
+	}
+	return nil
+}
+
+func (x *Conversation) GetExpiredBefore() int64 {
+	if x != nil {
+		return x.ExpiredBefore
+	}
+	return 0
 }
 
 func (x *Conversation) GetNeedsBackfill() bool {
@@ -5843,7 +5891,7 @@ var File_region_commitlog_logpb_log_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
-	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a#region/commitlog/logpb/fields.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a&region/commitlog/logpb/placement.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xc3\x04\n" +
+	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a#region/commitlog/logpb/fields.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a&region/commitlog/logpb/placement.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xc3\x04\n" +
 	"\x05Event\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -5984,7 +6032,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\aversion\x18\x05 \x01(\rR\aversion\x12\x15\n" +
 	"\x06in_use\x18Z \x01(\rR\x05inUse\x12%\n" +
 	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12F\n" +
-	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\xc3\x18\n" +
+	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\xd7\x19\n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
@@ -6000,7 +6048,10 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\bbackfill\x18\t \x01(\v2\x17.parley.log.v1.BackfillR\bbackfill\x12=\n" +
 	"\fdrop_replica\x18\n" +
 	" \x01(\v2\x1a.parley.log.v1.DropReplicaR\vdropReplica\x12=\n" +
-	"\ferase_events\x18\v \x01(\v2\x1a.parley.log.v1.EraseEventsR\veraseEvents\x12!\n" +
+	"\ferase_events\x18\v \x01(\v2\x1a.parley.log.v1.EraseEventsR\veraseEvents\x12>\n" +
+	"\rset_retention\x18\x8e\f \x01(\v2\x18.parley.log.v1.RetentionR\fsetRetention\x12,\n" +
+	"\x11advance_retention\x18\x8f\f \x01(\x03R\x10advanceRetention\x12$\n" +
+	"\rexpire_events\x18\x90\f \x03(\fR\fexpireEvents\x12!\n" +
 	"\fbacklog_full\x18\f \x01(\bR\vbacklogFull\x12?\n" +
 	"\fmeasurements\x18\x1e \x01(\v2\x1b.parley.log.v1.MeasurementsR\fmeasurements\x120\n" +
 	"\x05audit\x18\xdc\v \x01(\v2\x19.parley.log.v1.AuditEntryR\x05audit\x12(\n" +
@@ -6167,7 +6218,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x05event\x18\xbf\x06 \x01(\v2\x12.parley.log.v1.PosR\x05event\x12\x1b\n" +
 	"\bsettings\x18\xf8\n" +
 	" \x03(\tR\bsettings\x12(\n" +
-	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\xdb\x04\n" +
+	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\x94\x05\n" +
 	"\bUserHome\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x12\x1b\n" +
@@ -6184,7 +6235,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	" \x01(\v2\x14.parley.log.v1.LoginR\x05login\x12J\n" +
 	"\rnotifications\x18\x88\x04 \x01(\v2#.parley.log.v1.NotificationSettingsR\rnotifications\x12%\n" +
 	"\x03bot\x18\xb0\x04 \x01(\v2\x12.parley.log.v1.BotR\x03bot\x120\n" +
-	"\x05audit\x18\xdc\v \x01(\v2\x19.parley.log.v1.AuditEntryR\x05audit\x121\n" +
+	"\x05audit\x18\xdc\v \x01(\v2\x19.parley.log.v1.AuditEntryR\x05audit\x127\n" +
+	"\tretention\x18\x8e\f \x01(\v2\x18.parley.log.v1.RetentionR\tretention\x121\n" +
 	"\aaccount\x18\xb4\x06 \x01(\v2\x16.parley.log.v1.AccountR\aaccount\x121\n" +
 	"\anotices\x18\xee\x05 \x01(\v2\x16.parley.log.v1.NoticesR\anotices\"\xb2\x02\n" +
 	"\aProfile\x12\x12\n" +
@@ -6330,7 +6382,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"LostEvents\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12(\n" +
-	"\x05heads\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\xc7\x06\n" +
+	"\x05heads\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\x9e\a\n" +
 	"\fConversation\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12(\n" +
@@ -6344,7 +6396,9 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x02ts\x18\a \x01(\x03R\x02ts\x12\f\n" +
 	"\x01n\x18\b \x01(\rR\x01n\x12+\n" +
 	"\x04last\x18\t \x01(\v2\x17.parley.log.v1.EventRefR\x04last\x12&\n" +
-	"\x04gaps\x18\f \x03(\v2\x12.parley.log.v1.GapR\x04gaps\x12%\n" +
+	"\x04gaps\x18\f \x03(\v2\x12.parley.log.v1.GapR\x04gaps\x12-\n" +
+	"\aexpired\x18\x8e\f \x03(\v2\x12.parley.log.v1.PosR\aexpired\x12&\n" +
+	"\x0eexpired_before\x18\x8f\f \x01(\x03R\rexpiredBefore\x12%\n" +
 	"\x0eneeds_backfill\x18\r \x01(\bR\rneedsBackfill\x12\x17\n" +
 	"\aname_ts\x18< \x01(\x03R\x06nameTs\x12\x15\n" +
 	"\x06name_n\x18= \x01(\rR\x05nameN\x12\x1f\n" +
@@ -6516,17 +6570,18 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*RoomSettings)(nil),         // 59: parley.log.v1.RoomSettings
 	(*Zone)(nil),                 // 60: parley.log.v1.Zone
 	(*FieldStamps)(nil),          // 61: parley.log.v1.FieldStamps
-	(*Measurements)(nil),         // 62: parley.log.v1.Measurements
-	(*AuditEntry)(nil),           // 63: parley.log.v1.AuditEntry
-	(*Seen)(nil),                 // 64: parley.log.v1.Seen
-	(*Binding)(nil),              // 65: parley.log.v1.Binding
-	(*Reservation)(nil),          // 66: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 67: parley.log.v1.LoginChange
-	(*Login)(nil),                // 68: parley.log.v1.Login
-	(*Newcomers)(nil),            // 69: parley.log.v1.Newcomers
-	(*Account)(nil),              // 70: parley.log.v1.Account
-	(*Placement)(nil),            // 71: parley.log.v1.Placement
-	(*DeliveryTrace)(nil),        // 72: parley.log.v1.DeliveryTrace
+	(*Retention)(nil),            // 62: parley.log.v1.Retention
+	(*Measurements)(nil),         // 63: parley.log.v1.Measurements
+	(*AuditEntry)(nil),           // 64: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 65: parley.log.v1.Seen
+	(*Binding)(nil),              // 66: parley.log.v1.Binding
+	(*Reservation)(nil),          // 67: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 68: parley.log.v1.LoginChange
+	(*Login)(nil),                // 69: parley.log.v1.Login
+	(*Newcomers)(nil),            // 70: parley.log.v1.Newcomers
+	(*Account)(nil),              // 71: parley.log.v1.Account
+	(*Placement)(nil),            // 72: parley.log.v1.Placement
+	(*DeliveryTrace)(nil),        // 73: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	3,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
@@ -6563,115 +6618,118 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	28,  // 31: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
 	29,  // 32: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
 	27,  // 33: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	62,  // 34: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	63,  // 35: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	64,  // 36: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
-	16,  // 37: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	65,  // 38: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	65,  // 39: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	66,  // 40: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	66,  // 41: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	67,  // 42: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	68,  // 43: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
-	11,  // 44: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
-	31,  // 45: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	31,  // 46: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
-	31,  // 47: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	44,  // 48: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	69,  // 49: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
-	20,  // 50: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	25,  // 51: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
-	21,  // 52: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
-	22,  // 53: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
-	23,  // 54: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	70,  // 55: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
-	17,  // 56: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
-	26,  // 57: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	33,  // 58: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	45,  // 59: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	39,  // 60: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	41,  // 61: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	32,  // 62: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	24,  // 63: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	43,  // 64: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	36,  // 65: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	44,  // 66: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	71,  // 67: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
-	32,  // 68: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	32,  // 69: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	4,   // 70: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	8,   // 71: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	4,   // 72: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	0,   // 73: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	4,   // 74: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	3,   // 75: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	4,   // 76: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	60,  // 77: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	16,  // 78: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	33,  // 79: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	65,  // 80: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	68,  // 81: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
-	34,  // 82: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	17,  // 83: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	63,  // 84: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
-	70,  // 85: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	41,  // 86: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	61,  // 87: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	37,  // 88: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	38,  // 89: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	35,  // 90: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	61,  // 91: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	37,  // 92: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	38,  // 93: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	35,  // 94: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	4,   // 95: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	4,   // 96: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	4,   // 97: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	40,  // 98: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	40,  // 99: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	40,  // 100: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	40,  // 101: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	42,  // 102: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 103: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	42,  // 104: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 105: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	48,  // 106: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	47,  // 107: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 108: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	6,   // 109: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	49,  // 110: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	11,  // 111: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	72,  // 112: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	32,  // 113: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	4,   // 114: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	4,   // 115: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	4,   // 116: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	53,  // 117: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	52,  // 118: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	10,  // 119: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	8,   // 120: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	59,  // 121: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	60,  // 122: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	4,   // 123: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	14,  // 124: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	19,  // 125: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	24,  // 126: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	58,  // 127: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	6,   // 128: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	11,  // 129: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	72,  // 130: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	32,  // 131: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	11,  // 132: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	4,   // 133: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	3,   // 134: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	11,  // 135: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	59,  // 136: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	60,  // 137: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	138, // [138:138] is the sub-list for method output_type
-	138, // [138:138] is the sub-list for method input_type
-	138, // [138:138] is the sub-list for extension type_name
-	138, // [138:138] is the sub-list for extension extendee
-	0,   // [0:138] is the sub-list for field type_name
+	62,  // 34: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	63,  // 35: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	64,  // 36: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	65,  // 37: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	16,  // 38: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
+	66,  // 39: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	66,  // 40: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	67,  // 41: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	67,  // 42: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	68,  // 43: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	69,  // 44: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	11,  // 45: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
+	31,  // 46: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	31,  // 47: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
+	31,  // 48: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
+	44,  // 49: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	70,  // 50: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	20,  // 51: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
+	25,  // 52: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	21,  // 53: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
+	22,  // 54: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
+	23,  // 55: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
+	71,  // 56: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	17,  // 57: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
+	26,  // 58: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	33,  // 59: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	45,  // 60: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	39,  // 61: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	41,  // 62: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	32,  // 63: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	24,  // 64: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
+	43,  // 65: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	36,  // 66: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	44,  // 67: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	72,  // 68: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	32,  // 69: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	32,  // 70: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	4,   // 71: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	8,   // 72: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	4,   // 73: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	0,   // 74: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	4,   // 75: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	3,   // 76: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	4,   // 77: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	60,  // 78: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	16,  // 79: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	33,  // 80: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	66,  // 81: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	69,  // 82: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
+	34,  // 83: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	17,  // 84: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	64,  // 85: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
+	62,  // 86: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
+	71,  // 87: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	41,  // 88: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	61,  // 89: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	37,  // 90: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	38,  // 91: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	35,  // 92: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	61,  // 93: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	37,  // 94: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	38,  // 95: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	35,  // 96: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	4,   // 97: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	4,   // 98: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	4,   // 99: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	40,  // 100: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	40,  // 101: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	40,  // 102: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	40,  // 103: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	42,  // 104: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 105: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	42,  // 106: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 107: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	48,  // 108: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	47,  // 109: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 110: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	6,   // 111: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	49,  // 112: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	11,  // 113: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	73,  // 114: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	32,  // 115: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	4,   // 116: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	4,   // 117: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	4,   // 118: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	53,  // 119: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	52,  // 120: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	10,  // 121: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	4,   // 122: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	8,   // 123: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	59,  // 124: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	60,  // 125: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	4,   // 126: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	14,  // 127: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	19,  // 128: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	24,  // 129: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	58,  // 130: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	6,   // 131: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	11,  // 132: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	73,  // 133: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	32,  // 134: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	11,  // 135: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	4,   // 136: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	3,   // 137: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	11,  // 138: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	59,  // 139: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	60,  // 140: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	141, // [141:141] is the sub-list for method output_type
+	141, // [141:141] is the sub-list for method input_type
+	141, // [141:141] is the sub-list for extension type_name
+	141, // [141:141] is the sub-list for extension extendee
+	0,   // [0:141] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -6686,6 +6744,7 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_login_proto_init()
 	file_region_commitlog_logpb_measurements_proto_init()
 	file_region_commitlog_logpb_placement_proto_init()
+	file_region_commitlog_logpb_retention_proto_init()
 	file_region_commitlog_logpb_rooms_proto_init()
 	file_region_commitlog_logpb_zone_proto_init()
 	file_region_commitlog_logpb_log_proto_msgTypes[39].OneofWrappers = []any{}

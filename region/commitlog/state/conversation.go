@@ -28,6 +28,9 @@ type conversation struct {
 	dirty             bool // differs from the stored conversation
 	isDescribed       bool // a row has described all members and read marks to the region's own readers: see txn.describe
 
+	expired       event.Cursor // retention is done with the events up to here: see expire.go
+	expiredBefore int64        // later than all of these events, in Unix milliseconds
+
 	hasBlocks bool // a user in a direct conversation has blocked the other one, now or earlier: see dm_settings.go
 
 	// Of a room: see room.go.
@@ -65,6 +68,7 @@ func decodeConversation(id event.Conv, x *logpb.Conversation) *conversation {
 	c.namedAt = event.Place{Stamp: logpb.ToStamp(x.GetNameTs(), x.GetNameN()), Origin: x.GetNameOrigin()}
 	c.successor, c.successorKnown, c.hasBlocks = x.GetSuccessor(), x.GetSuccessorKnown(), x.GetHasBlocks()
 	c.isDescribed, c.topic, c.settings = x.GetDescribed(), x.GetTopic(), x.GetSettings()
+	c.expired, c.expiredBefore = logpb.ToCursor(x.GetExpired()), x.GetExpiredBefore()
 	for _, k := range x.GetReplicas() {
 		c.replicas = append(c.replicas, replica{region: k.GetRegion(), members: k.GetMembers(), moving: k.GetArriving(), unneededSince: k.GetUnneededSince()})
 	}
@@ -78,6 +82,7 @@ func (c *conversation) encode() *logpb.Conversation {
 		Gaps: fromGaps(c.gaps), NeedsBackfill: c.needsBackfill, Zone: c.zone, Settings: c.settings,
 		NameTs: c.namedAt.Stamp.Packed(), NameN: uint32(c.namedAt.Stamp.N), NameOrigin: c.namedAt.Origin, Successor: c.successor, SuccessorKnown: c.successorKnown, HasBlocks: c.hasBlocks, Described: c.isDescribed, Topic: c.topic,
 	}
+	x.Expired, x.ExpiredBefore = logpb.FromCursor(c.expired), c.expiredBefore
 	if !c.lastListed.IsZero() {
 		x.Last = &logpb.EventRef{Origin: c.lastListed.Origin, Seq: c.lastListed.Seq, Ts: c.lastListedAt.Stamp.Packed(), N: uint32(c.lastListedAt.Stamp.N)}
 	}

@@ -34,6 +34,8 @@ const (
 	tableExpiry     = 'w' // expiry, 'u' or 't', user or token ID -> nothing
 	tableOutcome    = 'Q' // generation, request -> Outcome
 
+	tableRetention = '$' // conversation, or nothing for the installation -> Retention
+
 	tablePlacement = 'V' // -> Placement
 
 	tableDirectory   = '*' // scope, folded name, 0, conversation -> folded topic; 'c', conversation -> the same position

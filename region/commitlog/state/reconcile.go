@@ -107,6 +107,7 @@ func (r Reader) reconciledTables(region string, add func(*logpb.ReplicationItem)
 			add(ProfileItem(x))
 			return err
 		}},
+		{tableRetention, retentionsFor(region, add)},
 		{tableBot, func(_, value []byte) error {
 			b := &logpb.Bot{}
 			if err := b.UnmarshalVT(value); err != nil {
@@ -267,7 +268,7 @@ func (t *txn) bootstrap(b *logpb.Bootstrap) error {
 	if former == nil || former.GetOrigin() == b.GetOrigin() {
 		return nil
 	}
-	return errors.Join(t.delete([]byte{tablePlacement}), t.reconcileWithAll())
+	return errors.Join(t.delete([]byte{tablePlacement}), t.holdRetention(), t.reconcileWithAll())
 }
 
 // reconcileWithAll makes this region reconcile with all others before it reads on.

@@ -57,6 +57,9 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 	if e.Seq > c.heads.Get(e.Origin) {
 		c.raiseHead(e.Origin, e.Seq)
 	}
+	if e.Seq <= c.expired.Get(e.Origin) { // from a gap or a backfill: retention has yet to see it
+		c.expired = c.expired.With(e.Origin, e.Seq-1)
+	}
 	c.latestStamp = c.latestStamp.Max(e.Stamp)
 	t.markDirty(c)
 	files := e.Files

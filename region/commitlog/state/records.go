@@ -39,6 +39,9 @@ func RecordPrefixes(version uint32) (early, late [][]byte) {
 	if version >= VersionRooms {
 		early = append(early, []byte{tableConv})
 	}
+	if version >= VersionRetention {
+		early = append(early, []byte{tableRetention})
+	}
 	return early, late
 }
 
@@ -63,6 +66,8 @@ func RecordSource(row *Row) []byte {
 		return bindingKey(c.Binding.GetUser())
 	case *LoginChanged:
 		return loginKey(c.Login.GetUser())
+	case *RetentionChanged:
+		return retentionKey(c.Retention.GetConv())
 	case *BotChanged:
 		return botKey(c.Bot.GetUser())
 	case *AuditChanged:
@@ -102,8 +107,8 @@ func (r Reader) Records(source []byte) (records []Record, err error) {
 
 // recordTables are the tables in which AllRecords finds records, in ascending order.
 var recordTables = []byte{
-	tableAudit, tableLogin, tableBot, tableAccount, tableBinding, tableProfile, tableNotifications, tableConv,
-	tableRevocation,
+	tableRetention, tableAudit, tableLogin, tableBot, tableAccount, tableBinding, tableProfile, tableNotifications,
+	tableConv, tableRevocation,
 }
 
 // AllRecords returns a page of all records. start is nil for the first call, and then next from the call before. next is

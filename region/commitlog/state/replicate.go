@@ -94,6 +94,8 @@ func (p *itemPlan) planItems(items []*logpb.ReplicationItem) (*Refusal, error) {
 			refusal = p.planNotifications(item.GetUserHome().GetNotifications())
 		case item.GetUserHome().GetNotices() != nil && p.t.version >= 3:
 			refusal = p.planNotices(item.GetUserHome().GetNotices())
+		case item.GetUserHome().GetRetention() != nil && p.t.version >= VersionRetention:
+			refusal = p.planRetention(item.GetUserHome().GetRetention())
 		case item.GetUserHome().GetBot() != nil && p.t.version >= 3:
 			refusal = p.planBot(item.GetUserHome().GetBot())
 		case item.GetUserHome().GetAudit() != nil && p.t.version >= versionAdministration:

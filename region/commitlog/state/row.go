@@ -78,6 +78,9 @@ type NoticesChanged struct{ Notices *logpb.Notices }
 // AuditChanged has a new entry of the audit log, or one that has its outcome now.
 type AuditChanged struct{ Entry *logpb.AuditEntry }
 
+// RetentionChanged has the new retention policy of the installation or of a room.
+type RetentionChanged struct{ Retention *logpb.Retention }
+
 // BotChanged has a bot that was created or removed.
 type BotChanged struct{ Bot *logpb.Bot }
 
@@ -104,6 +107,7 @@ func (*BindingChanged) isChange()          {}
 func (*LoginChanged) isChange()            {}
 func (*NotificationsChanged) isChange()    {}
 func (*NoticesChanged) isChange()          {}
+func (*RetentionChanged) isChange()        {}
 func (*BotChanged) isChange()              {}
 func (*AuditChanged) isChange()            {}
 func (*AccountChanged) isChange()          {}
@@ -148,6 +152,8 @@ func (r *Row) IsFor(region string) bool {
 		isForAll = c.UserHome.GetMoves() > 0 && len(r.Destinations) == 0
 	case *TokensRevoked, *ProfileChanged, *BotChanged, *BindingChanged, *LoginChanged, *AccountChanged, *AuditChanged:
 		isForAll = len(r.Destinations) == 0
+	case *RetentionChanged:
+		isForAll = len(r.Destinations) == 0 && c.Retention.GetZone().Allows(region)
 	case *ReconciliationRequested:
 		isForAll = true
 	}
@@ -188,6 +194,8 @@ func newRow(n uint64, change Change, destinations []string) *Row {
 		r.size = c.Settings.SizeVT()
 	case *NoticesChanged:
 		r.size = c.Notices.SizeVT()
+	case *RetentionChanged:
+		r.size = c.Retention.SizeVT()
 	case *BotChanged:
 		r.size = c.Bot.SizeVT()
 	case *AuditChanged:
@@ -233,6 +241,8 @@ func (r *Row) Encode() *logpb.Row {
 		x.UserHome = NotificationsItem(c.Settings).GetUserHome()
 	case *NoticesChanged:
 		x.UserHome = NoticesItem(c.Notices).GetUserHome()
+	case *RetentionChanged:
+		x.UserHome = RetentionItem(c.Retention).GetUserHome()
 	case *BotChanged:
 		x.UserHome = BotItem(c.Bot).GetUserHome()
 	case *AuditChanged:
@@ -290,6 +300,8 @@ func decodeChange(x *logpb.Row, e *event.Event) Change {
 		return &NotificationsChanged{x.GetUserHome().GetNotifications()}
 	case x.GetUserHome().GetNotices() != nil:
 		return &NoticesChanged{x.GetUserHome().GetNotices()}
+	case x.GetUserHome().GetRetention() != nil:
+		return &RetentionChanged{x.GetUserHome().GetRetention()}
 	case x.GetUserHome().GetBot() != nil:
 		return &BotChanged{x.GetUserHome().GetBot()}
 	case x.GetUserHome().GetAudit() != nil:

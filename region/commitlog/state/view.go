@@ -39,6 +39,9 @@ type View struct {
 	HasBlocked        bool         // the user has blocked the other one
 	IsBlocked         bool         // the other user has blocked them
 
+	RetentionDays uint32 // for how long messages are kept; 0 for forever
+	ExpiredBefore int64  // earlier messages are deleted or about to be, in Unix milliseconds; 0 for none
+
 	isComplete bool // all fields are set; only Conversations and UpdateConversations use it
 }
 
@@ -122,6 +125,9 @@ func (c *conversation) view(region string) *View {
 
 // addDetails adds the fields that need further reads.
 func (r Reader) addDetails(v *View, c *conversation) (err error) {
+	if err := r.addRetention(v, c); err != nil {
+		return err
+	}
 	if !c.lastListed.IsZero() {
 		if v.Last, err = r.withLatestEdit(v.ID, c.lastListed); err != nil {
 			return err

@@ -298,6 +298,8 @@ func (s *testRegion) pull(from *testRegion, limit int, live bool) bool {
 			batch.Items = append(batch.Items, NotificationsItem(c.Settings))
 		case *NoticesChanged:
 			batch.Items = append(batch.Items, NoticesItem(c.Notices))
+		case *RetentionChanged:
+			batch.Items = append(batch.Items, RetentionItem(c.Retention))
 		case *BotChanged:
 			batch.Items = append(batch.Items, BotItem(c.Bot))
 		case *AuditChanged:

@@ -1,0 +1,240 @@
+package state
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// Retention policies say for how long messages are kept. Each shard of each region enforces them on its own copy (see
+// expire.go), so a region that is cut off does too.
+//
+// A shard does not trust the wall clock with that. Its retention clock follows the wall clock at no more than twice
+// the speed at which time passes for the leader. So a clock that is years ahead for an hour deletes an hour too much.
+// The retention clock only jumps when the installation's policy is set or the log is recovered, and a hold follows.
+
+const (
+	// VersionRetention is the first version of entries that have retention policies.
+	VersionRetention = 4
+	// MaxRetentionDays is the longest period short of forever.
+	MaxRetentionDays = 36_500
+	// RetentionHold is how long a shard deletes nothing after it has received a change, so that it can be undone.
+	RetentionHold = 24 * time.Hour
+	// MaxRetentionLag is how far the retention clock may be from the wall clock and still count as right.
+	MaxRetentionLag = time.Hour
+
+	retentionClockSpeed = 2
+	dayMillis           = 24 * 60 * 60 * 1000
+)
+
+// retentionKey returns the key of a room's policy, or of the installation's if conv is empty.
+func retentionKey(conv []byte) []byte { return append([]byte{tableRetention}, conv...) }
+
+// retention returns a stored policy, or nil. The installation's exists as soon as any other does, because it has the
+// retention clock. Its ts is 0 until it is set.
+func (r Reader) retention(conv []byte) (*logpb.Retention, error) {
+	x := &logpb.Retention{}
+	if exists, err := r.get(retentionKey(conv), x); err != nil || !exists {
+		return nil, err
+	}
+	return x, nil
+}
+
+// horizon returns for how many days a conversation keeps its messages, and the time before which they are to be
+// deleted. Both are 0 for forever, and the time is 0 during a hold. installation may be nil.
+func (r Reader) horizon(installation *logpb.Retention, conv event.Conv) (days uint32, before int64, err error) {
+	if installation == nil {
+		return 0, 0, nil
+	}
+	room, err := r.retention(conv[:])
+	if days = installation.GetDays(); hasOwnPeriod(room) {
+		days = room.GetDays()
+	}
+	if err != nil || days == 0 || installation.GetClock() < max(installation.GetStarts(), room.GetStarts()) {
+		return days, 0, err
+	}
+	return days, max(0, installation.GetClock()-int64(days)*dayMillis), nil
+}
+
+func hasOwnPeriod(room *logpb.Retention) bool { return room != nil && !room.GetInherits() }
+
+// addRetention adds what the members of a conversation learn of its retention.
+func (r Reader) addRetention(v *View, c *conversation) error {
+	installation, err := r.retention(nil)
+	if err != nil {
+		return err
+	}
+	days, before, err := r.horizon(installation, c.id)
+	v.RetentionDays, v.ExpiredBefore = days, max(before, c.expiredBefore)
+	return err
+}
+
+// Retention returns the policies that a query selects.
+func (r Reader) Retention(q *logpb.RetentionQuery) (reply *logpb.RetentionReply, err error) {
+	reply = &logpb.RetentionReply{}
+	if reply.Installation, err = r.retention(nil); err != nil {
+		return nil, err
+	}
+	if q.GetCountBefore() > 0 {
+		if reply.Messages, err = r.countMessagesBefore(q.GetConv(), q.GetCountBefore()); err != nil {
+			return nil, err
+		}
+	}
+	if q.GetLimit() == 0 {
+		return reply, nil
+	}
+	from, prefix := append(retentionKey(q.GetAfter()), 0), retentionKey(q.GetConv())
+	if len(q.GetConv()) > 0 {
+		from = prefix
+	}
+	return reply, r.scan(from, keyAfter(prefix), func(_, value []byte) (bool, error) {
+		room := &logpb.Retention{}
+		err := room.UnmarshalVT(value)
+		if hasOwnPeriod(room) {
+			reply.Rooms = append(reply.Rooms, room)
+		}
+		return len(reply.GetRooms()) < int(q.GetLimit()), err
+	})
+}
+
+func (t *txn) checkRetention(x *logpb.Retention) *Refusal {
+	isRoom := len(x.GetConv()) > 0
+	conv, err := event.ConvFromBytes(x.GetConv())
+	switch {
+	case x.GetDays() > MaxRetentionDays:
+		err = fmt.Errorf("%d days: want at most %d", x.GetDays(), MaxRetentionDays)
+	case x.GetTs() < 0 || x.GetTs() > event.MaxTS:
+		err = fmt.Errorf("ts %d: want Unix milliseconds", x.GetTs())
+	case !isRoom && !x.GetInherits() && x.GetZone() == nil:
+		return nil
+	case err == nil:
+		return t.checkZone(conv, x.GetZone())
+	}
+	return refuse(BadRequest, "retention: %v", err).Refusal
+}
+
+// setRetention changes a policy at the request of this region, or copies the installation's from another shard.
+func (t *txn) setRetention(x *logpb.Retention) (Result, error) {
+	if refusal := t.checkRetention(x); refusal != nil {
+		return Result{Refusal: refusal}, nil
+	}
+	if x = withoutClock(x); x.GetTs() == 0 {
+		old, err := t.retention(x.GetConv())
+		if err != nil {
+			return Result{}, err
+		}
+		x.Ts = max(t.now, old.GetTs()+1)
+	}
+	return Result{}, t.mergeRetention(x)
+}
+
+// planRetention plans to apply a policy from another region, or from the database.
+func (p *itemPlan) planRetention(x *logpb.Retention) *Refusal {
+	if refusal := p.t.checkRetention(x); refusal != nil {
+		return refusal
+	}
+	p.add(func() error { return p.t.mergeRetention(x, p.destinations()...) })
+	return nil
+}
+
+// CompareRetentions returns which of two policies for the same conversations counts: the later one, and in a tie the
+// one that keeps more. It accepts nil.
+func CompareRetentions(a, b *logpb.Retention) int {
+	keeps := func(x *logpb.Retention) uint32 {
+		if x.GetInherits() {
+			return 0
+		}
+		return cmp.Or(x.GetDays(), math.MaxUint32)
+	}
+	return cmp.Or(cmp.Compare(a.GetTs(), b.GetTs()), cmp.Compare(keeps(a), keeps(b)))
+}
+
+// mergeRetention stores a policy, unless the stored one counts. It then writes a row for the destinations, or for all
+// regions if there are none. Setting the same period again starts no hold, unless it corrects the retention clock.
+func (t *txn) mergeRetention(x *logpb.Retention, destinations ...string) error {
+	old, err := t.retention(x.GetConv())
+	if err != nil || CompareRetentions(x, old) <= 0 {
+		return err
+	}
+	installation, err := t.retention(nil)
+	if err == nil && installation == nil {
+		installation = &logpb.Retention{Clock: t.now}
+		err = t.put(retentionKey(nil), installation)
+	}
+	if err != nil {
+		return err
+	}
+	stored, clock := withoutClock(x), installation.GetClock()
+	isSame := old.GetTs() > 0 && old.GetDays() == x.GetDays() && old.GetInherits() == x.GetInherits()
+	switch {
+	case len(x.GetConv()) > 0:
+		if stored.Starts = max(t.now, clock) + RetentionHold.Milliseconds(); isSame {
+			stored.Starts = min(stored.GetStarts(), old.GetStarts())
+		}
+	case isSame && max(t.now-clock, clock-t.now) <= MaxRetentionLag.Milliseconds():
+		stored.Clock, stored.Starts = clock, old.GetStarts()
+	default:
+		t.resetRetentionClock(stored)
+	}
+	if err := t.put(retentionKey(x.GetConv()), stored); err != nil {
+		return err
+	}
+	return t.addRow(&RetentionChanged{withoutClock(x)}, destinations...)
+}
+
+// resetRetentionClock sets the retention clock to the wall clock, and starts a hold for the whole shard.
+func (t *txn) resetRetentionClock(installation *logpb.Retention) {
+	installation.Clock, installation.Starts = t.now, t.now+RetentionHold.Milliseconds()
+}
+
+// holdRetention runs when a log is recovered. Its policies may be outdated until it has heard from the database and
+// the other regions, and its retention clock is as old as the backup.
+func (t *txn) holdRetention() error {
+	installation, err := t.retention(nil)
+	if err != nil || installation == nil {
+		return err
+	}
+	t.resetRetentionClock(installation)
+	return t.put(retentionKey(nil), installation)
+}
+
+// advanceRetention moves the retention clock toward the wall clock, after some milliseconds have passed. The result's
+// Progress is by how many milliseconds it is still behind.
+func (t *txn) advanceRetention(elapsed int64) (Result, error) {
+	installation, err := t.retention(nil)
+	if err != nil || installation == nil {
+		return Result{}, err
+	}
+	behind := max(0, t.now-installation.GetClock())
+	step := min(behind, retentionClockSpeed*min(max(0, elapsed), behind))
+	installation.Clock += step
+	return Result{Progress: uint64(behind - step)}, t.put(retentionKey(nil), installation) //nolint:gosec // not negative
+}
+
+// withoutClock returns a copy of a policy without the fields that belong to one shard.
+func withoutClock(x *logpb.Retention) *logpb.Retention {
+	return &logpb.Retention{
+		Conv: x.GetConv(), Days: x.GetDays(), Inherits: x.GetInherits(), Ts: x.GetTs(), Zone: x.GetZone(),
+	}
+}
+
+// RetentionItem returns a policy in the form in which rows and links carry it: see RevocationItem.
+func RetentionItem(x *logpb.Retention) *logpb.ReplicationItem {
+	return &logpb.ReplicationItem{UserHome: &logpb.UserHome{User: "_retention", Home: "none", Retention: x}}
+}
+
+// retentionsFor returns the function for the keys of tableRetention. It calls add for each policy that region may have.
+func retentionsFor(region string, add func(*logpb.ReplicationItem)) func(key, value []byte) error {
+	return func(_, value []byte) error {
+		x := &logpb.Retention{}
+		err := x.UnmarshalVT(value)
+		if err == nil && x.GetTs() > 0 && x.GetZone().Allows(region) {
+			add(RetentionItem(withoutClock(x)))
+		}
+		return err
+	}
+}
