@@ -19,5 +19,5 @@
 // # Ownership
 //
 // A Store owns its connection pool. For each shard that this node leads, one goroutine writes rows, and others copy
-// older events, trim the log, and watch the backlog. Close ends them all.
+// and expire older events, trim the log, and watch the backlog. Close ends them all.
 package store

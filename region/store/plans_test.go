@@ -41,6 +41,7 @@ func TestQueriesUseOnePartitionAndAnIndex(t *testing.T) {
 		"delete_members":  {"us-east", []event.Conv{conv}},
 		"delete_events":   {"us-east", []event.Conv{conv}},
 		"erased":          {"us-east", []event.Conv{conv}, rowsAtOnce},
+		"expired":         {"us-east", conv, []string{"us-east.1"}, []int64{5}, 10, rowsAtOnce},
 		"records_expired": {"us-east", 0, 10, restoreRows},
 		"homes":           {"us-east", []string{"user1"}, []string{"eu-west"}, rowsAtOnce},
 	} {

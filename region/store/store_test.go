@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -37,12 +38,16 @@ type testRegion struct {
 	now atomic.Pointer[Store] // the store that writes
 
 	sharedVersion func() uint32 // as in commitlog.Config
+
+	clock  clock.Settable
+	steady *clock.Steady // stamps the entries
 }
 
 func newTestRegion(t testing.TB, name, url string) *testRegion {
 	t.Helper()
 	logger := slog.New(slog.NewTextHandler(t.Output(), nil))
 	site := &testRegion{t: t, dir: t.TempDir(), cfg: Config{URL: url, Region: name, Logger: logger}}
+	site.steady = clock.NewSteady(site.clock.Now)
 	site.start()
 	t.Cleanup(func() { require.NoError(t, site.log.Close()) })
 	return site
@@ -52,7 +57,7 @@ func newTestRegion(t testing.TB, name, url string) *testRegion {
 func (s *testRegion) start() {
 	s.t.Helper()
 	full := func(shard int) bool { st := s.now.Load(); return st != nil && st.IsBacklogFull(shard) }
-	l, err := commitlog.Open(s.t.Context(), commitlog.Config{Region: s.cfg.Region, Dir: s.dir, Shards: 2, SegmentBytes: 256 << 10, IsBacklogFull: full, Logger: s.cfg.Logger, SharedVersion: s.sharedVersion})
+	l, err := commitlog.Open(s.t.Context(), commitlog.Config{Region: s.cfg.Region, Dir: s.dir, Shards: 2, SegmentBytes: 256 << 10, IsBacklogFull: full, Logger: s.cfg.Logger, SharedVersion: s.sharedVersion, StampClock: s.steady})
 	require.NoError(s.t, err)
 	s.log = l
 	require.NoError(s.t, l.WaitLeadership(s.t.Context()))

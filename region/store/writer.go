@@ -61,6 +61,9 @@ func (s *Store) Follow(r *region.Region, leadership shard.LeadershipFunc) {
 				background.Go(func() {
 					w.retry(ctx, "cannot copy older events to the database: retrying", w.copyOlderEvents)
 				})
+				background.Go(func() {
+					w.retry(ctx, "cannot delete expired messages from the database: retrying", w.expireOlderEvents)
+				})
 				background.Go(func() { w.checkBacklog(ctx) })
 				if s.cfg.KeepContent > 0 {
 					background.Go(func() { w.retry(ctx, "cannot trim the commit log: retrying", w.trimContent) })

@@ -1,0 +1,84 @@
+package store
+
+import (
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/store/storetest"
+)
+
+// passDays lets days pass for a conversation, and expires its events in the log.
+func (s *testRegion) passDays(conv event.Conv, days int) {
+	s.t.Helper()
+	d := time.Duration(days) * 24 * time.Hour
+	s.clock.Step(d)
+	s.steady.Confirm(s.clock.Now())
+	s.do(conv, &logpb.Command{AdvanceRetention: d.Milliseconds()})
+	s.do(conv, &logpb.Command{ExpireEvents: [][]byte{conv[:]}})
+}
+
+// A log from a backup has neither the policy nor the deletions. It gets the policy from the database, and deletes the
+// messages again after a hold.
+func TestExpiredMessagesLeaveTheDatabaseAlsoAfterARecovery(t *testing.T) {
+	t.Parallel()
+	storetest.Each(t, func(t *testing.T, url string) {
+		migrate(t, url)
+		us, backup := newTestRegion(t, "us-east", url), filepath.Join(t.TempDir(), "backup")
+		room := us.room("ann")
+		us.say(room, "ann", "old")
+		us.save(backup)
+		st := us.open()
+		texts := func() []string {
+			us.written(st)
+			return rows(t, url, "SELECT text FROM events WHERE kind = 'message' ORDER BY ts")
+		}
+		us.do(room, &logpb.Command{SetRetention: &logpb.Retention{Conv: room[:], Days: 30}})
+		us.passDays(room, 20)
+		us.say(room, "ann", "new")
+		require.Equal(t, []string{"old", "new"}, texts())
+		us.passDays(room, 11)
+		require.Equal(t, []string{"", "new"}, texts())
+
+		require.NoError(t, st.Close())
+		us.restore(backup)
+		st = us.open()
+		defer func() { require.NoError(t, st.Close()) }()
+		us.written(st)
+		us.passDays(room, 2)
+		require.Equal(t, []string{"", "new"}, texts())
+		old, err := us.ShardOf(room).Conversation(t.Context(), room)
+		require.NoError(t, err)
+		require.EqualValues(t, 30, old.RetentionDays)
+	})
+}
+
+func TestOlderEventsExpireInTheDatabase(t *testing.T) {
+	t.Parallel()
+	url := storetest.Database(t)
+	us, others, room := introduced(t, url,
+		event.Event{Kind: event.KindMessage, Text: "old", Mentions: []string{"ann"}},
+		event.Event{Kind: event.KindRename, Text: "name"},
+		event.Event{Kind: "poll", Text: "custom"},
+		event.Event{Kind: event.KindMessage, Text: "recent"},
+		event.Event{Kind: event.KindMessage, Text: "old, in a later epoch"},
+	)
+	others.said[1].Key = others.said[1].ID().String()
+	others.said[3].Stamp.TS = time.Now().UnixMilli()
+	others.said[4].Stamp.Epoch = 1
+	st := us.open()
+	defer func() { require.NoError(t, st.Close()) }()
+	us.copied(st, url)
+	texts := func() []string {
+		require.NoError(t, (*st.writers.Load())[room.Shard(2)].expireRound(t.Context()))
+		return rows(t, url, "SELECT text || coalesce(mentions::text, '') FROM events ORDER BY seq")
+	}
+	us.do(room, &logpb.Command{SetRetention: &logpb.Retention{Days: 30}})
+	require.NotContains(t, texts(), "", "during the hold")
+	us.passDays(room, 2)
+	require.Equal(t, []string{"", "name", "", "recent", ""}, texts())
+}
