@@ -23,7 +23,7 @@ var layers = [][]string{
 	{"cluster"},
 	{
 		"region/backup", "region/export", "region/files", "region/link",
-		"region/notify", "region/purge", "region/search", "region/store",
+		"region/notify", "region/purge", "region/retention", "region/search", "region/store",
 	},
 	{"region"},
 	{"region/shard", "region/querypb"},

@@ -38,6 +38,7 @@ var parts = []func(*Node) part{
 	adminPart,
 
 	maintenancePart,
+	retentionPart,
 	probesPart,
 }
 
