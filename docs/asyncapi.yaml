@@ -1191,6 +1191,8 @@ components:
         kind: { $ref: '#/components/schemas/convKind' }
         name: { type: string }
         topic: { type: string, description: The room's topic. }
+        retention_days: { type: integer, minimum: 1, description: For how many days messages are kept. Absent for forever. }
+        expired_before: { type: integer, description: 'Unix milliseconds. Earlier messages have expired: hide them, and delete cached copies.' }
         zone: { type: string, description: The zone that the room is pinned to. Only regions in that zone store the room. }
         public: { type: boolean, description: Everyone can find and join the room. }
         announcement: { type: boolean, description: Only owners can post. }

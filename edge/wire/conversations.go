@@ -118,6 +118,9 @@ type Conversation struct {
 	Blocked     bool         // this user has blocked the other user of a direct conversation
 	Unread      *Unread      // what there is between Read and Head; nil if they are equal, or if not sent
 
+	RetentionDays int   // for how long messages are kept; 0 for forever, or if not sent
+	ExpiredBefore int64 // earlier messages have expired, in Unix milliseconds; 0 for none, or if not sent
+
 	// The settings of a room: see Configure.
 	Public, Announcement, Archived bool
 }
@@ -145,6 +148,8 @@ func (f *Conversation) appendTo(dst []byte) []byte {
 	dst = intField(dst, "member_count", f.MemberCount)
 	dst = cursorField(dst, "head", f.Head)
 	dst = cursorField(dst, "read", f.Read)
+	dst = optIntField(dst, "retention_days", f.RetentionDays)
+	dst = optIntField(dst, "expired_before", f.ExpiredBefore)
 	if f.Last != nil {
 		dst = AppendEvent(appendName(dst, "last"), f.Last)
 	}
@@ -170,6 +175,8 @@ func (f *Conversation) decode(r reader) *Error {
 	f.MemberCount = int(r.number("member_count"))
 	f.Head = r.cursor("head")
 	f.Read = r.optCursor("read")
+	f.RetentionDays = int(r.number("retention_days"))
+	f.ExpiredBefore = r.number("expired_before")
 	f.Last = object(&r, "last", r.opt("last"), (*reader).event)
 	f.Role = r.optStr("role", anySize)
 	f.Blocked = r.boolean("blocked")

@@ -132,6 +132,7 @@ func serverFrames() []ServerFrame {
 		MemberCount: 2, Head: curA, Read: curA[:1], Last: sampleEvent(), Blocked: true}
 	room := &Conversation{Re: 6, ID: convB, Kind: event.ConvRoom, Name: "The \"Room\"", MemberCount: 3}
 	listed := &Conversation{ID: convB, Kind: event.ConvRoom, Name: "r", Topic: "Where we have tea", MemberCount: 3, Head: curA, Role: event.RoleOwner}
+	expiring := &Conversation{ID: convB, Kind: event.ConvRoom, RetentionDays: 30, ExpiredBefore: 1_790_000_000_000}
 	withFiles := sampleEvent()
 	withFiles.Text, withFiles.Files = "", []event.File{
 		{ID: "us-east.k3f9ab", Name: "Grüße \"1\".jpg", Type: "image/jpeg", Size: 81234, Width: 1280, Height: 720, Preview: []byte{0xff, 0xd8, 0xff}},
@@ -194,6 +195,7 @@ func serverFrames() []ServerFrame {
 		&Page{Re: 4, Conv: convA, Events: []*event.Event{sampleEvent(), full}, More: true},
 		&Page{Re: 4, Conv: convA},
 		&Page{Re: 4, Conv: convA, Events: []*event.Event{sampleEvent(), inThread}, Replies: map[event.ID]int{sampleEvent().ID(): 2}},
+		expiring,
 		&Gap{Conv: convA, Head: curA},
 		&MarkNotice{Conv: convA, From: "alice", Upto: curA},
 		&MarkNotice{Conv: convA, From: "alice", Upto: curA, DMSettings: &DMSettings{Left: true}},

@@ -59,6 +59,7 @@ func (t *thread) rows() []*row {
 	l := &t.layout
 	if l.rows == nil || l.rowsOf != t.version {
 		l.rows, l.rowsOf = rowsOf(slices.Concat(t.events, t.window.changes)), t.version
+		l.rows = slices.DeleteFunc(l.rows, func(r *row) bool { return t.hasExpired(r.Event) })
 		if t.info != nil && t.info.Kind == event.ConvDM {
 			l.rows = slices.DeleteFunc(l.rows, func(r *row) bool { return r.ServerMade() })
 		}

@@ -143,9 +143,16 @@ func (t *thread) addEarlierPage(events []*event.Event, more bool) {
 	}
 	if len(events) > 0 {
 		t.oldest = events[0].ID()
+		// In a later epoch, a wrong clock may have dated the event before those that precede it.
+		more = more && (!t.hasExpired(events[0]) || events[0].Stamp.Epoch > 0)
 	}
 	t.hasNewestPage, t.hasFirstPage = true, !more
 	t.version++
+}
+
+// hasExpired reports whether an event is older than the conversation's retention period.
+func (t *thread) hasExpired(e *event.Event) bool {
+	return t.info != nil && e.Stamp.TS < t.info.ExpiredBefore
 }
 
 // trim removes the oldest events beyond limit.

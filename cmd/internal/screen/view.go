@@ -152,6 +152,8 @@ func (m *model) threadView(width, height int) []string {
 		if above := height - len(out); above > 0 { // events are aligned to the bottom
 			text := ""
 			switch {
+			case t.hasFirstPage && t.info != nil && t.info.ExpiredBefore > 0:
+				text = " Older messages are deleted by a retention policy."
 			case t.hasFirstPage && !t.hasLeft:
 				text = " This is the start of the conversation."
 			case t.loading && m.online:

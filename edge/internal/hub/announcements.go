@@ -121,6 +121,7 @@ func Describe(views []*state.View) []*wire.Conversation {
 			Zone:        v.Zone.GetName(),
 		}
 		addSettings(out[i], v.Settings)
+		out[i].RetentionDays, out[i].ExpiredBefore = int(v.RetentionDays), v.ExpiredBefore
 		if v.Unread != nil {
 			out[i].Unread = &wire.Unread{Messages: v.Unread.Messages, Mentions: v.Unread.Mentions, More: v.Unread.More}
 		}

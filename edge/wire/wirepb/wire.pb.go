@@ -4981,6 +4981,8 @@ type Conversation struct {
 	MemberCount   uint64                 `protobuf:"varint,6,opt,name=member_count,json=memberCount,proto3" json:"member_count,omitempty"`
 	Head          string                 `protobuf:"bytes,7,opt,name=head,proto3" json:"head,omitempty"`
 	Read          string                 `protobuf:"bytes,8,opt,name=read,proto3" json:"read,omitempty"`
+	RetentionDays *uint64                `protobuf:"varint,1550,opt,name=retention_days,json=retentionDays,proto3,oneof" json:"retention_days,omitempty"`
+	ExpiredBefore *uint64                `protobuf:"varint,1551,opt,name=expired_before,json=expiredBefore,proto3,oneof" json:"expired_before,omitempty"`
 	Last          *Event                 `protobuf:"bytes,9,opt,name=last,proto3,oneof" json:"last,omitempty"`
 	Role          *string                `protobuf:"bytes,60,opt,name=role,proto3,oneof" json:"role,omitempty"`
 	Blocked       *bool                  `protobuf:"varint,61,opt,name=blocked,proto3,oneof" json:"blocked,omitempty"`
@@ -5078,6 +5080,20 @@ func (x *Conversation) GetRead() string {
 		return x.Read
 	}
 	return ""
+}
+
+func (x *Conversation) GetRetentionDays() uint64 {
+	if x != nil && x.RetentionDays != nil {
+		return *x.RetentionDays
+	}
+	return 0
+}
+
+func (x *Conversation) GetExpiredBefore() uint64 {
+	if x != nil && x.ExpiredBefore != nil {
+		return *x.ExpiredBefore
+	}
+	return 0
 }
 
 func (x *Conversation) GetLast() *Event {
@@ -6993,7 +7009,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
 	"incomplete\x18\xcc\b \x01(\bH\x00R\n" +
 	"incomplete\x88\x01\x01B\r\n" +
-	"\v_incomplete\"\x88\x05\n" +
+	"\v_incomplete\"\x88\x06\n" +
 	"\fConversation\x12\x13\n" +
 	"\x02re\x18\x01 \x01(\x04H\x00R\x02re\x88\x01\x01\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x12\n" +
@@ -7002,20 +7018,25 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\amembers\x18\x05 \x03(\v2\x18.parley.client.v1.MemberR\amembers\x12!\n" +
 	"\fmember_count\x18\x06 \x01(\x04R\vmemberCount\x12\x12\n" +
 	"\x04head\x18\a \x01(\tR\x04head\x12\x12\n" +
-	"\x04read\x18\b \x01(\tR\x04read\x120\n" +
-	"\x04last\x18\t \x01(\v2\x17.parley.client.v1.EventH\x01R\x04last\x88\x01\x01\x12\x17\n" +
-	"\x04role\x18< \x01(\tH\x02R\x04role\x88\x01\x01\x12\x1d\n" +
-	"\ablocked\x18= \x01(\bH\x03R\ablocked\x88\x01\x01\x126\n" +
-	"\x06unread\x18\xa0\x06 \x01(\v2\x18.parley.client.v1.UnreadH\x04R\x06unread\x88\x01\x01\x12\x1a\n" +
-	"\x05topic\x18\xbe\x06 \x01(\tH\x05R\x05topic\x88\x01\x01\x12\x18\n" +
-	"\x04zone\x18\xe8\a \x01(\tH\x06R\x04zone\x88\x01\x01\x12\x1c\n" +
+	"\x04read\x18\b \x01(\tR\x04read\x12+\n" +
+	"\x0eretention_days\x18\x8e\f \x01(\x04H\x01R\rretentionDays\x88\x01\x01\x12+\n" +
+	"\x0eexpired_before\x18\x8f\f \x01(\x04H\x02R\rexpiredBefore\x88\x01\x01\x120\n" +
+	"\x04last\x18\t \x01(\v2\x17.parley.client.v1.EventH\x03R\x04last\x88\x01\x01\x12\x17\n" +
+	"\x04role\x18< \x01(\tH\x04R\x04role\x88\x01\x01\x12\x1d\n" +
+	"\ablocked\x18= \x01(\bH\x05R\ablocked\x88\x01\x01\x126\n" +
+	"\x06unread\x18\xa0\x06 \x01(\v2\x18.parley.client.v1.UnreadH\x06R\x06unread\x88\x01\x01\x12\x1a\n" +
+	"\x05topic\x18\xbe\x06 \x01(\tH\aR\x05topic\x88\x01\x01\x12\x18\n" +
+	"\x04zone\x18\xe8\a \x01(\tH\bR\x04zone\x88\x01\x01\x12\x1c\n" +
 	"\x06public\x18\xf8\n" +
-	" \x01(\bH\aR\x06public\x88\x01\x01\x12(\n" +
+	" \x01(\bH\tR\x06public\x88\x01\x01\x12(\n" +
 	"\fannouncement\x18\xf9\n" +
-	" \x01(\bH\bR\fannouncement\x88\x01\x01\x12 \n" +
+	" \x01(\bH\n" +
+	"R\fannouncement\x88\x01\x01\x12 \n" +
 	"\barchived\x18\xfa\n" +
-	" \x01(\bH\tR\barchived\x88\x01\x01B\x05\n" +
-	"\x03_reB\a\n" +
+	" \x01(\bH\vR\barchived\x88\x01\x01B\x05\n" +
+	"\x03_reB\x11\n" +
+	"\x0f_retention_daysB\x11\n" +
+	"\x0f_expired_beforeB\a\n" +
 	"\x05_lastB\a\n" +
 	"\x05_roleB\n" +
 	"\n" +

@@ -5,6 +5,7 @@ import { compare, idOf, Log } from './log.mjs';
 import { Unread } from './unread.mjs';
 
 const LISTED = new Set(['message', 'join', 'leave']); // what the list shows
+const NO_CONTENT = { text: undefined, data: undefined, files: undefined, mentions: undefined };
 
 export class Conversation {
   constructor(frame) {
@@ -41,8 +42,9 @@ export class Conversation {
     return {
       id, kind, name, topic, zone, members: people, member_count: count, role, blocked, last, head: Cursor.format(this.head), read, unread,
       cursor, events, more: log.more || held.length < log.events.length, loaded, ...settings,
+      retention_days: this.retentionDays, expired_before: this.expiredBefore,
       mark: [read, cursor, events.length, name, topic, count, role, people.length, last && `${idOf(last)} ${last.text?.length}`]
-        .concat(Object.values(settings)).join(' '),
+        .concat(Object.values(settings), this.retentionDays, this.expiredBefore).join(' '),
     };
   }
 
@@ -72,6 +74,32 @@ export class Conversation {
     this.head = Cursor.parse(head); // the latest one from the server
     if (last && this.last && idOf(last) === idOf(this.last)) this.last = last; // it may have been edited since
     else if (last) this.updateLast(last);
+    this.retentionDays = frame.retention_days ?? 0; // 0 for forever
+    this.expiredBefore = frame.expired_before ?? 0;
+    this.expire();
+  }
+
+  /** Forgets the content of expired events. The history ends at them, unless a wrong clock may have dated them. */
+  expire() {
+    if (!this.expiredBefore) return;
+    const { log } = this;
+    const expired = new Set(log.events.filter((event) => this.hasExpired(event)).map(idOf));
+    const isGone = (event) => this.hasExpired(event) || (event.kind === 'edit' && expired.has(event.ref));
+    const emptied = (event) => (isGone(event) ? { ...event, ...NO_CONTENT } : event);
+    log.events = log.events.map(emptied);
+    this.last &&= emptied(this.last);
+    this.pins = this.pins.filter((event) => !this.hasExpired(event));
+    if (log.loaded && log.events.some((event) => this.hasExpired(event) && !event.epoch)) log.more = false;
+  }
+
+  /** @param {{ts: number}} event */
+  hasExpired(event) {
+    return event.ts < this.expiredBefore;
+  }
+
+  /** The held events that are shown. */
+  get unexpired() {
+    return this.expiredBefore ? this.log.events.filter((event) => !this.hasExpired(event)) : this.log.events;
   }
 
   // updateLast updates the event that the list shows: a later one takes its place, and edits and deletions change it.

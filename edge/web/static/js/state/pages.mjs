@@ -28,6 +28,7 @@ export class Pages {
     try {
       const { events, more } = await client.connection.request(frame);
       log.page(events, more);
+      c.expire();
       for (const event of events) {
         c.updateLast(event); // the list may have an older wording
         if (event.from === client.me) client.outbox.settle(event.key);
@@ -77,6 +78,7 @@ export class Pages {
       for (const event of events) end.set(event.origin, event.seq);
       if (more) for (const other of Cursor.max(c.head, c.log.cursor).keys()) if (!end.has(other)) end.set(other, await this.#countBefore(c, other, events.at(-1)));
       c.log.replace(events, more, end);
+      c.expire();
     } catch {
       return false;
     } finally {

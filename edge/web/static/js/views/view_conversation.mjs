@@ -34,8 +34,9 @@ export class ConversationView {
     this.where = h('span', { class: 'net' });
     this.topic = h('span', { class: 'topic', dir: 'auto' });
     this.zone = h('span', { class: 'zone', hidden: true });
+    this.retention = h('span', { class: 'zone', hidden: true });
     this.badge = h('span', { class: 'badge', hidden: true });
-    this.subtitle = h('p', { class: 'meta' }, this.badge, this.zone, this.about, this.topic, this.where);
+    this.subtitle = h('p', { class: 'meta' }, this.badge, this.zone, this.retention, this.about, this.topic, this.where);
     this.people = iconButton('people', 'Members', onMembers);
     const configure = () => roomSettings(client, this.conversation);
     this.settings = iconButton('sliders', 'Room settings', configure, { class: 'room-settings' });
@@ -165,7 +166,7 @@ export class ConversationView {
     setText(this.outage, this.client.isUnavailable(c) ? 'This conversation is temporarily unavailable. Your messages will be sent when it’s back.' : '');
     if (!(this.#looking && this.stick) && !c.newAfter && c.isUnread) c.newAfter = c.read;
     if (this.stick) this.client.trim(c);
-    this.items = itemsOf([...c.log.events, ...(c.log.ahead ? [] : outbox.of(c.id).map((item) => unsentEvent(item, me)))], (user) => this.client.profiles.name(user), c.direct);
+    this.items = itemsOf([...c.unexpired, ...(c.log.ahead ? [] : outbox.of(c.id).map((item) => unsentEvent(item, me)))], (user) => this.client.profiles.name(user), c.direct);
     this.context = { me, room: !c.direct, users: new Set(c.people.map(({ user }) => user).concat(me)), seenId: this.#seenId(c), online: connection.state === 'online', profiles: this.client.profiles };
     this.hasEnd = !c.log.ahead;
     const shown = c.log.loaded || !c.member ? arrange(this.items, me, c.newAfter) : [];
@@ -220,6 +221,9 @@ export class ConversationView {
     this.el.classList.toggle('archived', c.isArchived);
     this.zone.hidden = !c.zone;
     setText(this.zone, c.zone && `Stored in ${c.zone}`);
+    this.retention.hidden = !c.retentionDays;
+    this.retention.title = `Messages are deleted after ${count(c.retentionDays, 'day')}`;
+    setText(this.retention, c.retentionDays ? `${c.retentionDays}-day history` : '');
     setText(this.where, other && !this.client.signals.isUnreachable(other.user) ? other.home : '');
     this.people.hidden = !c.member;
     this.pins.hidden = !c.member || c.pins.length === 0;
@@ -257,6 +261,8 @@ export class ConversationView {
     else if (!c.member) setText(this.edge, 'You’re no longer a member. You can read these messages until you close or reload the page.');
     else if (!c.log.loaded) setText(this.edge, this.client.connection.state === 'online' ? 'Loading…' : 'Messages will load when you’re back online.');
     else if (c.log.more) setText(this.edge, 'Loading…');
+    else if (c.retentionDays) setText(this.edge, `Messages are deleted after ${count(c.retentionDays, 'day')}.`);
+    else if (c.expiredBefore) setText(this.edge, 'Earlier messages were deleted by a retention policy.');
     else setText(this.edge, this.items.length === 0 ? 'No messages yet' : 'This is the beginning of the conversation.');
   }
 
