@@ -1278,6 +1278,61 @@ paths:
       responses:
         '200': { description: A page of bots, content: { application/json: { schema: { $ref: '#/components/schemas/admin.bots' } } } }
         default: { $ref: '#/components/responses/problem' }
+  /v1/admin/retention:
+    post:
+      operationId: adminListRetention
+      summary: Get the installation's retention period, and list the rooms that have their own
+      tags: [administration]
+      requestBody:
+        content:
+          application/json:
+            schema: { type: object, properties: { room: { $ref: '#/components/schemas/conv' }, after: { type: string }, limit: { type: integer, minimum: 1, maximum: 200, default: 50 } } }
+      responses:
+        '200':
+          description: The periods. With `room`, only that room is listed, unless it follows the installation
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [installation, rooms]
+                properties:
+                  installation: { $ref: '#/components/schemas/admin.period' }
+                  rooms: { type: array, items: { $ref: '#/components/schemas/admin.period' } }
+                  next: { type: string }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/retention/set:
+    post:
+      operationId: adminSetRetention
+      summary: Set the retention period of the installation or of a room
+      description: Send exactly one of `days`, `forever` and `inherit`. Deletion starts 24 hours after a change.
+      tags: [administration]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                room: { $ref: '#/components/schemas/conv' }
+                days: { type: integer, minimum: 1, maximum: 36500 }
+                forever: { type: boolean }
+                inherit: { type: boolean, description: The room follows the installation. }
+                dry_run: { type: boolean, description: Changes nothing. }
+                confirm: { type: boolean, description: Required unless messages are then kept forever. }
+      responses:
+        '200':
+          description: The period that then applies
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - $ref: '#/components/schemas/admin.period'
+                  - type: object
+                    required: [messages]
+                    properties:
+                      messages: { type: integer, description: At least this many existing messages will be deleted. }
+                      pending: { type: array, description: The regions that didn't respond., items: { type: object, properties: { region: { type: string }, why: { type: string } } } }
+        default: { $ref: '#/components/responses/problem' }
   /v1/admin/regions:
     post:
       operationId: adminListRegions
@@ -1501,6 +1556,14 @@ components:
               created: { type: string, format: date-time }
         next: { type: string, description: Missing on the last page }
         unknown: { type: boolean, description: No region knows the user }
+    admin.period:
+      type: object
+      required: [days]
+      properties:
+        room: { $ref: '#/components/schemas/conv' }
+        name: { type: string, description: 'The name of the room, if known.' }
+        days: { type: integer, description: For how long messages are kept. 0 means forever. }
+        starts: { type: string, format: date-time, description: Nothing is deleted until then. }
     admin.regions:
       type: object
       required: [regions]

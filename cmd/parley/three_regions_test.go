@@ -30,6 +30,7 @@ func TestThreeRegionsTalk(t *testing.T) {
 	t.Run("revoked", func(t *testing.T) { testRevokedTokenIsRefusedInAllRegions(t, d) })
 	t.Run("administered", func(t *testing.T) { testAdministrationOfAllRegions(t, d) })
 	t.Run("crowd", func(t *testing.T) { testCrowdedRooms(t, d) })
+	t.Run("retention", func(t *testing.T) { testRetentionPeriodsReachAllRegions(t, d) })
 }
 
 // A user who signs in for the first time in all regions at once gets one home, and receives all messages everywhere.

@@ -21,6 +21,8 @@ var sharedRoutes = []route{
 	eraseRoute,
 	locateRoute,
 	regionsRoute,
+	retentionRoute,
+	setRetentionRoute,
 	revokeRoute,
 	membersRoute,
 	usersRoute,
