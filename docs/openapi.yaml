@@ -1247,6 +1247,43 @@ paths:
       responses:
         '200': { description: Success, content: { application/json: { schema: { type: object } } } }
         default: { $ref: '#/components/responses/problem' }
+  /v1/admin/users/send-reset:
+    post:
+      operationId: adminSendReset
+      summary: Email a reset link to a user's confirmed address
+      description: The link isn't returned, because it gives access to the user's conversations.
+      tags: [administration]
+      requestBody: { $ref: '#/components/requestBodies/adminUser' }
+      responses:
+        '200': { description: Success, content: { application/json: { schema: { type: object } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/administrators:
+    post:
+      operationId: adminListAdministrators
+      summary: List the administrators
+      tags: [administration]
+      responses:
+        '200': { description: Success, content: { application/json: { schema: { type: object, required: [users], properties: { users: { type: array, items: { type: string } } } } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/promote:
+    post:
+      operationId: adminPromoteUser
+      summary: Make a user an administrator
+      tags: [administration]
+      requestBody: { $ref: '#/components/requestBodies/adminUser' }
+      responses:
+        '200': { description: Success, content: { application/json: { schema: { $ref: '#/components/schemas/admin.account' } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/demote:
+    post:
+      operationId: adminDemoteUser
+      summary: Remove a user's administrator role
+      description: You can't demote yourself.
+      tags: [administration]
+      requestBody: { $ref: '#/components/requestBodies/adminUser' }
+      responses:
+        '200': { description: Success, content: { application/json: { schema: { $ref: '#/components/schemas/admin.account' } } } }
+        default: { $ref: '#/components/responses/problem' }
   /v1/admin/rooms/members:
     post:
       operationId: adminListMembers

@@ -7,6 +7,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/login"
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/accounts"
 )
 
 // Accounts are the settings of built-in accounts.
@@ -24,6 +25,14 @@ func (s *Server) SetupLink(ctx context.Context) (url string, err error) {
 // ResetLink returns a one-time link with which a user replaces their password and passkeys.
 func (s *Server) ResetLink(ctx context.Context, user string) (url string, expires time.Time, err error) {
 	return s.login.ResetLink(ctx, user)
+}
+
+// SendsMail reports whether the server can send e-mails.
+func (s *Server) SendsMail() bool { return s.cfg.Notifier.SendsMail() }
+
+// MailResetLink e-mails a reset link to an account's confirmed address, as if its user had asked for one.
+func (s *Server) MailResetLink(ctx context.Context, l *accounts.Login) error {
+	return s.login.MailResetLink(ctx, l)
 }
 
 // pageURLs returns the regions with the URLs at which people open their web clients.

@@ -46,6 +46,7 @@ PARLEY_CREDENTIAL environment variable, or from the file that PARLEY_CREDENTIAL_
 		newResetLink(api),
 		newRetention(api),
 		newRevoke(api),
+		newSendReset(api),
 		newSetRetention(api),
 		newSetupLink(api),
 		newUnbind(api),

@@ -81,3 +81,24 @@ func newDemote(api *admin.Client) *cobra.Command {
 		Long:  `Remove a user's administrator role, in all regions. Unreachable regions catch up when they are back.`,
 	})
 }
+
+func newSendReset(api *admin.Client) *cobra.Command {
+	var user string
+	c := &cobra.Command{
+		Use:   "send-reset --user USER",
+		Short: "Email a user a link to reset their password",
+		Long: `Email a reset link to a user's confirmed address. It is valid for an hour. For a user without one,
+see "parley admin reset-link". Run this against any node in any region.`,
+		Example: `  parley admin send-reset --user bob`,
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := api.SendReset(cmd.Context(), user); err != nil {
+				return err
+			}
+			return printf(cmd, "reset link sent: %s\n", user)
+		},
+	}
+	c.Flags().StringVar(&user, "user", "", "`USER` to send the link to")
+	requireFlags(c, "user")
+	return c
+}

@@ -45,6 +45,30 @@ func testAdministrationOfAllRegions(t *testing.T, d *devProcess) {
 	d.adminPrints(t, 1, `closed|session`, "disconnect", "--user", "staff-cy")
 	d.adminPrints(t, 2, `eu-west +loopback +operator +/disconnect +{"user":"staff-cy"} +ok\n`, "audit", "--search", "staff")
 
-	status, problem := d.api(0, d.tokenOf("staff-al"), "POST", "admin/users", "{}")
-	require.Equal(t, http.StatusForbidden, status, problem)
+	al := d.tokenOf("staff-al")
+	do := func(want int, command, body string) map[string]any {
+		t.Helper()
+		status, answer := d.api(0, al, "POST", "admin/"+command, body)
+		require.Equal(t, want, status, "%s: %v", command, answer)
+		return answer
+	}
+	do(http.StatusForbidden, "users", "{}")
+	d.adminPrints(t, 0, `promoted`, "promote", "--user", "staff-al")
+	d.adminPrints(t, 2, `staff-al .* administrator\n`, "users", "--search", "staff-al")
+	require.Len(t, do(http.StatusOK, "users", `{"query":"staff"}`)["users"], 3)
+	for _, command := range []string{"deactivate", "erase", "demote", "reset-link"} {
+		do(http.StatusForbidden, command, `{"user":"staff-al"}`)
+	}
+	do(http.StatusNotFound, "users/send-reset", `{"user":"staff-bea"}`)
+	do(http.StatusBadRequest, "users/move", `{"user":"staff-bea","to":"moon"}`)
+	do(http.StatusOK, "users/move", `{"user":"staff-bea","to":"`+d.Regions[2].Name+`"}`)
+	d.adminPrints(t, 0, `staff-bea +- +`+d.Regions[2].Name, "users", "--search", "staff-bea")
+	d.adminPrints(t, 0, `home region `+d.Regions[2].Name, "locate", "--user", "staff-bea:ci")
+	d.adminPrints(t, 1, `staff-al +administrator +/users/move .* ok\n.*moon.* failed: to: `, "audit", "--search", "move")
+	status, _ = d.api(0, al, "GET", "admin/slo/report?since=15m", "")
+	require.Equal(t, http.StatusOK, status)
+
+	d.adminPrints(t, 0, `demoted`, "demote", "--user", "staff-al")
+	status, _ = d.api(0, al, "GET", "admin/slo/report?since=15m", "")
+	require.Equal(t, http.StatusForbidden, status)
 }

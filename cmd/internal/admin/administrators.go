@@ -24,6 +24,10 @@ var sharedRoutes = []route{
 	retentionRoute,
 	setRetentionRoute,
 	revokeRoute,
+	administratorsRoute,
+	promoteRoute,
+	demoteRoute,
+	sendResetRoute,
 	membersRoute,
 	usersRoute,
 	moveUserRoute,
@@ -102,7 +106,7 @@ func (b *Backend) ServeAdministrator(w http.ResponseWriter, r *http.Request, use
 func (b *Backend) checkAdministrator(ctx context.Context, user string) error {
 	ctx, cancel := context.WithTimeout(ctx, otherRegionsTimeout)
 	defer cancel()
-	isAdministrator, err := b.IsAdministrator(ctx, user)
+	isAdministrator, err := b.Region.Logins.IsAdministrator(ctx, user)
 	if err != nil {
 		return fmt.Errorf("look up your role: %w", err)
 	}

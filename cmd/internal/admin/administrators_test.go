@@ -19,6 +19,7 @@ import (
 
 	"github.com/parley-chat/parley/docs"
 	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -50,13 +51,13 @@ func newAuditedBackend(t *testing.T) (*Backend, *failingShard) {
 	require.NoError(t, log.WaitLeadership(t.Context()))
 	sh := &failingShard{Client: shard.Local(log.Shards()[0]).Client}
 	b := &Backend{
-		RegionName:      "aa",
-		Region:          region.New("aa", []shard.Shard{{Client: sh}}, nil),
-		Logger:          logger,
-		Now:             time.Now,
-		IsAdministrator: func(_ context.Context, user string) (bool, error) { return user == "ann", nil },
+		RegionName: "aa",
+		Region:     region.New("aa", []shard.Shard{{Client: sh}}, nil),
+		Logger:     logger,
+		Now:        time.Now,
 	}
 	b.Start()
+	require.NoError(t, b.Region.Logins.SetAdministrator(t.Context(), "ann", true))
 	return b, sh
 }
 
@@ -137,7 +138,7 @@ func TestAdministratorsGetOnlySharedCommands(t *testing.T) {
 	for _, rt := range allRoutes() {
 		require.Equal(t, http.StatusForbidden, status("bob", rt.path, "{}"), rt.path)
 	}
-	for _, rt := range []route{copyShardRoute, copyFilesRoute, bindRoute, unbindRoute, failoverRoute, votersRoute} {
+	for _, rt := range []route{copyShardRoute, copyFilesRoute, bindRoute, unbindRoute, resetLinkRoute, setupLinkRoute} {
 		require.Equal(t, http.StatusForbidden, status("ann", rt.path, "{}"), rt.path)
 	}
 	for _, path := range []string{"/wan", "/debug/pprof/", "/metrics"} {
@@ -195,4 +196,37 @@ func TestUserIsDescribedByTheLatestHome(t *testing.T) {
 		}
 		require.Equal(t, User{Home: "bb", LastSeen: seen, StorageBytes: &stored, Online: true}, u.User, order)
 	}
+}
+
+// mailbox is a SignIn that records where reset links go.
+type mailbox struct {
+	SignIn
+	to []string
+}
+
+func (*mailbox) HasAccounts() bool { return true }
+func (*mailbox) SendsMail() bool   { return true }
+
+func (m *mailbox) MailResetLink(_ context.Context, l *accounts.Login) error {
+	m.to = append(m.to, l.Email)
+	return nil
+}
+
+func TestResetLinkGoesOnlyToAConfirmedAddress(t *testing.T) {
+	t.Parallel()
+	b, _ := newAuditedBackend(t)
+	ctx, logins, sent := t.Context(), b.Region.Logins, &mailbox{}
+	b.SignIn = sent
+	_, err := logins.Register(ctx, accounts.Registration{Name: "bob", PasswordHash: "hash"})
+	require.NoError(t, err)
+	link, err := logins.CreateLink(ctx, "bob", accounts.ConfirmEmail, "bob@example.net")
+	require.NoError(t, err)
+	_, err = b.sendReset(ctx, userRequest{"bob"})
+	require.ErrorContains(t, err, "no confirmed email address")
+
+	_, err = logins.ConfirmEmail(ctx, link.Secret)
+	require.NoError(t, err)
+	_, err = b.sendReset(ctx, userRequest{"bob"})
+	require.NoError(t, err)
+	require.Equal(t, []string{"bob@example.net"}, sent.to)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
@@ -46,8 +47,6 @@ type Backend struct {
 	Logger    *slog.Logger
 	Now       func() time.Time // dates audit entries
 
-	// IsAdministrator reports whether a user has the administrator role.
-	IsAdministrator func(ctx context.Context, user string) (bool, error)
 	// Problems interprets the status of a region.
 	Problems func(*Status) []Problem
 
@@ -72,6 +71,10 @@ type SignIn interface {
 	SetupLink(ctx context.Context) (url string, err error)
 	// ResetLink returns a one-time link with which a user replaces their password and passkeys.
 	ResetLink(ctx context.Context, user string) (url string, expires time.Time, err error)
+	// SendsMail reports whether MailResetLink works.
+	SendsMail() bool
+	// MailResetLink e-mails a reset link to an account's confirmed address.
+	MailResetLink(ctx context.Context, l *accounts.Login) error
 }
 
 // Storage applies a node's zones to the places where it stores data.

@@ -49,7 +49,7 @@ func (c *Client) Demote(ctx context.Context, user string) (AccountResult, error)
 }
 
 func (b *Backend) demote(ctx context.Context, req userRequest) (AccountResult, error) {
-	if err := cmp.Or(checkPerson(req.User), b.checkClock()); err != nil {
+	if err := cmp.Or(checkPerson(req.User), checkNotSelf(ctx, req.User), b.checkClock()); err != nil {
 		return AccountResult{}, err
 	}
 	is, err := b.Region.Logins.IsAdministrator(ctx, req.User)

@@ -20,9 +20,6 @@ var routes = []route{
 	copyFilesRoute,
 	setupLinkRoute,
 	resetLinkRoute,
-	administratorsRoute,
-	promoteRoute,
-	demoteRoute,
 	bindRoute,
 	unbindRoute,
 	defaultRoomsRoute,
@@ -140,14 +137,6 @@ func jsonHandler[Request, Response any](serve func(*Backend, context.Context, Re
 		}
 		w.Header().Set("Content-Type", "application/json")
 		_ = json.NewEncoder(w).Encode(resp) // the client may have disconnected
-	}
-}
-
-// withSecret marks the responses of a handler as secret, which keeps them out of caches and the audit log.
-func withSecret(h handler) handler {
-	return func(b *Backend, w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Cache-Control", "no-store")
-		h(b, w, r)
 	}
 }
 

@@ -102,15 +102,20 @@ func (b *Backend) usersHere(ctx context.Context, req PageRequest) ([]knownUser, 
 	if err != nil {
 		return nil, err
 	}
+	administrators, err := b.Region.Logins.Administrators(ctx)
+	if err != nil {
+		return nil, err
+	}
 	users := make([]knownUser, len(found))
 	for i, item := range found {
 		x := item.GetUser()
 		users[i] = knownUser{Moves: x.GetMoves(), User: User{
-			User:        x.GetUser(),
-			Name:        x.GetName(),
-			Home:        x.GetHome(),
-			Deactivated: x.GetIsDeactivated(),
-			Bots:        int(x.GetBots()),
+			User:          x.GetUser(),
+			Name:          x.GetName(),
+			Home:          x.GetHome(),
+			Administrator: slices.Contains(administrators, x.GetUser()),
+			Deactivated:   x.GetIsDeactivated(),
+			Bots:          int(x.GetBots()),
 		}}
 		if x.GetLastSeen() > 0 {
 			users[i].LastSeen = time.UnixMilli(x.GetLastSeen()).UTC()

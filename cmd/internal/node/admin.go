@@ -53,7 +53,6 @@ func (n *Node) adminBackend() *admin.Backend {
 		Files:            n.files,
 		WAN:              n.dev.WAN,
 		Logger:           n.log,
-		IsAdministrator:  func(context.Context, string) (bool, error) { return false, nil },
 		Problems:         problemsOf,
 		Now:              n.cluster.Time,
 	}

@@ -49,16 +49,17 @@ func (h *Handler) mailResetLinks(ctx context.Context, who string) error {
 		if err != nil {
 			return err
 		}
-		return h.mailResetLink(ctx, l)
+		return h.MailResetLink(ctx, l)
 	}
 	found, err := h.region.Logins.FindByEmail(ctx, who)
 	for _, l := range found {
-		err = errors.Join(err, h.mailResetLink(ctx, l))
+		err = errors.Join(err, h.MailResetLink(ctx, l))
 	}
 	return err
 }
 
-func (h *Handler) mailResetLink(ctx context.Context, l *accounts.Login) error {
+// MailResetLink e-mails a reset link to an active account's confirmed address, if it has one.
+func (h *Handler) MailResetLink(ctx context.Context, l *accounts.Login) error {
 	if l.Email == "" || l.IsDeactivated {
 		return nil
 	}
