@@ -1284,6 +1284,64 @@ paths:
       responses:
         '200': { description: Success, content: { application/json: { schema: { $ref: '#/components/schemas/admin.account' } } } }
         default: { $ref: '#/components/responses/problem' }
+  /v1/admin/rooms:
+    post:
+      operationId: adminListRooms
+      summary: List and search the rooms of all regions, by name
+      description: A pinned room is listed only by the regions in its zone.
+      tags: [administration]
+      requestBody: { $ref: '#/components/requestBodies/adminPage' }
+      responses:
+        '200': { description: Success, content: { application/json: { schema: { $ref: '#/components/schemas/admin.rooms' } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/rooms/archive:
+    post:
+      operationId: adminArchiveRoom
+      summary: Make a room read-only
+      tags: [administration]
+      requestBody: { $ref: '#/components/requestBodies/adminRoom' }
+      responses:
+        '200': { description: Success, content: { application/json: { schema: { type: object } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/rooms/unarchive:
+    post:
+      operationId: adminUnarchiveRoom
+      summary: Reopen an archived room
+      tags: [administration]
+      requestBody: { $ref: '#/components/requestBodies/adminRoom' }
+      responses:
+        '200': { description: Success, content: { application/json: { schema: { type: object } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/rooms/delete:
+    post:
+      operationId: adminDeleteRoom
+      summary: Permanently delete a room with its messages and files
+      tags: [administration]
+      requestBody: { $ref: '#/components/requestBodies/adminRoom' }
+      responses:
+        '200': { description: Success, content: { application/json: { schema: { type: object } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/default-rooms:
+    post:
+      operationId: adminListDefaultRooms
+      summary: List the rooms that new users join
+      tags: [administration]
+      responses:
+        '200': { description: Success, content: { application/json: { schema: { $ref: '#/components/schemas/admin.rooms' } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/default-rooms/set:
+    post:
+      operationId: adminSetDefaultRoom
+      summary: Set whether new users join a public room
+      tags: [administration]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [room, default], properties: { room: { type: string, description: An ID or a name }, default: { type: boolean } } }
+      responses:
+        '200': { description: Success, content: { application/json: { schema: { type: object } } } }
+        default: { $ref: '#/components/responses/problem' }
   /v1/admin/rooms/members:
     post:
       operationId: adminListMembers
@@ -1477,6 +1535,11 @@ components:
               query: { type: string, maxLength: 200, description: 'Each word must occur, in any case' }
               after: { type: string, description: The value of `next` on the previous page }
               limit: { type: integer, minimum: 1, maximum: 200, default: 50 }
+    adminRoom:
+      required: true
+      content:
+        application/json:
+          schema: { type: object, required: [room], properties: { room: { $ref: '#/components/schemas/conv' } } }
     adminUser:
       required: true
       content:
@@ -1560,6 +1623,27 @@ components:
               last_seen: { type: string, format: date-time }
               bots: { type: integer }
               storage_bytes: { type: integer, description: What counts toward their quota. Missing if unknown }
+        next: { type: string, description: Missing on the last page }
+        unreachable: { type: array, items: { type: string }, description: The regions whose rows may be missing }
+    admin.rooms:
+      type: object
+      required: [rooms]
+      properties:
+        rooms:
+          type: array
+          items:
+            type: object
+            required: [id, name, member_count]
+            properties:
+              id: { $ref: '#/components/schemas/conv' }
+              name: { type: string }
+              member_count: { type: integer }
+              owners: { type: array, maxItems: 10, items: { type: string } }
+              zone: { type: string }
+              public: { type: boolean }
+              announcement: { type: boolean }
+              archived: { type: boolean }
+              default: { type: boolean }
         next: { type: string, description: Missing on the last page }
         unreachable: { type: array, items: { type: string }, description: The regions whose rows may be missing }
     admin.members:

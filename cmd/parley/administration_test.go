@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/cmd/internal/admin"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -68,7 +69,30 @@ func testAdministrationOfAllRegions(t *testing.T, d *devProcess) {
 	status, _ = d.api(0, al, "GET", "admin/slo/report?since=15m", "")
 	require.Equal(t, http.StatusOK, status)
 
+	named := `{"room":"` + room.ID.String() + `"}`
+	do(http.StatusOK, "rooms/archive", named)
+	d.adminPrints(t, 0, `SETTINGS\n\S+ +Payroll +2 +staff-bea +- +archived\n$`, "rooms", "--search", "payroll")
+	d.adminPrints(t, 0, `^unarchived: `, "unarchive-room", "--room", room.ID.String())
+	status, _ = d.api(0, al, "POST", "admin/default-rooms/set", `{"room":"`+room.ID.String()+`","default":true}`)
+	require.Contains(t, []int{http.StatusBadRequest, http.StatusConflict}, status, "newcomers would read it")
+	do(http.StatusNotFound, "rooms/delete", `{"room":"`+direct.ID.String()+`"}`)
+	do(http.StatusOK, "rooms/delete", named)
+	d.adminPrints(t, 0, `^no rooms found\n$`, "rooms", "--search", "payroll")
+
 	d.adminPrints(t, 0, `demoted`, "demote", "--user", "staff-al")
 	status, _ = d.api(0, al, "GET", "admin/slo/report?since=15m", "")
 	require.Equal(t, http.StatusForbidden, status)
+}
+
+func TestAdministrationContinuesInAPartition(t *testing.T) {
+	t.Parallel()
+	d := startDev(t, "--regions", "us-east,eu-west", "--nodes", "1", "--wan", "2ms", "--shards", "1")
+	d.connect(0, "al")
+	d.connect(1, "bea")
+	d.admin(admin.WANChange{From: "us-east", To: "eu-west", Cut: true})
+	d.adminPrints(t, 0, `(?s)\nal .*incomplete: no response from eu-west\n$`, "users")
+	d.adminPrints(t, 0, `(?s)eu-west +\? .*us-east +1/1 +\d+ +0/1.*no response`, "regions")
+	d.adminPrints(t, 1, `session`, "disconnect", "--user", "bea")
+	d.admin(admin.WANChange{From: "us-east", To: "eu-west", Reset: true})
+	d.adminPrints(t, 0, `eu-west .* /disconnect .* ok\n`, "audit")
 }

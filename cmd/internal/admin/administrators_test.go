@@ -17,12 +17,14 @@ import (
 	"github.com/goccy/go-yaml"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/cmd/internal/admin/adminpb"
 	"github.com/parley-chat/parley/docs"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -229,4 +231,30 @@ func TestResetLinkGoesOnlyToAConfirmedAddress(t *testing.T) {
 	_, err = b.sendReset(ctx, userRequest{"bob"})
 	require.NoError(t, err)
 	require.Equal(t, []string{"bob@example.net"}, sent.to)
+}
+
+func TestMembersOfAPinnedRoomStayInItsZone(t *testing.T) {
+	t.Parallel()
+	b, _ := newAuditedBackend(t)
+	b.Region.Zones.Set(map[string][]string{"eu": {"aa"}})
+	room := event.PinnedRoom("ann", "", "eu")
+	_, err := b.Region.ShardOf(room).Execute(t.Context(), &logpb.Command{CreatePinnedRoom: &logpb.ConversationChange{
+		Conv:    room[:],
+		By:      "ann",
+		Kind:    event.ConvRoom,
+		Members: []*logpb.Member{{User: "ann", Home: "aa", Role: event.RoleOwner}},
+		Zone:    &logpb.Zone{Name: "eu", Regions: []string{"aa"}},
+	}})
+	require.NoError(t, err)
+	service := &Service{}
+	service.SetBackend(b)
+	for asking, want := range map[string]string{
+		"aa": `{"members":[{"user":"ann","home":"aa","role":"owner"}]}`,
+		"bb": "null",
+	} {
+		q := &adminpb.CallRequest{Region: asking, Name: "members", Json: []byte(`{"room":"` + room.String() + `"}`)}
+		reply, err := service.Call(t.Context(), q)
+		require.NoError(t, err)
+		require.JSONEq(t, want, string(reply.GetJson()), asking)
+	}
 }

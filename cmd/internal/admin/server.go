@@ -22,8 +22,6 @@ var routes = []route{
 	resetLinkRoute,
 	bindRoute,
 	unbindRoute,
-	defaultRoomsRoute,
-	setDefaultRoomRoute,
 	disconnectRoute,
 	failoverRoute,
 	measurementsRoute,
