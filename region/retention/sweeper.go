@@ -133,7 +133,8 @@ func (w *sweep) advanceClock(ctx context.Context, elapsed time.Duration) error {
 	w.lag.WithLabelValues(strconv.Itoa(w.number)).Set(seconds)
 	wasLagging := w.isLagging
 	if w.isLagging = seconds > state.MaxRetentionLag.Seconds(); w.isLagging && !wasLagging {
-		w.log.Warn("retention is catching up with the clock: check the time on this node", "lag_seconds", int64(seconds))
+		w.log.Warn("retention is catching up with the clock: check the time on this node",
+			"lag_seconds", int64(seconds))
 	}
 	return nil
 }

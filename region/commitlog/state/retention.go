@@ -212,7 +212,8 @@ func (t *txn) advanceRetention(elapsed int64) (Result, error) {
 	behind := max(0, t.now-installation.GetClock())
 	step := min(behind, retentionClockSpeed*min(max(0, elapsed), behind))
 	installation.Clock += step
-	return Result{Progress: uint64(behind - step)}, t.put(retentionKey(nil), installation) //nolint:gosec // not negative
+	lag := uint64(behind - step) //nolint:gosec // not negative
+	return Result{Progress: lag}, t.put(retentionKey(nil), installation)
 }
 
 // withoutClock returns a copy of a policy without the fields that belong to one shard.

@@ -86,7 +86,9 @@ func TestExpiryRemovesAMessageWithAllThatBelongsToIt(t *testing.T) {
 	require.Equal(t, []string{"aa.1"}, files)
 	v, err := aa.View(room, "a0")
 	require.NoError(t, err)
-	require.Equal(t, []any{"tea", uint32(30), aa.clock - 30*dayMillis}, []any{v.Topic, v.RetentionDays, v.ExpiredBefore})
+	require.Equal(t, "tea", v.Topic)
+	require.EqualValues(t, 30, v.RetentionDays)
+	require.Equal(t, aa.clock-30*dayMillis, v.ExpiredBefore)
 	require.False(t, aa.recordsDeletion(func() { aa.wait(dayMillis) }), "nothing more has expired")
 }
 
