@@ -58,4 +58,8 @@ func testRetentionPeriodsReachAllRegions(t *testing.T, d *devProcess) {
 	done = run(2, "set-retention", "--room", id, "--inherit", "--yes")
 	require.Contains(t, done.out, "kept: 365 days, starting", done.errors)
 	await("")
+
+	require.Zero(t, run(1, "set-retention", "--room", id, "--forever").code)
+	require.NoError(t, rita.DeleteRoom(t.Context(), room.ID))
+	require.NotContains(t, run(1, "retention").out, id)
 }

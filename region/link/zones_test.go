@@ -40,6 +40,7 @@ func (s *testRegion) pin(homes map[string]string) event.Conv {
 	m := members(conv, "ann", homes)
 	m.Zone = &logpb.Zone{Name: "ab", Regions: zoneAB["ab"]}
 	s.do(conv, &logpb.Command{CreatePinnedRoom: m})
+	s.do(conv, &logpb.Command{SetRetention: &logpb.Retention{Conv: conv[:], Days: 30, Zone: m.GetZone()}})
 	s.say(conv, "ann", "top secret")
 	return conv
 }

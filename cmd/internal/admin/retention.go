@@ -79,6 +79,9 @@ func (b *Backend) retention(ctx context.Context, req RetentionRequest) (list Ret
 		if err != nil {
 			return list, err
 		}
+		if view != nil && view.Settings.IsDeleted() {
+			continue
+		}
 		if period.Room = conv.String(); view != nil {
 			period.Name = view.Name
 		}
@@ -236,7 +239,8 @@ func (b *Backend) previewRetentionHere(
 	if len(req.Room) > 0 {
 		conv := shard.ToConv(req.Room)
 		view, err := b.Region.ShardOf(conv).Conversation(ctx, conv)
-		if view == nil || view.Kind != event.ConvRoom || !b.Region.Zones.MayHold(askingRegion(ctx), view.Zone) {
+		isRoom := view != nil && view.Kind == event.ConvRoom && !view.Settings.IsDeleted()
+		if !isRoom || !b.Region.Zones.MayHold(askingRegion(ctx), view.Zone) {
 			return preview, err
 		}
 		preview = retentionPreview{HasRoom: true, Name: view.Name, Zone: view.Zone}

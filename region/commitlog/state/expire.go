@@ -73,7 +73,7 @@ func (t *txn) expireIn(id event.Conv, installation *logpb.Retention, limit int) 
 // expiredEvents returns the oldest events from before a time that retention has yet to handle, at most limit. now is
 // the retention clock.
 func (r Reader) expiredEvents(c *conversation, before, now int64, limit int) (events []*event.Event, err error) {
-	if before == 0 {
+	if before == 0 || c.settings.IsDeleted() { // a deleted room loses its events anyway
 		return nil, nil
 	}
 	readErr := r.eachEvent(c, Query{Forward: true, After: c.expired}, func(e *event.Event) bool {
