@@ -18,7 +18,8 @@ func newRooms(api *admin.Client) *cobra.Command {
 		rows: func(page admin.RoomPage) (rows [][]string, _ admin.Page) {
 			for _, r := range page.Rooms {
 				members, owners := strconv.Itoa(r.MemberCount), strings.Join(r.Owners, ", ")
-				settings := labels("public announcement default archived", r.Public, r.Announcement, r.Default, r.Archived)
+				settings := labels("public announcement default archived",
+					r.Public, r.Announcement, r.Default, r.Archived)
 				rows = append(rows, []string{r.ID, r.Name, members, owners, r.Zone, settings})
 			}
 			return rows, page.Page

@@ -29,9 +29,10 @@ func testAdministrationOfAllRegions(t *testing.T, d *devProcess) {
 	d.connect(0, "staff-al")
 	bea := d.connect(1, "staff-bea")
 	d.connect(2, "staff-cy")
-	room, err := bea.Create(t.Context(), wire.Create{Kind: event.ConvRoom, Name: "Payroll", Members: []string{"staff-cy"}})
+	others := []string{"staff-cy"}
+	room, err := bea.Create(t.Context(), wire.Create{Kind: event.ConvRoom, Name: "Payroll", Members: others})
 	require.NoError(t, err)
-	direct, err := bea.Create(t.Context(), wire.Create{Kind: event.ConvDM, Members: []string{"staff-cy"}})
+	direct, err := bea.Create(t.Context(), wire.Create{Kind: event.ConvDM, Members: others})
 	require.NoError(t, err)
 	status, bot := d.api(1, d.tokenOf("staff-bea"), "POST", "bots", `{"name":"ci"}`)
 	require.Equal(t, http.StatusOK, status, bot)
@@ -44,7 +45,8 @@ func testAdministrationOfAllRegions(t *testing.T, d *devProcess) {
 	d.adminPrints(t, 0, `doesn't exist`, "members", "--room", direct.ID.String())
 	d.adminPrints(t, 0, `STANDBY\n(\S+ +3/3 +\d+ +2/2 +-\n){3}`, "regions")
 	d.adminPrints(t, 1, `closed|session`, "disconnect", "--user", "staff-cy")
-	d.adminPrints(t, 2, `eu-west +loopback +operator +/disconnect +{"user":"staff-cy"} +ok\n`, "audit", "--search", "staff")
+	d.adminPrints(t, 2, `eu-west +loopback +operator +/disconnect +{"user":"staff-cy"} +ok\n`,
+		"audit", "--search", "staff")
 
 	al := d.tokenOf("staff-al")
 	do := func(want int, command, body string) map[string]any {
@@ -65,7 +67,8 @@ func testAdministrationOfAllRegions(t *testing.T, d *devProcess) {
 	do(http.StatusOK, "users/move", `{"user":"staff-bea","to":"`+d.Regions[2].Name+`"}`)
 	d.adminPrints(t, 0, `staff-bea +- +`+d.Regions[2].Name, "users", "--search", "staff-bea")
 	d.adminPrints(t, 0, `home region `+d.Regions[2].Name, "locate", "--user", "staff-bea:ci")
-	d.adminPrints(t, 1, `staff-al +administrator +/users/move .* ok\n.*moon.* failed: to: `, "audit", "--search", "move")
+	d.adminPrints(t, 1, `staff-al +administrator +/users/move .* ok\n.*moon.* failed: to: `,
+		"audit", "--search", "move")
 	status, _ = d.api(0, al, "GET", "admin/slo/report?since=15m", "")
 	require.Equal(t, http.StatusOK, status)
 

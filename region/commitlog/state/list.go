@@ -31,7 +31,8 @@ func (r Reader) List(q *logpb.ListQuery) ([]*logpb.Listed, error) {
 // containsAll reports whether each word occurs in one of the texts, in any case.
 func containsAll(words []string, texts ...string) bool {
 	for _, word := range words {
-		if !slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(strings.ToLower(text), word) }) {
+		hasWord := func(text string) bool { return strings.Contains(strings.ToLower(text), word) }
+		if !slices.ContainsFunc(texts, hasWord) {
 			return false
 		}
 	}
@@ -150,8 +151,9 @@ func (r Reader) listBots(q *logpb.ListQuery) (page []*logpb.Listed, err error) {
 		}
 		isValid, err := r.hasValidToken(b)
 		if isValid {
-			bot := &logpb.ListedBot{User: b.GetUser(), Convs: b.GetConvs(), Access: b.GetAccess(), Created: b.GetCreated()}
-			page = append(page, &logpb.Listed{Key: b.GetUser(), Bot: bot})
+			page = append(page, &logpb.Listed{Key: b.GetUser(), Bot: &logpb.ListedBot{
+				User: b.GetUser(), Convs: b.GetConvs(), Access: b.GetAccess(), Created: b.GetCreated(),
+			}})
 		}
 		return len(page) < int(q.GetLimit()), err
 	})
