@@ -1,0 +1,140 @@
+package archive
+
+import (
+	_ "embed"
+	"html/template"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/parley-chat/parley/region/event"
+)
+
+//go:embed pages.html
+var pagesHTML string
+
+var templates = template.Must(template.New("").Funcs(template.FuncMap{
+	"link": link,
+	"join": strings.Join,
+	"time": func(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 UTC") },
+	"isPicture": func(f File) bool {
+		return slices.Contains([]string{"image/png", "image/jpeg", "image/gif", "image/webp"}, f.Type)
+	},
+}).Parse(pagesHTML))
+
+// index is the data of the front page.
+type index struct {
+	Manifest
+	Account *Account
+}
+
+// Title returns the name of the user or the room.
+func (x index) Title() string {
+	if x.User == "" && len(x.Conversations) > 0 {
+		return x.Conversations[0].Title()
+	}
+	return x.User
+}
+
+// page is the data of a page of events.
+type page struct {
+	Title, Topic   string
+	User           string // the page has only the events of this user and their bots; "" for those of all
+	Number         int
+	Previous, Next string // paths, or ""
+	Lines          []*line
+	Names          map[string]string // display names by user
+}
+
+// line is an event as a reader sees it.
+type line struct {
+	Event
+	Action    string // what the sender did, unless the event is a message. Text follows it
+	IsEdited  bool
+	RepliesTo *line // nil if the message is no reply, or answers one that is not on this page
+	Reactions []*reaction
+}
+
+type reaction struct {
+	Text  string
+	Users []string
+}
+
+// Excerpt returns the beginning of the text.
+func (l *line) Excerpt() string {
+	const length = 80
+	if text := []rune(l.Text); len(text) > length {
+		return string(text[:length]) + "…"
+	}
+	return l.Text
+}
+
+// linesOf applies edits and reactions to their messages. If the message is not among the events, they get a line.
+func linesOf(events []Event) (lines []*line) {
+	messages := make(map[string]*line)
+	for _, e := range events {
+		l, about := &line{Event: e}, messages[e.Ref]
+		switch {
+		case e.Kind == event.KindMessage:
+			l.RepliesTo, messages[e.ID] = about, l
+		case e.Kind == event.KindEdit && about != nil && about.From == e.From:
+			about.Text, about.IsEdited = e.Text, true
+			continue
+		case e.Kind == event.KindReaction && about != nil:
+			about.react(e)
+			continue
+		default:
+			l.Action, l.Text = describe(e)
+		}
+		lines = append(lines, l)
+	}
+	return lines
+}
+
+func (l *line) react(e Event) {
+	i := slices.IndexFunc(l.Reactions, func(r *reaction) bool { return r.Text == e.Text })
+	if i < 0 {
+		i, l.Reactions = len(l.Reactions), append(l.Reactions, &reaction{Text: e.Text})
+	}
+	l.Reactions[i].Users = appendOnce(l.Reactions[i].Users, e.From)
+}
+
+// actions are the words between the sender and the text of an event, by its kind.
+var actions = map[string]string{
+	event.KindEdit:     "edited an earlier message:",
+	event.KindReaction: "reacted to an earlier message:",
+	event.KindJoin:     "added",
+	event.KindLeave:    "removed",
+	event.KindRename:   "renamed the room to",
+	event.KindTopic:    "set the topic to",
+	event.KindRole:     "changed roles:",
+	event.KindSetting:  "changed a setting:",
+}
+
+// describe returns what the sender of an event other than a message did, and the text that follows.
+func describe(e Event) (action, text string) {
+	switch {
+	case e.Kind == event.KindJoin && e.Text == e.From:
+		return "joined", ""
+	case e.Kind == event.KindJoin && string(e.Data) == event.SelfJoin:
+		return "joined with", strings.TrimPrefix(e.Text, e.From+" ")
+	case e.Kind == event.KindLeave && e.Text == e.From:
+		return "left", ""
+	case e.Kind == event.KindTopic && e.Text == "":
+		return "cleared the topic", ""
+	case e.Kind == event.KindPin || e.Kind == event.KindUnpin:
+		return e.Kind + "ned a message", ""
+	case actions[e.Kind] == "":
+		return "sent an event of the kind " + e.Kind + ":", e.Text
+	}
+	return actions[e.Kind], e.Text
+}
+
+func sendersOf(events []Event) []string {
+	users := make([]string, len(events))
+	for i, e := range events {
+		users[i] = e.From
+	}
+	slices.Sort(users)
+	return slices.Compact(users)
+}
