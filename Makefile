@@ -264,7 +264,7 @@ check-notifications: ## send digests to a real mail server (mailpit), and pushes
 
 .PHONY: check-residency
 check-residency: ## check that cuts, failovers and moves leave no pinned data outside its zone (1 minute)
-	go test -count=1 -timeout 10m -run TestPinnedRoomStaysInItsZone -v ./cmd/parley
+	go test -count=1 -timeout 10m -run 'TestPinnedRoomStaysInItsZone|TestExportKeepsPinned|TestExportReadsTheDatabase' -v ./cmd/parley
 	go test -count=1 -run TestRoomsOfAllRegionsAreListedJoinedAndDeleted -v ./region/link
 
 check-backup check-files: export PATH := $(dir $(VERSITY)):$(PATH)

@@ -1355,6 +1355,49 @@ paths:
       responses:
         '200': { description: A page of members, content: { application/json: { schema: { $ref: '#/components/schemas/admin.members' } } } }
         default: { $ref: '#/components/responses/problem' }
+  /v1/admin/export:
+    get:
+      operationId: adminDownloadExport
+      summary: Export a user's data or a room, as a link that a browser can save
+      description: Takes either `user` or `room`. Otherwise it is the same as `POST`.
+      tags: [administration]
+      parameters:
+        - { name: user, in: query, schema: { type: string } }
+        - { name: room, in: query, schema: { $ref: '#/components/schemas/conv' } }
+      responses:
+        '200': { $ref: '#/components/responses/archive' }
+        default: { $ref: '#/components/responses/problem' }
+    post:
+      operationId: adminExport
+      summary: Export a user's data or a room
+      description: >-
+        An administrator gets only public rooms and rooms that they are a member of. Of a user, they get the account and
+        what the user and their bots wrote in those rooms.
+      tags: [administration]
+      requestBody: { $ref: '#/components/requestBodies/adminExport' }
+      responses:
+        '200': { $ref: '#/components/responses/archive' }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/export/preview:
+    post:
+      operationId: adminPreviewExport
+      summary: Describe an export without reading its messages
+      tags: [administration]
+      requestBody: { $ref: '#/components/requestBodies/adminExport' }
+      responses:
+        '200':
+          description: What the export would include
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [file_name, conversations]
+                properties:
+                  file_name: { type: string }
+                  conversations: { type: integer }
+                  left_out: { type: array, items: { type: string }, description: Sentences about what the caller may not have }
+                  missing: { type: array, items: { type: string }, description: Sentences about what can't be read right now }
+        default: { $ref: '#/components/responses/problem' }
   /v1/admin/bots:
     post:
       operationId: adminListUserBots
@@ -1456,6 +1499,15 @@ paths:
       responses:
         '200': { description: The report, content: { text/html: { schema: { type: string } } } }
         default: { $ref: '#/components/responses/problem' }
+  /v1/export:
+    get:
+      operationId: exportOwnData
+      summary: Download your account data, and everything that you and your bots wrote
+      description: Not for bots.
+      tags: [service]
+      responses:
+        '200': { $ref: '#/components/responses/archive' }
+        default: { $ref: '#/components/responses/problem' }
   /v1/stream:
     post:
       operationId: openStream
@@ -1540,12 +1592,20 @@ components:
       content:
         application/json:
           schema: { type: object, required: [room], properties: { room: { $ref: '#/components/schemas/conv' } } }
+    adminExport:
+      required: true
+      content:
+        application/json:
+          schema: { type: object, minProperties: 1, maxProperties: 1, properties: { user: { type: string }, room: { $ref: '#/components/schemas/conv' } } }
     adminUser:
       required: true
       content:
         application/json:
           schema: { type: object, required: [user], properties: { user: { type: string } } }
   responses:
+    archive:
+      description: A ZIP file, whose `manifest.json` lists what was left out or is missing. An error after it has begun aborts the connection
+      content: { application/zip: { schema: { type: string, contentMediaType: application/zip } } }
     session:
       description: You are signed in. The response sets the session cookie unless you asked for a token
       content:

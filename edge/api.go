@@ -44,7 +44,7 @@ func (s *Server) Authenticate(ctx context.Context, token string) (api.Caller, *w
 	return c, nil
 }
 
-// WriteError responds with an error of the HTTP API. It is for Config.Admin.
+// WriteError responds with an error of the HTTP API. It is for Config.Admin and Config.Export.
 func WriteError(w http.ResponseWriter, e *wire.Error) { api.WriteError(w, e) }
 
 // FramePolicy implements api.Server.

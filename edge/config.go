@@ -110,6 +110,8 @@ type Config struct {
 	Notifier *notify.Notifier
 	// Admin serves the administration API; nil for none.
 	Admin api.AdminFunc
+	// Export lets people download their own data; nil for no such route.
+	Export api.ExportFunc
 	// RegionURLs returns the present regions with their public URLs, including this one; nil for none.
 	RegionURLs func() []wire.Place
 	Rules

@@ -36,6 +36,9 @@ func (s *Server) Handler(page http.Handler) http.Handler {
 	if s.cfg.Admin != nil {
 		routes = append(routes, api.AdminRoutes(s.cfg.Admin)...)
 	}
+	if s.cfg.Export != nil {
+		routes = append(routes, api.ExportRoute(s.cfg.Export))
+	}
 	if page != nil {
 		routes = append(routes, api.Route{Pattern: "/", Policy: policy.Public, Serve: page.ServeHTTP})
 	}

@@ -36,6 +36,7 @@ PARLEY_CREDENTIAL environment variable, or from the file that PARLEY_CREDENTIAL_
 		newDemote(api),
 		newDisconnect(api),
 		newErase(api),
+		newExport(api),
 		newFailover(api),
 		newFinalizeUpgrade(api),
 		newLocate(api),

@@ -29,6 +29,7 @@ func TestThreeRegionsTalk(t *testing.T) {
 	t.Run("deactivated", func(t *testing.T) { testDeactivatedUserIsRefusedInAllRegions(t, d) })
 	t.Run("revoked", func(t *testing.T) { testRevokedTokenIsRefusedInAllRegions(t, d) })
 	t.Run("administered", func(t *testing.T) { testAdministrationOfAllRegions(t, d) })
+	t.Run("exported", func(t *testing.T) { testExports(t, d) })
 	t.Run("crowd", func(t *testing.T) { testCrowdedRooms(t, d) })
 	t.Run("retention", func(t *testing.T) { testRetentionPeriodsReachAllRegions(t, d) })
 }

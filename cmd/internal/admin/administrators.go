@@ -19,6 +19,8 @@ var sharedRoutes = []route{
 	deactivateRoute,
 	reactivateRoute,
 	eraseRoute,
+	exportRoute,
+	previewExportRoute,
 	locateRoute,
 	regionsRoute,
 	retentionRoute,
@@ -74,6 +76,10 @@ func (b *Backend) ServeAdministrator(w http.ResponseWriter, r *http.Request, use
 	r = withCaller(r, caller{name: user, isAdministrator: true})
 	if err := b.checkAdministrator(r.Context(), user); err != nil {
 		fail(w, r, err)
+		return
+	}
+	if path == exportRoute.path {
+		b.serveAdministratorsExport(w, r, body)
 		return
 	}
 	if r.Method != http.MethodPost { // the only other route of the edge

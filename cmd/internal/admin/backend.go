@@ -20,6 +20,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/link"
+	"github.com/parley-chat/parley/region/share"
 	"github.com/parley-chat/parley/region/storage"
 	"github.com/parley-chat/parley/region/store"
 	"github.com/parley-chat/parley/region/transport/wan"
@@ -52,11 +53,14 @@ type Backend struct {
 
 	pendingAudits chan *logpb.AuditEntry // nil before Start
 	report        *reportPage            // likewise; both ports share its cache
+
+	ownExports, administratorsExports *share.Pool // likewise
 }
 
 // Start completes a Backend whose exported fields are set. It must precede Handler and ServeAdministrator.
 func (b *Backend) Start() {
 	b.pendingAudits, b.report = make(chan *logpb.AuditEntry, maxPendingAudits), newReportPage(b)
+	b.ownExports, b.administratorsExports = share.NewPool(maxExports, 1), share.NewPool(maxExports, 1)
 }
 
 // SignIn describes how users currently sign in at a node.

@@ -33,6 +33,11 @@ func (n *Node) serveAdministrator(w http.ResponseWriter, r *http.Request, user, 
 	n.admin.ServeAdministrator(w, r, user, path, body)
 }
 
+// serveOwnExport is like serveAdministrator.
+func (n *Node) serveOwnExport(w http.ResponseWriter, r *http.Request, user string) {
+	n.admin.ServeOwnExport(w, r, user)
+}
+
 // adminBackend returns what the admin API uses of a started node.
 func (n *Node) adminBackend() *admin.Backend {
 	return &admin.Backend{

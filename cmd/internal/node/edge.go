@@ -38,6 +38,7 @@ func edgePart(n *Node) part {
 				Latency:      n.latency,
 				Notifier:     n.notifier,
 				Admin:        n.serveAdministrator,
+				Export:       n.serveOwnExport,
 				Files:        n.files,
 				FilesURL:     n.cfg.Files.CDNURL,
 				Downloads:    downloadLimit(descriptorLimit()),

@@ -32,6 +32,7 @@ func AdminRoutes(admin AdminFunc) []Route {
 	}
 	return []Route{
 		{Pattern: "POST " + AdminPrefix + "/", Policy: p, Serve: serve, IsLongLived: true, checksOrigin: true},
+		{Pattern: "GET " + AdminPrefix + "/export", Policy: p, Serve: serve, IsLongLived: true, checksOrigin: true},
 		{Pattern: "GET " + AdminPrefix + "/slo/report", Policy: p, Serve: serve, IsLongLived: true, checksOrigin: true},
 	}
 }

@@ -29,6 +29,7 @@ func TestDescriptionHasAllRoutes(t *testing.T) {
 		}
 	}
 	want := []string{"DELETE /v1/session", "DELETE /v1/sessions"} // package signin serves them
+	want = append(want, api.ExportRoute(nil).Pattern)
 	for _, r := range append(api.Routes(request.Routes()), new(login.Handler).Routes()...) {
 		want = append(want, r.Pattern)
 	}
