@@ -110,7 +110,7 @@ func (c *clientFilter) isNeededLocked(r *state.Row) bool {
 		return !state.IsForInvitation(change.Revocation)
 	case *state.BindingChanged, *state.LoginChanged: // for other regions
 		return false
-	case *state.RetentionChanged: // likewise
+	case *state.RetentionChanged, *state.ReportChanged: // likewise
 		return false
 	case *state.UserHomeChanged:
 		return change.UserHome.GetMoves() > 0

@@ -139,6 +139,8 @@ func (s *Service) Read(q *linkpb.ReadRequest, stream grpc.ServerStreamingServer[
 				rows.Items = append(rows.Items, state.NoticesItem(c.Notices))
 			case *state.RetentionChanged:
 				rows.Items = append(rows.Items, state.RetentionItem(c.Retention))
+			case *state.ReportChanged:
+				rows.Items = append(rows.Items, state.ReportItem(c.Report))
 			case *state.BotChanged:
 				rows.Items = append(rows.Items, state.BotItem(c.Bot))
 			case *state.AuditChanged:

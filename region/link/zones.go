@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -54,7 +55,8 @@ func (s *Service) itemsFor(ctx context.Context, to requester, items []*logpb.Rep
 			}
 			item, isAllowed = state.NoticesItem(notices), notices.SizeVT() > 0
 		}
-		if zone := item.GetUserHome().GetRetention().GetZone(); zone != nil {
+		record := item.GetUserHome()
+		if zone := cmp.Or(record.GetRetention().GetZone(), record.GetReport().GetZone()); zone != nil {
 			isAllowed = zones.MayStore(to.GetRegion(), to.GetZones(), zone)
 		}
 		if isAllowed {

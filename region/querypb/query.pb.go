@@ -171,6 +171,7 @@ type AskRequest struct {
 	//	*AskRequest_Pins
 	//	*AskRequest_Rooms
 	//	*AskRequest_Messages
+	//	*AskRequest_Reported
 	//	*AskRequest_Forwarded
 	//	*AskRequest_Retention
 	//	*AskRequest_StorePosition
@@ -568,6 +569,15 @@ func (x *AskRequest) GetMessages() *MessagesQuery {
 	return nil
 }
 
+func (x *AskRequest) GetReported() *logpb.Report {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_Reported); ok {
+			return x.Reported
+		}
+	}
+	return nil
+}
+
 func (x *AskRequest) GetForwarded() *ForwardedQuery {
 	if x != nil {
 		if x, ok := x.Of.(*AskRequest_Forwarded); ok {
@@ -776,6 +786,10 @@ type AskRequest_Messages struct {
 	Messages *MessagesQuery `protobuf:"bytes,831,opt,name=messages,proto3,oneof"`
 }
 
+type AskRequest_Reported struct {
+	Reported *logpb.Report `protobuf:"bytes,1600,opt,name=reported,proto3,oneof"`
+}
+
 type AskRequest_Forwarded struct {
 	Forwarded *ForwardedQuery `protobuf:"bytes,890,opt,name=forwarded,proto3,oneof"`
 }
@@ -871,6 +885,8 @@ func (*AskRequest_Pins) isAskRequest_Of() {}
 func (*AskRequest_Rooms) isAskRequest_Of() {}
 
 func (*AskRequest_Messages) isAskRequest_Of() {}
+
+func (*AskRequest_Reported) isAskRequest_Of() {}
 
 func (*AskRequest_Forwarded) isAskRequest_Of() {}
 
@@ -3309,7 +3325,7 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xa7\x11\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xdd\x11\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -3357,7 +3373,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x04pins\x18\xbe\x06 \x01(\fH\x00R\x04pins\x122\n" +
 	"\x05rooms\x18\xf8\n" +
 	" \x01(\v2\x19.parley.log.v1.RoomsQueryH\x00R\x05rooms\x12=\n" +
-	"\bmessages\x18\xbf\x06 \x01(\v2\x1e.parley.query.v1.MessagesQueryH\x00R\bmessages\x12@\n" +
+	"\bmessages\x18\xbf\x06 \x01(\v2\x1e.parley.query.v1.MessagesQueryH\x00R\bmessages\x124\n" +
+	"\breported\x18\xc0\f \x01(\v2\x15.parley.log.v1.ReportH\x00R\breported\x12@\n" +
 	"\tforwarded\x18\xfa\x06 \x01(\v2\x1f.parley.query.v1.ForwardedQueryH\x00R\tforwarded\x12>\n" +
 	"\tretention\x18\x8e\f \x01(\v2\x1d.parley.log.v1.RetentionQueryH\x00R\tretention\x12(\n" +
 	"\x0estore_position\x18\xc0\a \x01(\bH\x00R\rstorePosition\x12$\n" +
@@ -3648,32 +3665,33 @@ var file_region_querypb_query_proto_goTypes = []any{
 	(*logpb.BindingsQuery)(nil),        // 34: parley.log.v1.BindingsQuery
 	(*logpb.LoginsQuery)(nil),          // 35: parley.log.v1.LoginsQuery
 	(*logpb.RoomsQuery)(nil),           // 36: parley.log.v1.RoomsQuery
-	(*logpb.RetentionQuery)(nil),       // 37: parley.log.v1.RetentionQuery
-	(*logpb.Invitation)(nil),           // 38: parley.log.v1.Invitation
-	(*logpb.UserHome)(nil),             // 39: parley.log.v1.UserHome
-	(*logpb.Zone)(nil),                 // 40: parley.log.v1.Zone
-	(*logpb.Pos)(nil),                  // 41: parley.log.v1.Pos
-	(*logpb.Failover)(nil),             // 42: parley.log.v1.Failover
-	(*logpb.Bootstrap)(nil),            // 43: parley.log.v1.Bootstrap
-	(*logpb.LinkPosition)(nil),         // 44: parley.log.v1.LinkPosition
-	(*logpb.Event)(nil),                // 45: parley.log.v1.Event
-	(*logpb.ListedRooms)(nil),          // 46: parley.log.v1.ListedRooms
-	(*logpb.Member)(nil),               // 47: parley.log.v1.Member
-	(*logpb.ConversationSnapshot)(nil), // 48: parley.log.v1.ConversationSnapshot
-	(*logpb.ReplicationItem)(nil),      // 49: parley.log.v1.ReplicationItem
-	(*logpb.Listed)(nil),               // 50: parley.log.v1.Listed
-	(*logpb.RetentionReply)(nil),       // 51: parley.log.v1.RetentionReply
-	(*logpb.Bot)(nil),                  // 52: parley.log.v1.Bot
-	(*logpb.Account)(nil),              // 53: parley.log.v1.Account
-	(*logpb.FileUse)(nil),              // 54: parley.log.v1.FileUse
-	(*logpb.Profile)(nil),              // 55: parley.log.v1.Profile
-	(*logpb.Binding)(nil),              // 56: parley.log.v1.Binding
-	(*logpb.Logins)(nil),               // 57: parley.log.v1.Logins
-	(*logpb.ExportPosition)(nil),       // 58: parley.log.v1.ExportPosition
-	(*logpb.NotificationSettings)(nil), // 59: parley.log.v1.NotificationSettings
-	(*logpb.Notice)(nil),               // 60: parley.log.v1.Notice
-	(*logpb.Placement)(nil),            // 61: parley.log.v1.Placement
-	(*logpb.RoomSettings)(nil),         // 62: parley.log.v1.RoomSettings
+	(*logpb.Report)(nil),               // 37: parley.log.v1.Report
+	(*logpb.RetentionQuery)(nil),       // 38: parley.log.v1.RetentionQuery
+	(*logpb.Invitation)(nil),           // 39: parley.log.v1.Invitation
+	(*logpb.UserHome)(nil),             // 40: parley.log.v1.UserHome
+	(*logpb.Zone)(nil),                 // 41: parley.log.v1.Zone
+	(*logpb.Pos)(nil),                  // 42: parley.log.v1.Pos
+	(*logpb.Failover)(nil),             // 43: parley.log.v1.Failover
+	(*logpb.Bootstrap)(nil),            // 44: parley.log.v1.Bootstrap
+	(*logpb.LinkPosition)(nil),         // 45: parley.log.v1.LinkPosition
+	(*logpb.Event)(nil),                // 46: parley.log.v1.Event
+	(*logpb.ListedRooms)(nil),          // 47: parley.log.v1.ListedRooms
+	(*logpb.Member)(nil),               // 48: parley.log.v1.Member
+	(*logpb.ConversationSnapshot)(nil), // 49: parley.log.v1.ConversationSnapshot
+	(*logpb.ReplicationItem)(nil),      // 50: parley.log.v1.ReplicationItem
+	(*logpb.Listed)(nil),               // 51: parley.log.v1.Listed
+	(*logpb.RetentionReply)(nil),       // 52: parley.log.v1.RetentionReply
+	(*logpb.Bot)(nil),                  // 53: parley.log.v1.Bot
+	(*logpb.Account)(nil),              // 54: parley.log.v1.Account
+	(*logpb.FileUse)(nil),              // 55: parley.log.v1.FileUse
+	(*logpb.Profile)(nil),              // 56: parley.log.v1.Profile
+	(*logpb.Binding)(nil),              // 57: parley.log.v1.Binding
+	(*logpb.Logins)(nil),               // 58: parley.log.v1.Logins
+	(*logpb.ExportPosition)(nil),       // 59: parley.log.v1.ExportPosition
+	(*logpb.NotificationSettings)(nil), // 60: parley.log.v1.NotificationSettings
+	(*logpb.Notice)(nil),               // 61: parley.log.v1.Notice
+	(*logpb.Placement)(nil),            // 62: parley.log.v1.Placement
+	(*logpb.RoomSettings)(nil),         // 63: parley.log.v1.RoomSettings
 }
 var file_region_querypb_query_proto_depIdxs = []int32{
 	21, // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
@@ -3697,68 +3715,69 @@ var file_region_querypb_query_proto_depIdxs = []int32{
 	3,  // 18: parley.query.v1.AskRequest.search:type_name -> parley.query.v1.SearchQuery
 	36, // 19: parley.query.v1.AskRequest.rooms:type_name -> parley.log.v1.RoomsQuery
 	20, // 20: parley.query.v1.AskRequest.messages:type_name -> parley.query.v1.MessagesQuery
-	10, // 21: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
-	37, // 22: parley.query.v1.AskRequest.retention:type_name -> parley.log.v1.RetentionQuery
-	0,  // 23: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
-	30, // 24: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
-	6,  // 25: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
-	38, // 26: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
-	39, // 27: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
-	7,  // 28: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
-	40, // 29: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
-	1,  // 30: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
-	4,  // 31: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
-	5,  // 32: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
-	41, // 33: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
-	41, // 34: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
-	41, // 35: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
-	42, // 36: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
-	43, // 37: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
-	44, // 38: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
-	45, // 39: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
-	30, // 40: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
-	46, // 41: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
-	47, // 42: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
-	48, // 43: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	49, // 44: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
-	41, // 45: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
-	39, // 46: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
-	33, // 47: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
-	5,  // 48: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
-	50, // 49: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
-	51, // 50: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
-	29, // 51: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
-	52, // 52: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
-	53, // 53: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
-	54, // 54: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
-	55, // 55: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
-	56, // 56: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
-	57, // 57: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
-	38, // 58: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
-	58, // 59: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
-	59, // 60: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
-	60, // 61: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
-	26, // 62: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
-	41, // 63: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
-	40, // 64: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
-	61, // 65: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
-	28, // 66: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
-	27, // 67: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
-	45, // 68: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
-	45, // 69: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
-	47, // 70: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
-	41, // 71: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
-	41, // 72: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
-	45, // 73: parley.query.v1.View.last:type_name -> parley.log.v1.Event
-	41, // 74: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
-	31, // 75: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	62, // 76: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
-	40, // 77: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
-	78, // [78:78] is the sub-list for method output_type
-	78, // [78:78] is the sub-list for method input_type
-	78, // [78:78] is the sub-list for extension type_name
-	78, // [78:78] is the sub-list for extension extendee
-	0,  // [0:78] is the sub-list for field type_name
+	37, // 21: parley.query.v1.AskRequest.reported:type_name -> parley.log.v1.Report
+	10, // 22: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
+	38, // 23: parley.query.v1.AskRequest.retention:type_name -> parley.log.v1.RetentionQuery
+	0,  // 24: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
+	30, // 25: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
+	6,  // 26: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
+	39, // 27: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
+	40, // 28: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
+	7,  // 29: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
+	41, // 30: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
+	1,  // 31: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
+	4,  // 32: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
+	5,  // 33: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
+	42, // 34: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
+	42, // 35: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
+	42, // 36: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
+	43, // 37: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
+	44, // 38: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
+	45, // 39: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
+	46, // 40: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
+	30, // 41: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
+	47, // 42: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
+	48, // 43: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
+	49, // 44: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	50, // 45: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
+	42, // 46: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
+	40, // 47: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
+	33, // 48: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
+	5,  // 49: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
+	51, // 50: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
+	52, // 51: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
+	29, // 52: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
+	53, // 53: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
+	54, // 54: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
+	55, // 55: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
+	56, // 56: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
+	57, // 57: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
+	58, // 58: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
+	39, // 59: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
+	59, // 60: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
+	60, // 61: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
+	61, // 62: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
+	26, // 63: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
+	42, // 64: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
+	41, // 65: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
+	62, // 66: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
+	28, // 67: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
+	27, // 68: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
+	46, // 69: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
+	46, // 70: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
+	48, // 71: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
+	42, // 72: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
+	42, // 73: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
+	46, // 74: parley.query.v1.View.last:type_name -> parley.log.v1.Event
+	42, // 75: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
+	31, // 76: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
+	63, // 77: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
+	41, // 78: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	79, // [79:79] is the sub-list for method output_type
+	79, // [79:79] is the sub-list for method input_type
+	79, // [79:79] is the sub-list for extension type_name
+	79, // [79:79] is the sub-list for extension extendee
+	0,  // [0:79] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }
@@ -3805,6 +3824,7 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_Pins)(nil),
 		(*AskRequest_Rooms)(nil),
 		(*AskRequest_Messages)(nil),
+		(*AskRequest_Reported)(nil),
 		(*AskRequest_Forwarded)(nil),
 		(*AskRequest_Retention)(nil),
 		(*AskRequest_StorePosition)(nil),

@@ -62,8 +62,8 @@ func (r *Rooms) Join(ctx context.Context, conv event.Conv, member *logpb.Member)
 	return r.cfg.Invitations.JoinPublic(ctx, region, conv, member)
 }
 
-// Administer changes a setting of a room, or deletes it, on behalf of an administrator. setting is the text of the
-// event, such as event.SettingArchived.
+// Administer changes a setting or a ban of a room, or deletes it, on behalf of an administrator. setting is the text of
+// the event, such as event.SettingArchived.
 func (r *Rooms) Administer(ctx context.Context, conv event.Conv, setting string) error {
 	region, err := r.locate(ctx, logpb.RoomsQuery_ALL, conv)
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 	"github.com/parley-chat/parley/region/querypb"
 )
 
-// List returns a page of the shard's users, bots or audit entries, by ascending key.
+// List returns a page of the shard's users, bots, audit entries, reports or bans, by ascending key.
 func (s Shard) List(ctx context.Context, q *logpb.ListQuery) ([]*logpb.Listed, error) {
 	return listQuery.ask(ctx, s, q)
 }

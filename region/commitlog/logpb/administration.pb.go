@@ -26,22 +26,34 @@ const (
 type ListQuery_Kind int32
 
 const (
-	ListQuery_USERS ListQuery_Kind = 0
-	ListQuery_BOTS  ListQuery_Kind = 1
-	ListQuery_AUDIT ListQuery_Kind = 2
+	ListQuery_USERS          ListQuery_Kind = 0
+	ListQuery_BOTS           ListQuery_Kind = 1
+	ListQuery_AUDIT          ListQuery_Kind = 2
+	ListQuery_OPEN_REPORTS   ListQuery_Kind = 1600 // except is the user whose messages are left out, with those of their bots
+	ListQuery_CLOSED_REPORTS ListQuery_Kind = 1601 // likewise
+	ListQuery_REPORT         ListQuery_Kind = 1602 // the one whose ID is in of
+	ListQuery_BANS           ListQuery_Kind = 1603 // of the room in of
 )
 
 // Enum value maps for ListQuery_Kind.
 var (
 	ListQuery_Kind_name = map[int32]string{
-		0: "USERS",
-		1: "BOTS",
-		2: "AUDIT",
+		0:    "USERS",
+		1:    "BOTS",
+		2:    "AUDIT",
+		1600: "OPEN_REPORTS",
+		1601: "CLOSED_REPORTS",
+		1602: "REPORT",
+		1603: "BANS",
 	}
 	ListQuery_Kind_value = map[string]int32{
-		"USERS": 0,
-		"BOTS":  1,
-		"AUDIT": 2,
+		"USERS":          0,
+		"BOTS":           1,
+		"AUDIT":          2,
+		"OPEN_REPORTS":   1600,
+		"CLOSED_REPORTS": 1601,
+		"REPORT":         1602,
+		"BANS":           1603,
 	}
 )
 
@@ -251,7 +263,7 @@ func (x *Seen) GetForget() bool {
 	return false
 }
 
-// ListQuery reads a page of a shard's users, bots or audit entries.
+// ListQuery reads a page of a shard's users, bots, audit entries, reports or bans.
 type ListQuery struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Kind          ListQuery_Kind         `protobuf:"varint,1,opt,name=kind,proto3,enum=parley.log.v1.ListQuery_Kind" json:"kind,omitempty"`
@@ -259,6 +271,7 @@ type ListQuery struct {
 	After         string                 `protobuf:"bytes,3,opt,name=after,proto3" json:"after,omitempty"` // the key of the previous page's last item
 	Limit         uint32                 `protobuf:"varint,4,opt,name=limit,proto3" json:"limit,omitempty"`
 	Except        string                 `protobuf:"bytes,5,opt,name=except,proto3" json:"except,omitempty"` // leaves out the users whose names begin with it
+	Of            []byte                 `protobuf:"bytes,1600,opt,name=of,proto3" json:"of,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -328,6 +341,13 @@ func (x *ListQuery) GetExcept() string {
 	return ""
 }
 
+func (x *ListQuery) GetOf() []byte {
+	if x != nil {
+		return x.Of
+	}
+	return nil
+}
+
 // Listed is an item in the answer to a ListQuery.
 type Listed struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -335,6 +355,8 @@ type Listed struct {
 	User          *ListedUser            `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
 	Bot           *ListedBot             `protobuf:"bytes,3,opt,name=bot,proto3" json:"bot,omitempty"`
 	Audit         *AuditEntry            `protobuf:"bytes,4,opt,name=audit,proto3" json:"audit,omitempty"`
+	Report        *Report                `protobuf:"bytes,1600,opt,name=report,proto3" json:"report,omitempty"`
+	Ban           *Ban                   `protobuf:"bytes,1601,opt,name=ban,proto3" json:"ban,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -393,6 +415,20 @@ func (x *Listed) GetBot() *ListedBot {
 func (x *Listed) GetAudit() *AuditEntry {
 	if x != nil {
 		return x.Audit
+	}
+	return nil
+}
+
+func (x *Listed) GetReport() *Report {
+	if x != nil {
+		return x.Report
+	}
+	return nil
+}
+
+func (x *Listed) GetBan() *Ban {
+	if x != nil {
+		return x.Ban
 	}
 	return nil
 }
@@ -563,7 +599,7 @@ var File_region_commitlog_logpb_administration_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_administration_proto_rawDesc = "" +
 	"\n" +
-	"+region/commitlog/logpb/administration.proto\x12\rparley.log.v1\"\x96\x02\n" +
+	"+region/commitlog/logpb/administration.proto\x12\rparley.log.v1\x1a'region/commitlog/logpb/moderation.proto\"\x96\x02\n" +
 	"\n" +
 	"AuditEntry\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x03R\x04time\x12\x0e\n" +
@@ -581,22 +617,29 @@ const file_region_commitlog_logpb_administration_proto_rawDesc = "" +
 	"\x05error\x18\v \x01(\tR\x05error\"4\n" +
 	"\x04Seen\x12\x14\n" +
 	"\x05users\x18\x01 \x03(\tR\x05users\x12\x16\n" +
-	"\x06forget\x18\x02 \x01(\bR\x06forget\"\xc0\x01\n" +
+	"\x06forget\x18\x02 \x01(\bR\x06forget\"\x91\x02\n" +
 	"\tListQuery\x121\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x1d.parley.log.v1.ListQuery.KindR\x04kind\x12\x14\n" +
 	"\x05words\x18\x02 \x03(\tR\x05words\x12\x14\n" +
 	"\x05after\x18\x03 \x01(\tR\x05after\x12\x14\n" +
 	"\x05limit\x18\x04 \x01(\rR\x05limit\x12\x16\n" +
-	"\x06except\x18\x05 \x01(\tR\x06except\"&\n" +
+	"\x06except\x18\x05 \x01(\tR\x06except\x12\x0f\n" +
+	"\x02of\x18\xc0\f \x01(\fR\x02of\"f\n" +
 	"\x04Kind\x12\t\n" +
 	"\x05USERS\x10\x00\x12\b\n" +
 	"\x04BOTS\x10\x01\x12\t\n" +
-	"\x05AUDIT\x10\x02\"\xa6\x01\n" +
+	"\x05AUDIT\x10\x02\x12\x11\n" +
+	"\fOPEN_REPORTS\x10\xc0\f\x12\x13\n" +
+	"\x0eCLOSED_REPORTS\x10\xc1\f\x12\v\n" +
+	"\x06REPORT\x10\xc2\f\x12\t\n" +
+	"\x04BANS\x10\xc3\f\"\xfd\x01\n" +
 	"\x06Listed\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12-\n" +
 	"\x04user\x18\x02 \x01(\v2\x19.parley.log.v1.ListedUserR\x04user\x12*\n" +
 	"\x03bot\x18\x03 \x01(\v2\x18.parley.log.v1.ListedBotR\x03bot\x12/\n" +
-	"\x05audit\x18\x04 \x01(\v2\x19.parley.log.v1.AuditEntryR\x05audit\"\xb6\x01\n" +
+	"\x05audit\x18\x04 \x01(\v2\x19.parley.log.v1.AuditEntryR\x05audit\x12.\n" +
+	"\x06report\x18\xc0\f \x01(\v2\x15.parley.log.v1.ReportR\x06report\x12%\n" +
+	"\x03ban\x18\xc1\f \x01(\v2\x12.parley.log.v1.BanR\x03ban\"\xb6\x01\n" +
 	"\n" +
 	"ListedUser\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
@@ -634,17 +677,21 @@ var file_region_commitlog_logpb_administration_proto_goTypes = []any{
 	(*Listed)(nil),      // 4: parley.log.v1.Listed
 	(*ListedUser)(nil),  // 5: parley.log.v1.ListedUser
 	(*ListedBot)(nil),   // 6: parley.log.v1.ListedBot
+	(*Report)(nil),      // 7: parley.log.v1.Report
+	(*Ban)(nil),         // 8: parley.log.v1.Ban
 }
 var file_region_commitlog_logpb_administration_proto_depIdxs = []int32{
 	0, // 0: parley.log.v1.ListQuery.kind:type_name -> parley.log.v1.ListQuery.Kind
 	5, // 1: parley.log.v1.Listed.user:type_name -> parley.log.v1.ListedUser
 	6, // 2: parley.log.v1.Listed.bot:type_name -> parley.log.v1.ListedBot
 	1, // 3: parley.log.v1.Listed.audit:type_name -> parley.log.v1.AuditEntry
-	4, // [4:4] is the sub-list for method output_type
-	4, // [4:4] is the sub-list for method input_type
-	4, // [4:4] is the sub-list for extension type_name
-	4, // [4:4] is the sub-list for extension extendee
-	0, // [0:4] is the sub-list for field type_name
+	7, // 4: parley.log.v1.Listed.report:type_name -> parley.log.v1.Report
+	8, // 5: parley.log.v1.Listed.ban:type_name -> parley.log.v1.Ban
+	6, // [6:6] is the sub-list for method output_type
+	6, // [6:6] is the sub-list for method input_type
+	6, // [6:6] is the sub-list for extension type_name
+	6, // [6:6] is the sub-list for extension extendee
+	0, // [0:6] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_administration_proto_init() }
@@ -652,6 +699,7 @@ func file_region_commitlog_logpb_administration_proto_init() {
 	if File_region_commitlog_logpb_administration_proto != nil {
 		return
 	}
+	file_region_commitlog_logpb_moderation_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

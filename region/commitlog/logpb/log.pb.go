@@ -646,6 +646,7 @@ type ConversationSnapshot struct {
 	NameN         uint32                 `protobuf:"varint,61,opt,name=name_n,json=nameN,proto3" json:"name_n,omitempty"`
 	NameOrigin    string                 `protobuf:"bytes,62,opt,name=name_origin,json=nameOrigin,proto3" json:"name_origin,omitempty"`
 	Roles         []*Role                `protobuf:"bytes,63,rep,name=roles,proto3" json:"roles,omitempty"`
+	Bans          []*Ban                 `protobuf:"bytes,1600,rep,name=bans,proto3" json:"bans,omitempty"`
 	Topic         *Topic                 `protobuf:"bytes,830,opt,name=topic,proto3" json:"topic,omitempty"` // none if it was never set
 	Pins          []*Pin                 `protobuf:"bytes,831,rep,name=pins,proto3" json:"pins,omitempty"`
 	Settings      *RoomSettings          `protobuf:"bytes,1400,opt,name=settings,proto3" json:"settings,omitempty"`
@@ -785,6 +786,13 @@ func (x *ConversationSnapshot) GetNameOrigin() string {
 func (x *ConversationSnapshot) GetRoles() []*Role {
 	if x != nil {
 		return x.Roles
+	}
+	return nil
+}
+
+func (x *ConversationSnapshot) GetBans() []*Ban {
+	if x != nil {
+		return x.Bans
 	}
 	return nil
 }
@@ -1487,6 +1495,9 @@ type Command struct {
 	Backfill            *Backfill              `protobuf:"bytes,9,opt,name=backfill,proto3" json:"backfill,omitempty"`
 	DropReplica         *DropReplica           `protobuf:"bytes,10,opt,name=drop_replica,json=dropReplica,proto3" json:"drop_replica,omitempty"`
 	EraseEvents         *EraseEvents           `protobuf:"bytes,11,opt,name=erase_events,json=eraseEvents,proto3" json:"erase_events,omitempty"`
+	ReportMessage       *Report                `protobuf:"bytes,1600,opt,name=report_message,json=reportMessage,proto3" json:"report_message,omitempty"`                  // from version 4 on: conv, message, author, reporter and reason
+	ResolveReports      *Report                `protobuf:"bytes,1601,opt,name=resolve_reports,json=resolveReports,proto3" json:"resolve_reports,omitempty"`               // from version 4 on: conv, message, outcome and resolved_by
+	DeleteMessage       *ConversationChange    `protobuf:"bytes,1602,opt,name=delete_message,json=deleteMessage,proto3" json:"delete_message,omitempty"`                  // from version 4 on: an administrator deletes an event
 	SetRetention        *Retention             `protobuf:"bytes,1550,opt,name=set_retention,json=setRetention,proto3" json:"set_retention,omitempty"`                     // from version 4 on
 	AdvanceRetention    int64                  `protobuf:"varint,1551,opt,name=advance_retention,json=advanceRetention,proto3" json:"advance_retention,omitempty"`        // from version 4 on: milliseconds that have passed on the leader's monotonic clock
 	ExpireEvents        [][]byte               `protobuf:"bytes,1552,rep,name=expire_events,json=expireEvents,proto3" json:"expire_events,omitempty"`                     // from version 4 on: the conversations whose oldest events are to expire
@@ -1646,6 +1657,27 @@ func (x *Command) GetDropReplica() *DropReplica {
 func (x *Command) GetEraseEvents() *EraseEvents {
 	if x != nil {
 		return x.EraseEvents
+	}
+	return nil
+}
+
+func (x *Command) GetReportMessage() *Report {
+	if x != nil {
+		return x.ReportMessage
+	}
+	return nil
+}
+
+func (x *Command) GetResolveReports() *Report {
+	if x != nil {
+		return x.ResolveReports
+	}
+	return nil
+}
+
+func (x *Command) GetDeleteMessage() *ConversationChange {
+	if x != nil {
+		return x.DeleteMessage
 	}
 	return nil
 }
@@ -3058,7 +3090,7 @@ type ConversationChange struct {
 	Name          string                 `protobuf:"bytes,4,opt,name=name,proto3" json:"name,omitempty"` // with create
 	Members       []*Member              `protobuf:"bytes,5,rep,name=members,proto3" json:"members,omitempty"`
 	Topic         string                 `protobuf:"bytes,830,opt,name=topic,proto3" json:"topic,omitempty"`
-	Event         *Pos                   `protobuf:"bytes,831,opt,name=event,proto3" json:"event,omitempty"`        // to pin or unpin
+	Event         *Pos                   `protobuf:"bytes,831,opt,name=event,proto3" json:"event,omitempty"`        // to pin, unpin or delete
 	Settings      []string               `protobuf:"bytes,1400,rep,name=settings,proto3" json:"settings,omitempty"` // the texts of their events; with create from version 4 on
 	Zone          *Zone                  `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"`         // with create_pinned_room
 	unknownFields protoimpl.UnknownFields
@@ -3176,6 +3208,7 @@ type UserHome struct {
 	Bot           *Bot                  `protobuf:"bytes,560,opt,name=bot,proto3" json:"bot,omitempty"`                     // likewise
 	Audit         *AuditEntry           `protobuf:"bytes,1500,opt,name=audit,proto3" json:"audit,omitempty"`                // likewise
 	Retention     *Retention            `protobuf:"bytes,1550,opt,name=retention,proto3" json:"retention,omitempty"`        // likewise
+	Report        *Report               `protobuf:"bytes,1600,opt,name=report,proto3" json:"report,omitempty"`              // likewise
 	Account       *Account              `protobuf:"bytes,820,opt,name=account,proto3" json:"account,omitempty"`             // likewise
 	Notices       *Notices              `protobuf:"bytes,750,opt,name=notices,proto3" json:"notices,omitempty"`             // likewise
 	unknownFields protoimpl.UnknownFields
@@ -3299,6 +3332,13 @@ func (x *UserHome) GetAudit() *AuditEntry {
 func (x *UserHome) GetRetention() *Retention {
 	if x != nil {
 		return x.Retention
+	}
+	return nil
+}
+
+func (x *UserHome) GetReport() *Report {
+	if x != nil {
+		return x.Report
 	}
 	return nil
 }
@@ -5891,7 +5931,7 @@ var File_region_commitlog_logpb_log_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
-	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a#region/commitlog/logpb/fields.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a&region/commitlog/logpb/placement.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xc3\x04\n" +
+	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a#region/commitlog/logpb/fields.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/placement.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xc3\x04\n" +
 	"\x05Event\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -5950,7 +5990,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x01n\x18\x04 \x01(\rR\x01n\x12\x16\n" +
 	"\x06origin\x18\x05 \x01(\tR\x06origin\x12\x1b\n" +
 	"\tnext_home\x18\x06 \x01(\tR\bnextHome\x12\x14\n" +
-	"\x05moves\x18\a \x01(\rR\x05moves\"\x9f\x05\n" +
+	"\x05moves\x18\a \x01(\rR\x05moves\"\xc8\x05\n" +
 	"\x14ConversationSnapshot\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -5969,7 +6009,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x06name_n\x18= \x01(\rR\x05nameN\x12\x1f\n" +
 	"\vname_origin\x18> \x01(\tR\n" +
 	"nameOrigin\x12)\n" +
-	"\x05roles\x18? \x03(\v2\x13.parley.log.v1.RoleR\x05roles\x12+\n" +
+	"\x05roles\x18? \x03(\v2\x13.parley.log.v1.RoleR\x05roles\x12'\n" +
+	"\x04bans\x18\xc0\f \x03(\v2\x12.parley.log.v1.BanR\x04bans\x12+\n" +
 	"\x05topic\x18\xbe\x06 \x01(\v2\x14.parley.log.v1.TopicR\x05topic\x12'\n" +
 	"\x04pins\x18\xbf\x06 \x03(\v2\x12.parley.log.v1.PinR\x04pins\x128\n" +
 	"\bsettings\x18\xf8\n" +
@@ -6032,7 +6073,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\aversion\x18\x05 \x01(\rR\aversion\x12\x15\n" +
 	"\x06in_use\x18Z \x01(\rR\x05inUse\x12%\n" +
 	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12F\n" +
-	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\xd7\x19\n" +
+	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\xa2\x1b\n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
@@ -6048,7 +6089,10 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\bbackfill\x18\t \x01(\v2\x17.parley.log.v1.BackfillR\bbackfill\x12=\n" +
 	"\fdrop_replica\x18\n" +
 	" \x01(\v2\x1a.parley.log.v1.DropReplicaR\vdropReplica\x12=\n" +
-	"\ferase_events\x18\v \x01(\v2\x1a.parley.log.v1.EraseEventsR\veraseEvents\x12>\n" +
+	"\ferase_events\x18\v \x01(\v2\x1a.parley.log.v1.EraseEventsR\veraseEvents\x12=\n" +
+	"\x0ereport_message\x18\xc0\f \x01(\v2\x15.parley.log.v1.ReportR\rreportMessage\x12?\n" +
+	"\x0fresolve_reports\x18\xc1\f \x01(\v2\x15.parley.log.v1.ReportR\x0eresolveReports\x12I\n" +
+	"\x0edelete_message\x18\xc2\f \x01(\v2!.parley.log.v1.ConversationChangeR\rdeleteMessage\x12>\n" +
 	"\rset_retention\x18\x8e\f \x01(\v2\x18.parley.log.v1.RetentionR\fsetRetention\x12,\n" +
 	"\x11advance_retention\x18\x8f\f \x01(\x03R\x10advanceRetention\x12$\n" +
 	"\rexpire_events\x18\x90\f \x03(\fR\fexpireEvents\x12!\n" +
@@ -6218,7 +6262,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x05event\x18\xbf\x06 \x01(\v2\x12.parley.log.v1.PosR\x05event\x12\x1b\n" +
 	"\bsettings\x18\xf8\n" +
 	" \x03(\tR\bsettings\x12(\n" +
-	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\x94\x05\n" +
+	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\xc4\x05\n" +
 	"\bUserHome\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x12\x1b\n" +
@@ -6236,7 +6280,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\rnotifications\x18\x88\x04 \x01(\v2#.parley.log.v1.NotificationSettingsR\rnotifications\x12%\n" +
 	"\x03bot\x18\xb0\x04 \x01(\v2\x12.parley.log.v1.BotR\x03bot\x120\n" +
 	"\x05audit\x18\xdc\v \x01(\v2\x19.parley.log.v1.AuditEntryR\x05audit\x127\n" +
-	"\tretention\x18\x8e\f \x01(\v2\x18.parley.log.v1.RetentionR\tretention\x121\n" +
+	"\tretention\x18\x8e\f \x01(\v2\x18.parley.log.v1.RetentionR\tretention\x12.\n" +
+	"\x06report\x18\xc0\f \x01(\v2\x15.parley.log.v1.ReportR\x06report\x121\n" +
 	"\aaccount\x18\xb4\x06 \x01(\v2\x16.parley.log.v1.AccountR\aaccount\x121\n" +
 	"\anotices\x18\xee\x05 \x01(\v2\x16.parley.log.v1.NoticesR\anotices\"\xb2\x02\n" +
 	"\aProfile\x12\x12\n" +
@@ -6567,21 +6612,23 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*LinkPosition)(nil),         // 56: parley.log.v1.LinkPosition
 	(*Row)(nil),                  // 57: parley.log.v1.Row
 	(*ConversationInfo)(nil),     // 58: parley.log.v1.ConversationInfo
-	(*RoomSettings)(nil),         // 59: parley.log.v1.RoomSettings
-	(*Zone)(nil),                 // 60: parley.log.v1.Zone
-	(*FieldStamps)(nil),          // 61: parley.log.v1.FieldStamps
-	(*Retention)(nil),            // 62: parley.log.v1.Retention
-	(*Measurements)(nil),         // 63: parley.log.v1.Measurements
-	(*AuditEntry)(nil),           // 64: parley.log.v1.AuditEntry
-	(*Seen)(nil),                 // 65: parley.log.v1.Seen
-	(*Binding)(nil),              // 66: parley.log.v1.Binding
-	(*Reservation)(nil),          // 67: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 68: parley.log.v1.LoginChange
-	(*Login)(nil),                // 69: parley.log.v1.Login
-	(*Newcomers)(nil),            // 70: parley.log.v1.Newcomers
-	(*Account)(nil),              // 71: parley.log.v1.Account
-	(*Placement)(nil),            // 72: parley.log.v1.Placement
-	(*DeliveryTrace)(nil),        // 73: parley.log.v1.DeliveryTrace
+	(*Ban)(nil),                  // 59: parley.log.v1.Ban
+	(*RoomSettings)(nil),         // 60: parley.log.v1.RoomSettings
+	(*Zone)(nil),                 // 61: parley.log.v1.Zone
+	(*FieldStamps)(nil),          // 62: parley.log.v1.FieldStamps
+	(*Report)(nil),               // 63: parley.log.v1.Report
+	(*Retention)(nil),            // 64: parley.log.v1.Retention
+	(*Measurements)(nil),         // 65: parley.log.v1.Measurements
+	(*AuditEntry)(nil),           // 66: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 67: parley.log.v1.Seen
+	(*Binding)(nil),              // 68: parley.log.v1.Binding
+	(*Reservation)(nil),          // 69: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 70: parley.log.v1.LoginChange
+	(*Login)(nil),                // 71: parley.log.v1.Login
+	(*Newcomers)(nil),            // 72: parley.log.v1.Newcomers
+	(*Account)(nil),              // 73: parley.log.v1.Account
+	(*Placement)(nil),            // 74: parley.log.v1.Placement
+	(*DeliveryTrace)(nil),        // 75: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	3,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
@@ -6593,143 +6640,148 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	10,  // 6: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
 	11,  // 7: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
 	9,   // 8: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
-	8,   // 9: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
-	7,   // 10: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
-	59,  // 11: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
-	60,  // 12: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
-	4,   // 13: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
-	4,   // 14: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
-	12,  // 15: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
-	4,   // 16: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	61,  // 17: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	14,  // 18: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
-	15,  // 19: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
-	46,  // 20: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
-	24,  // 21: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	0,   // 22: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
-	31,  // 23: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
-	31,  // 24: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
-	31,  // 25: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
-	31,  // 26: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
-	32,  // 27: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
-	11,  // 28: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
-	30,  // 29: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
-	32,  // 30: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
-	28,  // 31: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
-	29,  // 32: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
-	27,  // 33: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	62,  // 34: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
-	63,  // 35: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	64,  // 36: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	65,  // 37: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
-	16,  // 38: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	66,  // 39: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	66,  // 40: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	67,  // 41: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	67,  // 42: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	68,  // 43: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	69,  // 44: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
-	11,  // 45: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
-	31,  // 46: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	31,  // 47: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
-	31,  // 48: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	44,  // 49: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	70,  // 50: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
-	20,  // 51: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	25,  // 52: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
-	21,  // 53: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
-	22,  // 54: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
-	23,  // 55: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	71,  // 56: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
-	17,  // 57: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
-	26,  // 58: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	33,  // 59: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	45,  // 60: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	39,  // 61: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	41,  // 62: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	32,  // 63: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	24,  // 64: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	43,  // 65: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	36,  // 66: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	44,  // 67: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	72,  // 68: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
-	32,  // 69: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	32,  // 70: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	4,   // 71: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	8,   // 72: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	4,   // 73: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	0,   // 74: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	4,   // 75: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	3,   // 76: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	4,   // 77: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	60,  // 78: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	16,  // 79: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	33,  // 80: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	66,  // 81: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	69,  // 82: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
-	34,  // 83: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	17,  // 84: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	64,  // 85: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
-	62,  // 86: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
-	71,  // 87: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	41,  // 88: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	61,  // 89: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	37,  // 90: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	38,  // 91: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	35,  // 92: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	61,  // 93: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	37,  // 94: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	38,  // 95: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	35,  // 96: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	4,   // 97: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	4,   // 98: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	4,   // 99: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	40,  // 100: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	40,  // 101: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	40,  // 102: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	40,  // 103: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	42,  // 104: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 105: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	42,  // 106: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 107: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	48,  // 108: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	47,  // 109: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 110: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	6,   // 111: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	49,  // 112: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	11,  // 113: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	73,  // 114: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	32,  // 115: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	4,   // 116: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	4,   // 117: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	4,   // 118: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	53,  // 119: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	52,  // 120: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	10,  // 121: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	4,   // 122: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	8,   // 123: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	59,  // 124: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	60,  // 125: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	4,   // 126: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	14,  // 127: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	19,  // 128: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	24,  // 129: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	58,  // 130: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	6,   // 131: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	11,  // 132: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	73,  // 133: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	32,  // 134: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	11,  // 135: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	4,   // 136: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	3,   // 137: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	11,  // 138: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	59,  // 139: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	60,  // 140: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	141, // [141:141] is the sub-list for method output_type
-	141, // [141:141] is the sub-list for method input_type
-	141, // [141:141] is the sub-list for extension type_name
-	141, // [141:141] is the sub-list for extension extendee
-	0,   // [0:141] is the sub-list for field type_name
+	59,  // 9: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
+	8,   // 10: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
+	7,   // 11: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
+	60,  // 12: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
+	61,  // 13: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
+	4,   // 14: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
+	4,   // 15: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
+	12,  // 16: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
+	4,   // 17: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
+	62,  // 18: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	14,  // 19: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
+	15,  // 20: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
+	46,  // 21: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
+	24,  // 22: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	0,   // 23: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
+	31,  // 24: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
+	31,  // 25: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
+	31,  // 26: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
+	31,  // 27: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
+	32,  // 28: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
+	11,  // 29: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
+	30,  // 30: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
+	32,  // 31: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
+	28,  // 32: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
+	29,  // 33: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
+	27,  // 34: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
+	63,  // 35: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
+	63,  // 36: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
+	31,  // 37: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
+	64,  // 38: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	65,  // 39: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	66,  // 40: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	67,  // 41: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	16,  // 42: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
+	68,  // 43: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	68,  // 44: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	69,  // 45: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	69,  // 46: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	70,  // 47: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	71,  // 48: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	11,  // 49: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
+	31,  // 50: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	31,  // 51: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
+	31,  // 52: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
+	44,  // 53: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	72,  // 54: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	20,  // 55: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
+	25,  // 56: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	21,  // 57: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
+	22,  // 58: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
+	23,  // 59: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
+	73,  // 60: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	17,  // 61: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
+	26,  // 62: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	33,  // 63: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	45,  // 64: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	39,  // 65: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	41,  // 66: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	32,  // 67: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	24,  // 68: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
+	43,  // 69: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	36,  // 70: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	44,  // 71: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	74,  // 72: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	32,  // 73: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	32,  // 74: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	4,   // 75: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	8,   // 76: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	4,   // 77: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	0,   // 78: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	4,   // 79: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	3,   // 80: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	4,   // 81: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	61,  // 82: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	16,  // 83: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	33,  // 84: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	68,  // 85: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	71,  // 86: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
+	34,  // 87: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	17,  // 88: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	66,  // 89: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
+	64,  // 90: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
+	63,  // 91: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
+	73,  // 92: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	41,  // 93: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	62,  // 94: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	37,  // 95: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	38,  // 96: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	35,  // 97: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	62,  // 98: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	37,  // 99: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	38,  // 100: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	35,  // 101: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	4,   // 102: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	4,   // 103: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	4,   // 104: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	40,  // 105: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	40,  // 106: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	40,  // 107: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	40,  // 108: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	42,  // 109: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 110: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	42,  // 111: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 112: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	48,  // 113: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	47,  // 114: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 115: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	6,   // 116: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	49,  // 117: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	11,  // 118: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	75,  // 119: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	32,  // 120: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	4,   // 121: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	4,   // 122: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	4,   // 123: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	53,  // 124: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	52,  // 125: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	10,  // 126: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	4,   // 127: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	8,   // 128: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	60,  // 129: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	61,  // 130: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	4,   // 131: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	14,  // 132: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	19,  // 133: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	24,  // 134: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	58,  // 135: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	6,   // 136: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	11,  // 137: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	75,  // 138: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	32,  // 139: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	11,  // 140: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	4,   // 141: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	3,   // 142: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	11,  // 143: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	60,  // 144: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	61,  // 145: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	146, // [146:146] is the sub-list for method output_type
+	146, // [146:146] is the sub-list for method input_type
+	146, // [146:146] is the sub-list for extension type_name
+	146, // [146:146] is the sub-list for extension extendee
+	0,   // [0:146] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -6743,6 +6795,7 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_fields_proto_init()
 	file_region_commitlog_logpb_login_proto_init()
 	file_region_commitlog_logpb_measurements_proto_init()
+	file_region_commitlog_logpb_moderation_proto_init()
 	file_region_commitlog_logpb_placement_proto_init()
 	file_region_commitlog_logpb_retention_proto_init()
 	file_region_commitlog_logpb_rooms_proto_init()

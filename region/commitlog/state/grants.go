@@ -117,6 +117,9 @@ func (t *txn) trackMemberEvent(c *conversation, e *event.Event, source eventSour
 				t.comparisons = append(t.comparisons, func() error { return t.compareWithLapses(c, e, backer) })
 			}
 		}
+		if source.isFromOtherThan(t.s.region) {
+			t.comparisons = append(t.comparisons, func() error { return t.compareWithBans(c, e) })
+		}
 		return nil
 	}
 	for _, m := range e.Members {
@@ -328,23 +331,8 @@ func (t *txn) canWriteIn(c *conversation) bool {
 // that no other region finds a bot without its creator.
 func (t *txn) writeLeave(c *conversation, by string, members []event.Member) (Result, error) {
 	if t.version >= versionGrants {
-		var bots []event.Member
-		for _, m := range members {
-			found, err := t.botsIn(c, m.User)
-			if err != nil {
-				return Result{}, err
-			}
-			for _, bot := range found {
-				user := bot.GetMember().GetUser()
-				if !slices.ContainsFunc(members, func(m event.Member) bool { return m.User == user }) {
-					bots = append(bots, logpb.ToMembers([]*logpb.Member{bot.GetMember()})...)
-				}
-			}
-		}
-		for some := range slices.Chunk(bots, maxEvicted) {
-			if r, err := t.changeMembers(c, by, event.KindLeave, some); err != nil || r.Refusal != nil {
-				return r, err
-			}
+		if r, err := t.removeBots(c, by, members); err != nil || r.Refusal != nil {
+			return r, err
 		}
 	}
 	r, err := t.changeMembers(c, by, event.KindLeave, members)
@@ -352,4 +340,27 @@ func (t *txn) writeLeave(c *conversation, by string, members []event.Member) (Re
 		return r, err
 	}
 	return r, t.announceSuccessor(c)
+}
+
+// removeBots removes the bots of some users from a room, except those that are among these users.
+func (t *txn) removeBots(c *conversation, by string, creators []event.Member) (Result, error) {
+	var bots []event.Member
+	for _, m := range creators {
+		found, err := t.botsIn(c, m.User)
+		if err != nil {
+			return Result{}, err
+		}
+		for _, bot := range found {
+			user := bot.GetMember().GetUser()
+			if !slices.ContainsFunc(creators, func(m event.Member) bool { return m.User == user }) {
+				bots = append(bots, logpb.ToMembers([]*logpb.Member{bot.GetMember()})...)
+			}
+		}
+	}
+	for some := range slices.Chunk(bots, maxEvicted) {
+		if r, err := t.changeMembers(c, by, event.KindLeave, some); err != nil || r.Refusal != nil {
+			return r, err
+		}
+	}
+	return Result{}, nil
 }

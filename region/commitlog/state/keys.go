@@ -36,6 +36,10 @@ const (
 
 	tableRetention = '$' // conversation, or nothing for the installation -> Retention
 
+	tableBan         = '(' // conversation, user -> Ban
+	tableReport      = ')' // ID -> Report
+	tableReportIndex = '[' // 'o' (open) or 'c' (closed), time, ID -> nothing; 'u', reporter, 0, ID of an open one
+
 	tablePlacement = 'V' // -> Placement
 
 	tableDirectory   = '*' // scope, folded name, 0, conversation -> folded topic; 'c', conversation -> the same position

@@ -15,7 +15,7 @@ import (
 // listChunk is how many users are read together while a page is filled.
 const listChunk = 256
 
-// List returns a page of users, bots or audit entries, by ascending key.
+// List returns a page of users, bots, audit entries, reports or bans, by ascending key.
 func (r Reader) List(q *logpb.ListQuery) ([]*logpb.Listed, error) {
 	switch q.GetKind() {
 	case logpb.ListQuery_USERS:
@@ -24,6 +24,14 @@ func (r Reader) List(q *logpb.ListQuery) ([]*logpb.Listed, error) {
 		return r.listBots(q)
 	case logpb.ListQuery_AUDIT:
 		return r.listAudit(q)
+	case logpb.ListQuery_OPEN_REPORTS:
+		return r.listReports(openReports, q)
+	case logpb.ListQuery_CLOSED_REPORTS:
+		return r.listReports(closedReports, q)
+	case logpb.ListQuery_REPORT:
+		return r.listReport(q)
+	case logpb.ListQuery_BANS:
+		return r.listBans(q)
 	}
 	return nil, unsupportedCommand()
 }

@@ -39,6 +39,9 @@ func (t *txn) addMembers(m *logpb.ConversationChange) (Result, error) {
 			added = append(added, member)
 		}
 	}
+	if r, err := t.checkBans(c, added, refuseBannedAdd); err != nil || r.Refusal != nil {
+		return r, err
+	}
 	return t.changeMembers(c, m.GetBy(), event.KindJoin, added)
 }
 
@@ -129,6 +132,9 @@ func (t *txn) writeMemberEvent(c *conversation, e *event.Event) (Result, error) 
 	if e.Kind == event.KindJoin {
 		if c.settings.IsArchived() {
 			return refuseArchived(), nil
+		}
+		if r, err := t.checkBans(c, changed, refuseBannedJoin); err != nil || r.Refusal != nil {
+			return r, err
 		}
 		if refusal, err := t.checkHomesInZone(c, e); refusal != nil || err != nil {
 			return Result{Refusal: refusal}, err

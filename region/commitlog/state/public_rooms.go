@@ -40,7 +40,8 @@ func (t *txn) joinPublicRoom(id event.Conv, users []*logpb.Member) (Result, erro
 	return t.joinRoomIn(logpb.RoomsQuery_PUBLIC, id, users)
 }
 
-// joinDefaultRoom is joinPublicRoom for newcomers. It skips those who have left the room since an earlier attempt.
+// joinDefaultRoom is joinPublicRoom for newcomers. It skips those who are banned, or have left the room since an
+// earlier attempt.
 func (t *txn) joinDefaultRoom(x *logpb.Joins) (Result, error) {
 	id, err := event.ConvFromBytes(x.GetConv())
 	if err != nil {
@@ -60,7 +61,12 @@ func (t *txn) joinRoomIn(scope logpb.RoomsQuery_Scope, id event.Conv, users []*l
 		if err != nil {
 			return Result{}, err
 		}
-		if membership == nil || membership.GetLeft() && scope == logpb.RoomsQuery_PUBLIC {
+		ban, err := t.banOn(id, member.User)
+		if err != nil {
+			return Result{}, err
+		}
+		isNew := membership == nil && ban == nil
+		if isNew || scope == logpb.RoomsQuery_PUBLIC && (membership == nil || membership.GetLeft()) {
 			member.Role = event.RoleMember
 			joining = append(joining, member)
 		}

@@ -127,6 +127,7 @@ func (r Reader) reconciledTables(region string, add func(*logpb.ReplicationItem)
 		{tableNotifications, r.notificationsFor(region, add)},
 		{tableNotice, r.noticesFor(region, add)},
 		{tableAudit, auditFor(add)},
+		{tableReport, reportsFor(region, add)},
 	}
 }
 
@@ -307,6 +308,9 @@ func (t *txn) mergeSnapshot(from string, c *conversation, snapshot *logpb.Conver
 	}
 	if err := t.mergeAttributes(c, snapshot); err != nil {
 		return err
+	}
+	if t.version >= versionModeration && from != t.s.region && len(snapshot.GetMemberships()) > 0 {
+		t.comparisons = append(t.comparisons, func() error { return t.enforceBans(c) })
 	}
 	info := c.info()
 	later, replaced, err := t.laterMemberships(c, snapshot.GetMemberships())

@@ -34,7 +34,7 @@ func RecordPrefixes(version uint32) (early, late [][]byte) {
 	if version >= 4 {
 		early = append(early, []byte{tableBinding}, []byte{tableLogin})
 		late = slices.Insert(late, 0, []byte{tableAccount})
-		late = append(late, []byte{tableAudit})
+		late = append(late, []byte{tableAudit}, []byte{tableReport})
 	}
 	if version >= VersionRooms {
 		early = append(early, []byte{tableConv})
@@ -68,6 +68,8 @@ func RecordSource(row *Row) []byte {
 		return loginKey(c.Login.GetUser())
 	case *RetentionChanged:
 		return retentionKey(c.Retention.GetConv())
+	case *ReportChanged:
+		return reportKey(c.Report.GetId())
 	case *BotChanged:
 		return botKey(c.Bot.GetUser())
 	case *AuditChanged:
@@ -107,8 +109,8 @@ func (r Reader) Records(source []byte) (records []Record, err error) {
 
 // recordTables are the tables in which AllRecords finds records, in ascending order.
 var recordTables = []byte{
-	tableRetention, tableAudit, tableLogin, tableBot, tableAccount, tableBinding, tableProfile, tableNotifications,
-	tableConv, tableRevocation,
+	tableRetention, tableReport, tableAudit, tableLogin, tableBot, tableAccount, tableBinding, tableProfile,
+	tableNotifications, tableConv, tableRevocation,
 }
 
 // AllRecords returns a page of all records. start is nil for the first call, and then next from the call before. next is
@@ -141,7 +143,8 @@ func (r Reader) AllRecords(start []byte) (records []Record, next []byte, err err
 // decodeRecords returns the records for a key of recordTables and its value.
 func (r Reader) decodeRecords(key, value []byte) (records []Record, err error) {
 	add := func(item *logpb.ReplicationItem) {
-		expires := max(item.GetUserHome().GetRevocation().GetExpires(), auditExpiry(item.GetUserHome().GetAudit()))
+		x := item.GetUserHome()
+		expires := max(x.GetRevocation().GetExpires(), auditExpiry(x.GetAudit()), reportExpiry(x.GetReport()))
 		records = append(records, Record{Key: bytes.Clone(key), Item: item, Expires: expires})
 	}
 	switch key[0] {

@@ -96,6 +96,8 @@ func (p *itemPlan) planItems(items []*logpb.ReplicationItem) (*Refusal, error) {
 			refusal = p.planNotices(item.GetUserHome().GetNotices())
 		case item.GetUserHome().GetRetention() != nil && p.t.version >= VersionRetention:
 			refusal = p.planRetention(item.GetUserHome().GetRetention())
+		case item.GetUserHome().GetReport() != nil && p.t.version >= versionModeration:
+			refusal = p.planReport(item.GetUserHome().GetReport())
 		case item.GetUserHome().GetBot() != nil && p.t.version >= 3:
 			refusal = p.planBot(item.GetUserHome().GetBot())
 		case item.GetUserHome().GetAudit() != nil && p.t.version >= versionAdministration:

@@ -87,6 +87,9 @@ func (r Reader) addAttributes(c *conversation, snapshot *logpb.ConversationSnaps
 	if snapshot.Pins, err = r.allPins(c.id); err != nil {
 		return err
 	}
+	if snapshot.Bans, err = r.allBans(c.id); err != nil {
+		return err
+	}
 	snapshot.Roles, err = r.allRoles(c.id)
 	return err
 }
@@ -114,6 +117,9 @@ func (t *txn) mergeAttributes(c *conversation, snapshot *logpb.ConversationSnaps
 			return err
 		}
 	}
+	if err := t.mergeBans(c, snapshot.GetBans()...); err != nil {
+		return err
+	}
 	t.mergeSettings(c, snapshot.GetSettings())
 	return t.indexRoom(c)
 }
@@ -124,6 +130,9 @@ func checkAttributes(snapshot *logpb.ConversationSnapshot) error {
 	for _, r := range snapshot.GetRoles() {
 		m := event.Member{User: r.GetUser(), Home: event.RegionOf(r.GetOrigin()), Role: r.GetRole()}
 		errs = append(errs, m.Check())
+	}
+	for _, x := range snapshot.GetBans() {
+		errs = append(errs, event.CheckUser(x.GetUser()))
 	}
 	for _, p := range snapshot.GetPins() {
 		errs = append(errs, event.CheckOrigin(p.GetEvent().GetOrigin()))

@@ -38,7 +38,7 @@ func (t *txn) isRoomChange(e *event.Event) bool {
 	return t.version >= 3 && e.IsRoomChange() && (e.Kind != event.KindSetting || t.version >= VersionRooms)
 }
 
-// configureRoom changes the settings of a room, or deletes it, for an owner.
+// configureRoom changes the settings or bans of a room, or deletes it, for an owner.
 func (t *txn) configureRoom(m *logpb.ConversationChange) (Result, error) {
 	id, err := event.ConvFromBytes(m.GetConv())
 	if err != nil {
@@ -52,7 +52,7 @@ func (t *txn) configureRoom(m *logpb.ConversationChange) (Result, error) {
 		return refuseNotMember(id), nil
 	case c.kind != event.ConvRoom:
 		return refuse(Forbidden, "Direct messages can't be made public, archived or deleted."), nil
-	case member.GetRole() != event.RoleOwner:
+	case member.GetRole() != event.RoleOwner, m.GetBy() == event.Administrator: // a token may carry any name
 		return refuse(Forbidden, "Only room owners can change a room's settings or delete it."), nil
 	}
 	return t.changeSettings(c, m.GetBy(), m.GetSettings())
@@ -79,13 +79,18 @@ func NoSuchRoom(id event.Conv) *Refusal {
 	return refuse(NotFound, "Room %s doesn't exist.", id).Refusal
 }
 
-// changeSettings writes an event for each setting that changes.
+// changeSettings writes an event for each setting that changes. A deletion or a ban comes alone.
 func (t *txn) changeSettings(c *conversation, by string, texts []string) (r Result, err error) {
 	if len(c.heads) == 0 { // as in changeRoom
 		return refuse(Conflict, "This room's history is being restored. Try again later."), nil
 	}
 	if slices.Equal(texts, []string{event.SettingDeleted}) {
 		return t.deleteRoom(c, by)
+	}
+	if len(texts) == 1 {
+		if user, isBanned := event.ParseBan(texts[0]); user != "" {
+			return t.changeBan(c, by, user, isBanned)
+		}
 	}
 	if refusal := checkSettings(c.name, texts); refusal != nil {
 		return Result{Refusal: refusal}, nil

@@ -81,6 +81,9 @@ type AuditChanged struct{ Entry *logpb.AuditEntry }
 // RetentionChanged has the new retention policy of the installation or of a room.
 type RetentionChanged struct{ Retention *logpb.Retention }
 
+// ReportChanged has a report of a message that is new, or was closed.
+type ReportChanged struct{ Report *logpb.Report }
+
 // BotChanged has a bot that was created or removed.
 type BotChanged struct{ Bot *logpb.Bot }
 
@@ -108,6 +111,7 @@ func (*LoginChanged) isChange()            {}
 func (*NotificationsChanged) isChange()    {}
 func (*NoticesChanged) isChange()          {}
 func (*RetentionChanged) isChange()        {}
+func (*ReportChanged) isChange()           {}
 func (*BotChanged) isChange()              {}
 func (*AuditChanged) isChange()            {}
 func (*AccountChanged) isChange()          {}
@@ -154,6 +158,8 @@ func (r *Row) IsFor(region string) bool {
 		isForAll = len(r.Destinations) == 0
 	case *RetentionChanged:
 		isForAll = len(r.Destinations) == 0 && c.Retention.GetZone().Allows(region)
+	case *ReportChanged:
+		isForAll = len(r.Destinations) == 0 && c.Report.GetZone().Allows(region)
 	case *ReconciliationRequested:
 		isForAll = true
 	}
@@ -196,6 +202,8 @@ func newRow(n uint64, change Change, destinations []string) *Row {
 		r.size = c.Notices.SizeVT()
 	case *RetentionChanged:
 		r.size = c.Retention.SizeVT()
+	case *ReportChanged:
+		r.size = c.Report.SizeVT()
 	case *BotChanged:
 		r.size = c.Bot.SizeVT()
 	case *AuditChanged:
@@ -243,6 +251,8 @@ func (r *Row) Encode() *logpb.Row {
 		x.UserHome = NoticesItem(c.Notices).GetUserHome()
 	case *RetentionChanged:
 		x.UserHome = RetentionItem(c.Retention).GetUserHome()
+	case *ReportChanged:
+		x.UserHome = ReportItem(c.Report).GetUserHome()
 	case *BotChanged:
 		x.UserHome = BotItem(c.Bot).GetUserHome()
 	case *AuditChanged:
@@ -302,6 +312,8 @@ func decodeChange(x *logpb.Row, e *event.Event) Change {
 		return &NoticesChanged{x.GetUserHome().GetNotices()}
 	case x.GetUserHome().GetRetention() != nil:
 		return &RetentionChanged{x.GetUserHome().GetRetention()}
+	case x.GetUserHome().GetReport() != nil:
+		return &ReportChanged{x.GetUserHome().GetReport()}
 	case x.GetUserHome().GetBot() != nil:
 		return &BotChanged{x.GetUserHome().GetBot()}
 	case x.GetUserHome().GetAudit() != nil:

@@ -300,6 +300,8 @@ func (s *testRegion) pull(from *testRegion, limit int, live bool) bool {
 			batch.Items = append(batch.Items, NoticesItem(c.Notices))
 		case *RetentionChanged:
 			batch.Items = append(batch.Items, RetentionItem(c.Retention))
+		case *ReportChanged:
+			batch.Items = append(batch.Items, ReportItem(c.Report))
 		case *BotChanged:
 			batch.Items = append(batch.Items, BotItem(c.Bot))
 		case *AuditChanged:

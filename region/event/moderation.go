@@ -1,0 +1,44 @@
+package event
+
+import "strings"
+
+// The first words of the events of KindSetting that ban a user from a room, or lift the ban. A space and the user's
+// name follow.
+const (
+	SettingBanned   = "banned"
+	SettingUnbanned = "unbanned"
+)
+
+// The reasons for which a message can be reported.
+const (
+	ReasonSpam          = "spam"
+	ReasonHarassment    = "harassment"
+	ReasonInappropriate = "inappropriate"
+	ReasonOther         = "other"
+)
+
+// BanSetting returns the text of the event that bans a user, or lifts the ban.
+func BanSetting(user string, isBanned bool) string {
+	if isBanned {
+		return SettingBanned + " " + user
+	}
+	return SettingUnbanned + " " + user
+}
+
+// ParseBan is the inverse of BanSetting. user is "" for any other text.
+func ParseBan(setting string) (user string, isBanned bool) {
+	word, user, _ := strings.Cut(setting, " ")
+	if word != SettingBanned && word != SettingUnbanned || CheckUser(user) != nil {
+		return "", false
+	}
+	return user, word == SettingBanned
+}
+
+// CheckReason returns an error if a message cannot be reported for this reason.
+func CheckReason(reason string) error {
+	switch reason {
+	case ReasonSpam, ReasonHarassment, ReasonInappropriate, ReasonOther:
+		return nil
+	}
+	return invalid("%q: want spam, harassment, inappropriate or other", clip(reason))
+}
