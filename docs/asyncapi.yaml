@@ -41,6 +41,10 @@ channels:
       client.topic: { $ref: '#/components/messages/client.topic' }
       client.configure: { $ref: '#/components/messages/client.configure' }
       client.delete_room: { $ref: '#/components/messages/client.delete_room' }
+      client.report: { $ref: '#/components/messages/client.report' }
+      client.ban: { $ref: '#/components/messages/client.ban' }
+      client.unban: { $ref: '#/components/messages/client.unban' }
+      client.bans: { $ref: '#/components/messages/client.bans' }
       client.rooms: { $ref: '#/components/messages/client.rooms' }
       client.join_room: { $ref: '#/components/messages/client.join_room' }
       client.pin: { $ref: '#/components/messages/client.pin' }
@@ -75,6 +79,7 @@ channels:
       server.members: { $ref: '#/components/messages/server.members' }
       server.event: { $ref: '#/components/messages/server.event' }
       server.sent: { $ref: '#/components/messages/server.sent' }
+      server.bans: { $ref: '#/components/messages/server.bans' }
       server.rooms: { $ref: '#/components/messages/server.rooms' }
       server.page: { $ref: '#/components/messages/server.page' }
       server.gap: { $ref: '#/components/messages/server.gap' }
@@ -201,6 +206,38 @@ operations:
     reply:
       channel: { $ref: '#/channels/socket' }
       messages: [{ $ref: '#/channels/socket/messages/server.ok' }, { $ref: '#/channels/socket/messages/server.error' }]
+  report:
+    action: receive
+    summary: Reports a message to the administrators.
+    channel: { $ref: '#/channels/socket' }
+    messages: [{ $ref: '#/channels/socket/messages/client.report' }]
+    reply:
+      channel: { $ref: '#/channels/socket' }
+      messages: [{ $ref: '#/channels/socket/messages/server.ok' }, { $ref: '#/channels/socket/messages/server.error' }]
+  ban:
+    action: receive
+    summary: Removes a user and their bots from a room, and keeps them out.
+    channel: { $ref: '#/channels/socket' }
+    messages: [{ $ref: '#/channels/socket/messages/client.ban' }]
+    reply:
+      channel: { $ref: '#/channels/socket' }
+      messages: [{ $ref: '#/channels/socket/messages/server.ok' }, { $ref: '#/channels/socket/messages/server.error' }]
+  unban:
+    action: receive
+    summary: Lifts a ban.
+    channel: { $ref: '#/channels/socket' }
+    messages: [{ $ref: '#/channels/socket/messages/client.unban' }]
+    reply:
+      channel: { $ref: '#/channels/socket' }
+      messages: [{ $ref: '#/channels/socket/messages/server.ok' }, { $ref: '#/channels/socket/messages/server.error' }]
+  bans:
+    action: receive
+    summary: Lists the users who are banned from a room.
+    channel: { $ref: '#/channels/socket' }
+    messages: [{ $ref: '#/channels/socket/messages/client.bans' }]
+    reply:
+      channel: { $ref: '#/channels/socket' }
+      messages: [{ $ref: '#/channels/socket/messages/server.bans' }, { $ref: '#/channels/socket/messages/server.error' }]
   rooms:
     action: receive
     summary: Lists or searches the public rooms of all regions.
@@ -489,6 +526,22 @@ components:
       name: delete_room
       summary: Permanently deletes a room with its messages and files.
       payload: { $ref: '#/components/schemas/client.delete_room' }
+    client.report:
+      name: report
+      summary: Reports a message to the administrators.
+      payload: { $ref: '#/components/schemas/client.report' }
+    client.ban:
+      name: ban
+      summary: Removes a user and their bots from a room, and keeps them out.
+      payload: { $ref: '#/components/schemas/client.ban' }
+    client.unban:
+      name: unban
+      summary: Lifts a ban.
+      payload: { $ref: '#/components/schemas/client.unban' }
+    client.bans:
+      name: bans
+      summary: Lists the users who are banned from a room.
+      payload: { $ref: '#/components/schemas/client.bans' }
     client.rooms:
       name: rooms
       summary: Lists or searches the public rooms of all regions.
@@ -625,6 +678,10 @@ components:
       name: sent
       summary: Acknowledges that the message is durably stored.
       payload: { $ref: '#/components/schemas/server.sent' }
+    server.bans:
+      name: bans
+      summary: The response to `bans`.
+      payload: { $ref: '#/components/schemas/server.bans' }
     server.rooms:
       name: rooms
       summary: The response to `rooms`.
@@ -773,6 +830,13 @@ components:
         name: { type: string, description: The display name. Empty if the user has not set one. }
         picture: { type: string, description: 'The path of the profile image, relative to any region''s URL. The path changes when the image does.' }
         bot: { type: boolean, description: The user is or was a bot. Omitted for people. }
+    bannedUser:
+      type: object
+      required: [user, by, ts]
+      properties:
+        user: { $ref: '#/components/schemas/user' }
+        by: { type: string, description: 'An owner, or `@admin`.' }
+        ts: { type: integer, description: Unix milliseconds. }
     member:
       type: object
       required: [user, home]
@@ -918,6 +982,40 @@ components:
         t: { const: delete_room }
         id: { $ref: '#/components/schemas/id' }
         conv: { $ref: '#/components/schemas/conv' }
+    client.report:
+      type: object
+      required: [t, id, conv, ref, reason]
+      properties:
+        t: { const: report }
+        id: { $ref: '#/components/schemas/id' }
+        conv: { $ref: '#/components/schemas/conv' }
+        ref: { $ref: '#/components/schemas/eventId' }
+        reason: { type: string, enum: [spam, harassment, inappropriate, other] }
+    client.ban:
+      type: object
+      required: [t, id, conv, user]
+      properties:
+        t: { const: ban }
+        id: { $ref: '#/components/schemas/id' }
+        conv: { $ref: '#/components/schemas/conv' }
+        user: { $ref: '#/components/schemas/user' }
+    client.unban:
+      type: object
+      required: [t, id, conv, user]
+      properties:
+        t: { const: unban }
+        id: { $ref: '#/components/schemas/id' }
+        conv: { $ref: '#/components/schemas/conv' }
+        user: { $ref: '#/components/schemas/user' }
+    client.bans:
+      type: object
+      required: [t, id, conv]
+      properties:
+        t: { const: bans }
+        id: { $ref: '#/components/schemas/id' }
+        conv: { $ref: '#/components/schemas/conv' }
+        after: { $ref: '#/components/schemas/user' }
+        limit: { $ref: '#/components/schemas/limit' }
     client.join_room:
       type: object
       required: [t, id, conv]
@@ -1233,6 +1331,15 @@ components:
         re: { $ref: '#/components/schemas/id' }
         conv: { $ref: '#/components/schemas/conv' }
         members: { type: array, items: { $ref: '#/components/schemas/member' } }
+        more: { type: boolean }
+    server.bans:
+      type: object
+      required: [t, re, conv, bans, more]
+      properties:
+        t: { const: bans }
+        re: { $ref: '#/components/schemas/id' }
+        conv: { $ref: '#/components/schemas/conv' }
+        bans: { type: array, items: { $ref: '#/components/schemas/bannedUser' } }
         more: { type: boolean }
     server.event:
       type: object

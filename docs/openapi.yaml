@@ -301,6 +301,52 @@ paths:
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
+  /v1/conversations/{conv}/bans:
+    parameters:
+      - { $ref: '#/components/parameters/conv' }
+    get:
+      operationId: listBans
+      summary: List the users who are banned from a room that you own, sorted by name
+      tags: [members]
+      parameters:
+        - { name: after, in: query, description: The last user on the previous page, schema: { $ref: '#/components/schemas/user' } }
+        - { $ref: '#/components/parameters/limit' }
+      responses:
+        '200': { description: A page of bans, content: { application/json: { schema: { $ref: '#/components/schemas/server.bans' } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/conversations/{conv}/bans/{user}:
+    parameters:
+      - { $ref: '#/components/parameters/conv' }
+      - { name: user, in: path, required: true, schema: { $ref: '#/components/schemas/user' } }
+    put:
+      operationId: banUser
+      summary: Ban a current or former member from a room that you own
+      tags: [members]
+      responses:
+        '204': { description: Success }
+        default: { $ref: '#/components/responses/problem' }
+    delete:
+      operationId: unbanUser
+      summary: Lift a ban that an owner imposed
+      tags: [members]
+      responses:
+        '204': { description: Success }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/conversations/{conv}/reports:
+    parameters:
+      - { $ref: '#/components/parameters/conv' }
+    post:
+      operationId: reportMessage
+      summary: Report a message to the administrators
+      tags: [messages]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [ref, reason], properties: { ref: { $ref: '#/components/schemas/eventId' }, reason: { type: string, enum: [spam, harassment, inappropriate, other] } } }
+      responses:
+        '204': { description: Success }
+        default: { $ref: '#/components/responses/problem' }
   /v1/conversations/{conv}/read:
     parameters:
       - { $ref: '#/components/parameters/conv' }
@@ -1397,6 +1443,85 @@ paths:
                   conversations: { type: integer }
                   left_out: { type: array, items: { type: string }, description: Sentences about what the caller may not have }
                   missing: { type: array, items: { type: string }, description: Sentences about what can't be read right now }
+  /v1/admin/rooms/ban:
+    post:
+      operationId: adminBanUser
+      summary: Ban a user and their bots from a room
+      description: The user may be an owner, or not a member. Owners can't lift this ban.
+      tags: [administration]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [room, user], properties: { room: { $ref: '#/components/schemas/conv' }, user: { type: string } } }
+      responses:
+        '200': { description: Success, content: { application/json: { schema: { type: object } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/rooms/unban:
+    post:
+      operationId: adminUnbanUser
+      summary: Lift a ban
+      tags: [administration]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [room, user], properties: { room: { $ref: '#/components/schemas/conv' }, user: { type: string } } }
+      responses:
+        '200': { description: Success, content: { application/json: { schema: { type: object } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/rooms/bans:
+    post:
+      operationId: adminListBans
+      summary: List the users who are banned from a room, by name
+      tags: [administration]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [room], properties: { room: { $ref: '#/components/schemas/conv' }, after: { type: string }, limit: { type: integer, minimum: 1, maximum: 200, default: 50 } } }
+      responses:
+        '200': { description: A page of bans, content: { application/json: { schema: { $ref: '#/components/schemas/admin.bans' } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/reports:
+    post:
+      operationId: adminListReports
+      summary: List the open reports, or the closed ones, most recent first
+      description: Leaves out the reports of your own messages. Each request is recorded in the audit log.
+      tags: [administration]
+      requestBody:
+        content:
+          application/json:
+            schema: { type: object, properties: { resolved: { type: boolean }, after: { type: string }, limit: { type: integer, minimum: 1, maximum: 200, default: 50 } } }
+      responses:
+        '200': { description: A page of reports, content: { application/json: { schema: { $ref: '#/components/schemas/admin.reports' } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/reports/resolve:
+    post:
+      operationId: adminResolveReport
+      summary: Close a report, and all others of the same message
+      description: The outcome `deleted` also deletes the message.
+      tags: [administration]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [report, outcome], properties: { report: { type: string }, outcome: { type: string, enum: [dismissed, resolved, deleted] } } }
+      responses:
+        '200': { description: Success, content: { application/json: { schema: { type: object } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/messages/delete:
+    post:
+      operationId: adminDeleteMessage
+      summary: Delete a message of any conversation, and close its reports
+      tags: [administration]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [room, message], properties: { room: { $ref: '#/components/schemas/conv' }, message: { $ref: '#/components/schemas/eventId' } } }
+      responses:
+        '200': { description: Success, content: { application/json: { schema: { type: object } } } }
         default: { $ref: '#/components/responses/problem' }
   /v1/admin/bots:
     post:
@@ -1719,6 +1844,49 @@ components:
               user: { type: string }
               home: { type: string }
               role: { type: string, enum: [owner, member] }
+        next: { type: string, description: Missing on the last page }
+    admin.bans:
+      type: object
+      required: [bans]
+      properties:
+        bans:
+          type: array
+          items:
+            type: object
+            required: [user, by, time]
+            properties:
+              user: { type: string }
+              by: { type: string, description: 'An owner, or `@admin`' }
+              time: { type: string, format: date-time }
+        next: { type: string, description: Missing on the last page }
+    admin.reports:
+      type: object
+      required: [reports]
+      properties:
+        reports:
+          type: array
+          items:
+            type: object
+            required: [id, time, reporter, reason, room, message, author, content]
+            properties:
+              id: { type: string }
+              time: { type: string, format: date-time }
+              reporter: { type: string }
+              reason: { type: string, enum: [spam, harassment, inappropriate, other] }
+              room: { $ref: '#/components/schemas/conv' }
+              room_name: { type: string }
+              direct: { type: boolean, description: The conversation is a direct one }
+              message: { $ref: '#/components/schemas/eventId' }
+              author: { type: string }
+              content: { type: string, enum: [available, deleted, unavailable, closed], description: Only an available message has the next five fields }
+              sent: { type: string, format: date-time }
+              text: { type: string, description: As it was when reported }
+              files: { type: array, items: { type: object, properties: { name: { type: string }, type: { type: string }, size: { type: integer } } } }
+              forwarded: { type: string, description: The author of the original message }
+              edited: { type: boolean, description: The message has been edited since }
+              outcome: { type: string, enum: [dismissed, resolved, deleted] }
+              resolved_by: { type: string }
+              resolved_at: { type: string, format: date-time }
         next: { type: string, description: Missing on the last page }
     admin.bots:
       type: object

@@ -30,6 +30,7 @@ func TestThreeRegionsTalk(t *testing.T) {
 	t.Run("revoked", func(t *testing.T) { testRevokedTokenIsRefusedInAllRegions(t, d) })
 	t.Run("administered", func(t *testing.T) { testAdministrationOfAllRegions(t, d) })
 	t.Run("exported", func(t *testing.T) { testExports(t, d) })
+	t.Run("moderated", func(t *testing.T) { testModerationOfAllRegions(t, d) })
 	t.Run("crowd", func(t *testing.T) { testCrowdedRooms(t, d) })
 	t.Run("retention", func(t *testing.T) { testRetentionPeriodsReachAllRegions(t, d) })
 }

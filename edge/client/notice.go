@@ -53,6 +53,9 @@ func settingChange(who, setting string) string {
 	if who == event.Administrator {
 		who = "An administrator"
 	}
+	if user, _ := event.ParseBan(setting); user != "" {
+		return who + " " + setting
+	}
 	return map[string]string{
 		event.SettingPublic:       who + " made this room public",
 		event.SettingPrivate:      who + " made this room private",

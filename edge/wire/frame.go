@@ -31,6 +31,8 @@ type codec interface {
 var clientTypes = map[string]func() ClientFrame{
 	TypeAdd:         func() ClientFrame { return new(Add) },
 	TypeAddBot:      func() ClientFrame { return new(AddBot) },
+	TypeBan:         func() ClientFrame { return new(Ban) },
+	TypeBans:        func() ClientFrame { return new(ListBans) },
 	TypeBlock:       func() ClientFrame { return new(Block) },
 	TypeConfigure:   func() ClientFrame { return new(Configure) },
 	TypeCreate:      func() ClientFrame { return new(Create) },
@@ -57,12 +59,14 @@ var clientTypes = map[string]func() ClientFrame{
 	TypeRemove:      func() ClientFrame { return new(Remove) },
 	TypeRemoveBot:   func() ClientFrame { return new(RemoveBot) },
 	TypeRename:      func() ClientFrame { return new(Rename) },
+	TypeReport:      func() ClientFrame { return new(Report) },
 	TypeRole:        func() ClientFrame { return new(Role) },
 	TypeRooms:       func() ClientFrame { return new(ListRooms) },
 	TypeSearch:      func() ClientFrame { return new(Search) },
 	TypeSend:        func() ClientFrame { return new(Send) },
 	TypeTopic:       func() ClientFrame { return new(Topic) },
 	TypeTyping:      func() ClientFrame { return new(Typing) },
+	TypeUnban:       func() ClientFrame { return new(Unban) },
 	TypeUnblock:     func() ClientFrame { return new(Unblock) },
 	TypeUninvite:    func() ClientFrame { return new(Uninvite) },
 	TypeUnpin:       func() ClientFrame { return new(Unpin) },
@@ -74,6 +78,7 @@ var clientTypes = map[string]func() ClientFrame{
 
 // serverTypes lists the frames that servers send, by their t.
 var serverTypes = map[string]func() ServerFrame{
+	TypeBans:          func() ServerFrame { return new(Bans) },
 	TypeBot:           func() ServerFrame { return new(Bot) },
 	TypeBots:          func() ServerFrame { return new(Bots) },
 	TypeConversation:  func() ServerFrame { return new(Conversation) },

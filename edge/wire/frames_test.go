@@ -64,6 +64,10 @@ func clientFrames() []ClientFrame {
 		&Create{ID: 10, Kind: event.ConvRoom, Name: "news", Public: true, Announcement: true},
 		&Configure{ID: 10, Conv: convB, Public: new(true), Announcement: new(false), Archived: new(true)},
 		&DeleteRoom{ID: 10, Conv: convB},
+		&Report{ID: 10, Conv: convB, Ref: event.ID{Origin: "us-east.k1", Seq: 17}, Reason: event.ReasonSpam},
+		&Ban{ID: 10, Conv: convB, User: "dan"},
+		&Unban{ID: 10, Conv: convB, User: "dan"},
+		&ListBans{ID: 10, Conv: convB, After: "bob", Limit: 50},
 		&ListRooms{ID: 10, Query: "tea", After: "dGVh", Limit: 50},
 		&JoinRoom{ID: 10, Conv: convB},
 		&Pin{ID: 10, Conv: convB, Ref: event.ID{Origin: "us-east.k1", Seq: 17}},
@@ -172,6 +176,7 @@ func serverFrames() []ServerFrame {
 		&Notifications{Re: 26, Email: new("")},
 		&Notifications{Favourites: []event.Conv{convA, convB}, MarkedUnread: []event.Conv{convB}, Changed: 1_790_000_000_000},
 		&Conversation{ID: convB, Kind: event.ConvRoom, Name: "news", Public: true, Announcement: true, Archived: true},
+		&Bans{Re: 10, Conv: convB, More: true, Bans: []BannedUser{{User: "dan", By: "alice", TS: 1_790_000_000_000}}},
 		&Rooms{Re: 10, Next: "dGVh", Unreachable: []string{"eu-west"}, Rooms: []Room{
 			{ID: convA, Name: "news", Topic: "Weekly", Zone: "eu", MemberCount: 3, Announcement: true, Joined: true},
 			{ID: convB, Name: "tea", MemberCount: 1},

@@ -11,9 +11,12 @@ import (
 )
 
 // sharedRoutes are the commands that administrators may send too, on the client port. None of them may let its caller
-// read a private conversation, sign in as somebody else, or change the deployment.
+// read a private conversation beyond a reported message, sign in as somebody else, or change the deployment.
 var sharedRoutes = []route{
 	auditRoute,
+	banRoute,
+	bansRoute,
+	unbanRoute,
 	botsRoute,
 	searchBotsRoute,
 	deactivateRoute,
@@ -23,6 +26,9 @@ var sharedRoutes = []route{
 	previewExportRoute,
 	locateRoute,
 	regionsRoute,
+	reportsRoute,
+	resolveRoute,
+	deleteMessageRoute,
 	retentionRoute,
 	setRetentionRoute,
 	revokeRoute,

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -48,24 +47,12 @@ func parseRoom(room string) (event.Conv, error) {
 	return conv, nil
 }
 
-// members asks the other regions only if this one has no replica.
 func (b *Backend) members(ctx context.Context, req MembersRequest) (*MemberPage, error) {
-	ctx, cancel := context.WithTimeout(ctx, listTimeout)
-	defer cancel()
-	page, err := membersCall.in(ctx, b, b.RegionName, req)
-	if page != nil || err != nil {
-		return page, err
+	page, err := firstAnswer(ctx, b, membersCall, req)
+	if page == nil && err == nil {
+		err = b.errNoRoom()
 	}
-	err = refusef(wire.CodeNotFound, "This room doesn't exist, or is pinned to a zone outside %s.", b.RegionName)
-	for _, a := range membersCall.everywhere(ctx, b, req) {
-		if a.value != nil {
-			return a.value, nil
-		}
-		if a.err != nil {
-			err = refusef(wire.CodeUnavailable, "This room may be in %s, which is unreachable.", a.region)
-		}
-	}
-	return nil, err
+	return page, err
 }
 
 // membersHere returns nil if this region has no replica that the asking region may see.

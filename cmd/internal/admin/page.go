@@ -53,18 +53,20 @@ func (req PageRequest) size() int { return cmp.Or(req.Limit, defaultPageSize) }
 func listShards(
 	ctx context.Context, shards []shard.Shard, kind logpb.ListQuery_Kind, req PageRequest,
 ) ([]*logpb.Listed, error) {
+	return queryShards(ctx, shards, &logpb.ListQuery{Kind: kind, Except: probe.UserPrefix}, req)
+}
+
+// queryShards is listShards for any query. It sets the fields of q that select the page.
+func queryShards(
+	ctx context.Context, shards []shard.Shard, q *logpb.ListQuery, req PageRequest,
+) ([]*logpb.Listed, error) {
 	if err := req.check(); err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
-	q := &logpb.ListQuery{
-		Kind:   kind,
-		Words:  strings.Fields(strings.ToLower(req.Query)),
-		After:  req.After,
-		Limit:  uint32(req.size() + 1), //nolint:gosec // checked above
-		Except: probe.UserPrefix,
-	}
+	q.Words, q.After = strings.Fields(strings.ToLower(req.Query)), req.After
+	q.Limit = uint32(req.size() + 1) //nolint:gosec // checked above
 	found := make([][]*logpb.Listed, len(shards))
 	reads, ctx := errgroup.WithContext(ctx)
 	for i, sh := range shards {

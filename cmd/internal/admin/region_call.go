@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/parley-chat/parley/cmd/internal/admin/adminpb"
+	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -92,6 +93,33 @@ func (c regionCall[Request, Response]) everywhere(ctx context.Context, b *Backen
 	}
 	calls.Wait()
 	return answers
+}
+
+// firstAnswer runs a call in this region and then, unless that responds with a value, in the others. It returns the
+// first value, or nil if no region has one. It fails if one that may have it is unreachable.
+func firstAnswer[Request, Value any](
+	ctx context.Context, b *Backend, c regionCall[Request, *Value], req Request,
+) (*Value, error) {
+	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	defer cancel()
+	value, err := c.in(ctx, b, b.RegionName, req)
+	if value != nil || err != nil {
+		return value, err
+	}
+	for _, a := range c.everywhere(ctx, b, req) {
+		if a.value != nil {
+			return a.value, nil
+		}
+		if a.err != nil {
+			err = refusef(wire.CodeUnavailable, "This room may be in %s, which is unreachable.", a.region)
+		}
+	}
+	return nil, err
+}
+
+// errNoRoom is the error for a room for which firstAnswer has found no region.
+func (b *Backend) errNoRoom() error {
+	return refusef(wire.CodeNotFound, "This room doesn't exist, or is pinned to a zone outside %s.", b.RegionName)
 }
 
 // Service serves the calls of other regions on the peer port.

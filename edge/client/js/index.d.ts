@@ -168,6 +168,10 @@ export class Client {
   request(frame: { t: 'configure'; conv: string } & Settings): Promise<Frame>;
   /** Irreversibly deletes a room that this user owns. */
   request(frame: { t: 'delete_room'; conv: string }): Promise<Frame>;
+  /** Asks the administrators to review a message. */
+  request(frame: { t: 'report'; conv: string; ref: string; reason: 'spam' | 'harassment' | 'inappropriate' | 'other' }): Promise<Frame>;
+  /** Bans a user from a room that this user owns, or lifts the ban. */
+  request(frame: { t: 'ban' | 'unban'; conv: string; user: string }): Promise<Frame>;
   /** Sends a request and resolves with its response. After a lost connection it fails with the code `lost`: the outcome is unknown. */
   request(frame: Frame): Promise<any>;
   /** Sends a frame that has no response, such as `typing`. Returns false if disconnected. */

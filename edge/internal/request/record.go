@@ -23,6 +23,7 @@ var records = newTable(
 	keepAliveRecords,
 	memberRecords,
 	messageRecords,
+	moderationRecords,
 	notificationRecords,
 	pinRecords,
 	presenceRecords,

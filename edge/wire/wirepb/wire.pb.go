@@ -51,6 +51,10 @@ type FromClient struct {
 	//	*FromClient_JoinRoom
 	//	*FromClient_Configure
 	//	*FromClient_DeleteRoom
+	//	*FromClient_Report
+	//	*FromClient_Ban
+	//	*FromClient_Unban
+	//	*FromClient_Bans
 	//	*FromClient_Block
 	//	*FromClient_Unblock
 	//	*FromClient_AddBot
@@ -289,6 +293,42 @@ func (x *FromClient) GetDeleteRoom() *Info {
 	if x != nil {
 		if x, ok := x.Frame.(*FromClient_DeleteRoom); ok {
 			return x.DeleteRoom
+		}
+	}
+	return nil
+}
+
+func (x *FromClient) GetReport() *Report {
+	if x != nil {
+		if x, ok := x.Frame.(*FromClient_Report); ok {
+			return x.Report
+		}
+	}
+	return nil
+}
+
+func (x *FromClient) GetBan() *Ban {
+	if x != nil {
+		if x, ok := x.Frame.(*FromClient_Ban); ok {
+			return x.Ban
+		}
+	}
+	return nil
+}
+
+func (x *FromClient) GetUnban() *Ban {
+	if x != nil {
+		if x, ok := x.Frame.(*FromClient_Unban); ok {
+			return x.Unban
+		}
+	}
+	return nil
+}
+
+func (x *FromClient) GetBans() *MembersRequest {
+	if x != nil {
+		if x, ok := x.Frame.(*FromClient_Bans); ok {
+			return x.Bans
 		}
 	}
 	return nil
@@ -567,6 +607,22 @@ type FromClient_DeleteRoom struct {
 	DeleteRoom *Info `protobuf:"bytes,1403,opt,name=delete_room,json=deleteRoom,proto3,oneof"`
 }
 
+type FromClient_Report struct {
+	Report *Report `protobuf:"bytes,1600,opt,name=report,proto3,oneof"`
+}
+
+type FromClient_Ban struct {
+	Ban *Ban `protobuf:"bytes,1601,opt,name=ban,proto3,oneof"`
+}
+
+type FromClient_Unban struct {
+	Unban *Ban `protobuf:"bytes,1602,opt,name=unban,proto3,oneof"`
+}
+
+type FromClient_Bans struct {
+	Bans *MembersRequest `protobuf:"bytes,1603,opt,name=bans,proto3,oneof"`
+}
+
 type FromClient_Block struct {
 	Block *Info `protobuf:"bytes,62,opt,name=block,proto3,oneof"`
 }
@@ -691,6 +747,14 @@ func (*FromClient_Configure) isFromClient_Frame() {}
 
 func (*FromClient_DeleteRoom) isFromClient_Frame() {}
 
+func (*FromClient_Report) isFromClient_Frame() {}
+
+func (*FromClient_Ban) isFromClient_Frame() {}
+
+func (*FromClient_Unban) isFromClient_Frame() {}
+
+func (*FromClient_Bans) isFromClient_Frame() {}
+
 func (*FromClient_Block) isFromClient_Frame() {}
 
 func (*FromClient_Unblock) isFromClient_Frame() {}
@@ -741,6 +805,7 @@ type FromServer struct {
 	//	*FromServer_Conversations
 	//	*FromServer_Conversation
 	//	*FromServer_Members
+	//	*FromServer_Bans
 	//	*FromServer_Rooms
 	//	*FromServer_Event
 	//	*FromServer_Sent
@@ -835,6 +900,15 @@ func (x *FromServer) GetMembers() *Members {
 	if x != nil {
 		if x, ok := x.Frame.(*FromServer_Members); ok {
 			return x.Members
+		}
+	}
+	return nil
+}
+
+func (x *FromServer) GetBans() *Bans {
+	if x != nil {
+		if x, ok := x.Frame.(*FromServer_Bans); ok {
+			return x.Bans
 		}
 	}
 	return nil
@@ -1049,6 +1123,10 @@ type FromServer_Members struct {
 	Members *Members `protobuf:"bytes,4,opt,name=members,proto3,oneof"`
 }
 
+type FromServer_Bans struct {
+	Bans *Bans `protobuf:"bytes,1600,opt,name=bans,proto3,oneof"`
+}
+
 type FromServer_Rooms struct {
 	Rooms *Rooms `protobuf:"bytes,1400,opt,name=rooms,proto3,oneof"`
 }
@@ -1140,6 +1218,8 @@ func (*FromServer_Conversations) isFromServer_Frame() {}
 func (*FromServer_Conversation) isFromServer_Frame() {}
 
 func (*FromServer_Members) isFromServer_Frame() {}
+
+func (*FromServer_Bans) isFromServer_Frame() {}
 
 func (*FromServer_Rooms) isFromServer_Frame() {}
 
@@ -2320,6 +2400,134 @@ func (x *Configure) GetArchived() bool {
 	return false
 }
 
+type Report struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Conv          string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
+	Ref           string                 `protobuf:"bytes,3,opt,name=ref,proto3" json:"ref,omitempty"`
+	Reason        string                 `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Report) Reset() {
+	*x = Report{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[18]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Report) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Report) ProtoMessage() {}
+
+func (x *Report) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[18]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Report.ProtoReflect.Descriptor instead.
+func (*Report) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{18}
+}
+
+func (x *Report) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *Report) GetConv() string {
+	if x != nil {
+		return x.Conv
+	}
+	return ""
+}
+
+func (x *Report) GetRef() string {
+	if x != nil {
+		return x.Ref
+	}
+	return ""
+}
+
+func (x *Report) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+type Ban struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Conv          string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
+	User          string                 `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Ban) Reset() {
+	*x = Ban{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Ban) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Ban) ProtoMessage() {}
+
+func (x *Ban) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Ban.ProtoReflect.Descriptor instead.
+func (*Ban) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{19}
+}
+
+func (x *Ban) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *Ban) GetConv() string {
+	if x != nil {
+		return x.Conv
+	}
+	return ""
+}
+
+func (x *Ban) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
 type ListRooms struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -2332,7 +2540,7 @@ type ListRooms struct {
 
 func (x *ListRooms) Reset() {
 	*x = ListRooms{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[18]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2344,7 +2552,7 @@ func (x *ListRooms) String() string {
 func (*ListRooms) ProtoMessage() {}
 
 func (x *ListRooms) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[18]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2357,7 +2565,7 @@ func (x *ListRooms) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRooms.ProtoReflect.Descriptor instead.
 func (*ListRooms) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{18}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ListRooms) GetId() uint64 {
@@ -2399,7 +2607,7 @@ type Pin struct {
 
 func (x *Pin) Reset() {
 	*x = Pin{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[19]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2411,7 +2619,7 @@ func (x *Pin) String() string {
 func (*Pin) ProtoMessage() {}
 
 func (x *Pin) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[19]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2424,7 +2632,7 @@ func (x *Pin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pin.ProtoReflect.Descriptor instead.
 func (*Pin) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{19}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Pin) GetId() uint64 {
@@ -2460,7 +2668,7 @@ type Pins struct {
 
 func (x *Pins) Reset() {
 	*x = Pins{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[20]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2472,7 +2680,7 @@ func (x *Pins) String() string {
 func (*Pins) ProtoMessage() {}
 
 func (x *Pins) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[20]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2485,7 +2693,7 @@ func (x *Pins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pins.ProtoReflect.Descriptor instead.
 func (*Pins) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{20}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Pins) GetId() uint64 {
@@ -2528,7 +2736,7 @@ type Role struct {
 
 func (x *Role) Reset() {
 	*x = Role{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[21]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2540,7 +2748,7 @@ func (x *Role) String() string {
 func (*Role) ProtoMessage() {}
 
 func (x *Role) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[21]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2553,7 +2761,7 @@ func (x *Role) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Role.ProtoReflect.Descriptor instead.
 func (*Role) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{21}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Role) GetId() uint64 {
@@ -2594,7 +2802,7 @@ type Mark struct {
 
 func (x *Mark) Reset() {
 	*x = Mark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[22]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2606,7 +2814,7 @@ func (x *Mark) String() string {
 func (*Mark) ProtoMessage() {}
 
 func (x *Mark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[22]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2619,7 +2827,7 @@ func (x *Mark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mark.ProtoReflect.Descriptor instead.
 func (*Mark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{22}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Mark) GetConv() string {
@@ -2645,7 +2853,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2657,7 +2865,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2670,7 +2878,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{23}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Typing) GetConv() string {
@@ -2690,7 +2898,7 @@ type Watch struct {
 
 func (x *Watch) Reset() {
 	*x = Watch{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2702,7 +2910,7 @@ func (x *Watch) String() string {
 func (*Watch) ProtoMessage() {}
 
 func (x *Watch) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2715,7 +2923,7 @@ func (x *Watch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Watch.ProtoReflect.Descriptor instead.
 func (*Watch) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{24}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Watch) GetId() uint64 {
@@ -2744,7 +2952,7 @@ type Ping struct {
 
 func (x *Ping) Reset() {
 	*x = Ping{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2756,7 +2964,7 @@ func (x *Ping) String() string {
 func (*Ping) ProtoMessage() {}
 
 func (x *Ping) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2769,7 +2977,7 @@ func (x *Ping) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ping.ProtoReflect.Descriptor instead.
 func (*Ping) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{25}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Ping) GetId() uint64 {
@@ -2810,7 +3018,7 @@ type Wait struct {
 
 func (x *Wait) Reset() {
 	*x = Wait{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2822,7 +3030,7 @@ func (x *Wait) String() string {
 func (*Wait) ProtoMessage() {}
 
 func (x *Wait) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2835,7 +3043,7 @@ func (x *Wait) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Wait.ProtoReflect.Descriptor instead.
 func (*Wait) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{26}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Wait) GetMs() uint64 {
@@ -2863,7 +3071,7 @@ type RegionRTT struct {
 
 func (x *RegionRTT) Reset() {
 	*x = RegionRTT{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2875,7 +3083,7 @@ func (x *RegionRTT) String() string {
 func (*RegionRTT) ProtoMessage() {}
 
 func (x *RegionRTT) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2888,7 +3096,7 @@ func (x *RegionRTT) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionRTT.ProtoReflect.Descriptor instead.
 func (*RegionRTT) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{27}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *RegionRTT) GetRegion() string {
@@ -2918,7 +3126,7 @@ type AddBot struct {
 
 func (x *AddBot) Reset() {
 	*x = AddBot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2930,7 +3138,7 @@ func (x *AddBot) String() string {
 func (*AddBot) ProtoMessage() {}
 
 func (x *AddBot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2943,7 +3151,7 @@ func (x *AddBot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddBot.ProtoReflect.Descriptor instead.
 func (*AddBot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{28}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *AddBot) GetId() uint64 {
@@ -2990,7 +3198,7 @@ type ListBots struct {
 
 func (x *ListBots) Reset() {
 	*x = ListBots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3002,7 +3210,7 @@ func (x *ListBots) String() string {
 func (*ListBots) ProtoMessage() {}
 
 func (x *ListBots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3015,7 +3223,7 @@ func (x *ListBots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListBots.ProtoReflect.Descriptor instead.
 func (*ListBots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{29}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *ListBots) GetId() uint64 {
@@ -3035,7 +3243,7 @@ type RemoveBot struct {
 
 func (x *RemoveBot) Reset() {
 	*x = RemoveBot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3047,7 +3255,7 @@ func (x *RemoveBot) String() string {
 func (*RemoveBot) ProtoMessage() {}
 
 func (x *RemoveBot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3060,7 +3268,7 @@ func (x *RemoveBot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveBot.ProtoReflect.Descriptor instead.
 func (*RemoveBot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{30}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *RemoveBot) GetId() uint64 {
@@ -3088,7 +3296,7 @@ type SetProfile struct {
 
 func (x *SetProfile) Reset() {
 	*x = SetProfile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3100,7 +3308,7 @@ func (x *SetProfile) String() string {
 func (*SetProfile) ProtoMessage() {}
 
 func (x *SetProfile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3113,7 +3321,7 @@ func (x *SetProfile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetProfile.ProtoReflect.Descriptor instead.
 func (*SetProfile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{31}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *SetProfile) GetId() uint64 {
@@ -3148,7 +3356,7 @@ type Find struct {
 
 func (x *Find) Reset() {
 	*x = Find{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3160,7 +3368,7 @@ func (x *Find) String() string {
 func (*Find) ProtoMessage() {}
 
 func (x *Find) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3173,7 +3381,7 @@ func (x *Find) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Find.ProtoReflect.Descriptor instead.
 func (*Find) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{32}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Find) GetId() uint64 {
@@ -3209,7 +3417,7 @@ type Invite struct {
 
 func (x *Invite) Reset() {
 	*x = Invite{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3221,7 +3429,7 @@ func (x *Invite) String() string {
 func (*Invite) ProtoMessage() {}
 
 func (x *Invite) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3234,7 +3442,7 @@ func (x *Invite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invite.ProtoReflect.Descriptor instead.
 func (*Invite) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{33}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Invite) GetId() uint64 {
@@ -3276,7 +3484,7 @@ type Uninvite struct {
 
 func (x *Uninvite) Reset() {
 	*x = Uninvite{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3288,7 +3496,7 @@ func (x *Uninvite) String() string {
 func (*Uninvite) ProtoMessage() {}
 
 func (x *Uninvite) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3301,7 +3509,7 @@ func (x *Uninvite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Uninvite.ProtoReflect.Descriptor instead.
 func (*Uninvite) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{34}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Uninvite) GetId() uint64 {
@@ -3335,7 +3543,7 @@ type Join struct {
 
 func (x *Join) Reset() {
 	*x = Join{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3347,7 +3555,7 @@ func (x *Join) String() string {
 func (*Join) ProtoMessage() {}
 
 func (x *Join) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3360,7 +3568,7 @@ func (x *Join) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Join.ProtoReflect.Descriptor instead.
 func (*Join) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{35}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Join) GetId() uint64 {
@@ -3392,7 +3600,7 @@ type Search struct {
 
 func (x *Search) Reset() {
 	*x = Search{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3404,7 +3612,7 @@ func (x *Search) String() string {
 func (*Search) ProtoMessage() {}
 
 func (x *Search) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3417,7 +3625,7 @@ func (x *Search) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Search.ProtoReflect.Descriptor instead.
 func (*Search) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{36}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Search) GetId() uint64 {
@@ -3480,7 +3688,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3492,7 +3700,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3505,7 +3713,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{37}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Push) GetId() uint64 {
@@ -3539,7 +3747,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3551,7 +3759,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3564,7 +3772,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{38}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -3591,7 +3799,7 @@ type PushKeys struct {
 
 func (x *PushKeys) Reset() {
 	*x = PushKeys{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3603,7 +3811,7 @@ func (x *PushKeys) String() string {
 func (*PushKeys) ProtoMessage() {}
 
 func (x *PushKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3616,7 +3824,7 @@ func (x *PushKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushKeys.ProtoReflect.Descriptor instead.
 func (*PushKeys) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{39}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *PushKeys) GetP256Dh() string {
@@ -3643,7 +3851,7 @@ type Unpush struct {
 
 func (x *Unpush) Reset() {
 	*x = Unpush{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3655,7 +3863,7 @@ func (x *Unpush) String() string {
 func (*Unpush) ProtoMessage() {}
 
 func (x *Unpush) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3668,7 +3876,7 @@ func (x *Unpush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unpush.ProtoReflect.Descriptor instead.
 func (*Unpush) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{40}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Unpush) GetId() uint64 {
@@ -3701,7 +3909,7 @@ type Notify struct {
 
 func (x *Notify) Reset() {
 	*x = Notify{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3713,7 +3921,7 @@ func (x *Notify) String() string {
 func (*Notify) ProtoMessage() {}
 
 func (x *Notify) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3726,7 +3934,7 @@ func (x *Notify) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notify.ProtoReflect.Descriptor instead.
 func (*Notify) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{41}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Notify) GetId() uint64 {
@@ -3796,7 +4004,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3808,7 +4016,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3821,7 +4029,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{42}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *QuietHours) GetFrom() string {
@@ -3858,7 +4066,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3870,7 +4078,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3883,7 +4091,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{43}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Found) GetRe() uint64 {
@@ -3931,7 +4139,7 @@ type FoundMessage struct {
 
 func (x *FoundMessage) Reset() {
 	*x = FoundMessage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3943,7 +4151,7 @@ func (x *FoundMessage) String() string {
 func (*FoundMessage) ProtoMessage() {}
 
 func (x *FoundMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3956,7 +4164,7 @@ func (x *FoundMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundMessage.ProtoReflect.Descriptor instead.
 func (*FoundMessage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{44}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *FoundMessage) GetEvent() *Event {
@@ -3984,7 +4192,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3996,7 +4204,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4009,7 +4217,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{45}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Span) GetStart() uint64 {
@@ -4043,7 +4251,7 @@ type Notifications struct {
 
 func (x *Notifications) Reset() {
 	*x = Notifications{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4055,7 +4263,7 @@ func (x *Notifications) String() string {
 func (*Notifications) ProtoMessage() {}
 
 func (x *Notifications) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4068,7 +4276,7 @@ func (x *Notifications) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notifications.ProtoReflect.Descriptor instead.
 func (*Notifications) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{46}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Notifications) GetRe() uint64 {
@@ -4145,7 +4353,7 @@ type LevelOfConv struct {
 
 func (x *LevelOfConv) Reset() {
 	*x = LevelOfConv{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4157,7 +4365,7 @@ func (x *LevelOfConv) String() string {
 func (*LevelOfConv) ProtoMessage() {}
 
 func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4170,7 +4378,7 @@ func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LevelOfConv.ProtoReflect.Descriptor instead.
 func (*LevelOfConv) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *LevelOfConv) GetConv() string {
@@ -4199,7 +4407,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4211,7 +4419,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4224,7 +4432,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Profile) GetUser() string {
@@ -4265,7 +4473,7 @@ type Profiles struct {
 
 func (x *Profiles) Reset() {
 	*x = Profiles{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4277,7 +4485,7 @@ func (x *Profiles) String() string {
 func (*Profiles) ProtoMessage() {}
 
 func (x *Profiles) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4290,7 +4498,7 @@ func (x *Profiles) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profiles.ProtoReflect.Descriptor instead.
 func (*Profiles) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Profiles) GetRe() uint64 {
@@ -4323,7 +4531,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4335,7 +4543,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4348,7 +4556,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Invitation) GetRe() uint64 {
@@ -4418,7 +4626,7 @@ type Invitations struct {
 
 func (x *Invitations) Reset() {
 	*x = Invitations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4430,7 +4638,7 @@ func (x *Invitations) String() string {
 func (*Invitations) ProtoMessage() {}
 
 func (x *Invitations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4443,7 +4651,7 @@ func (x *Invitations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitations.ProtoReflect.Descriptor instead.
 func (*Invitations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Invitations) GetRe() uint64 {
@@ -4482,7 +4690,7 @@ type Bot struct {
 
 func (x *Bot) Reset() {
 	*x = Bot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4494,7 +4702,7 @@ func (x *Bot) String() string {
 func (*Bot) ProtoMessage() {}
 
 func (x *Bot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4507,7 +4715,7 @@ func (x *Bot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bot.ProtoReflect.Descriptor instead.
 func (*Bot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Bot) GetRe() uint64 {
@@ -4569,7 +4777,7 @@ type Bots struct {
 
 func (x *Bots) Reset() {
 	*x = Bots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4581,7 +4789,7 @@ func (x *Bots) String() string {
 func (*Bots) ProtoMessage() {}
 
 func (x *Bots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4594,7 +4802,7 @@ func (x *Bots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bots.ProtoReflect.Descriptor instead.
 func (*Bots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Bots) GetRe() uint64 {
@@ -4634,7 +4842,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4646,7 +4854,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4659,7 +4867,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Welcome) GetRe() uint64 {
@@ -4781,7 +4989,7 @@ type Limits struct {
 
 func (x *Limits) Reset() {
 	*x = Limits{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4793,7 +5001,7 @@ func (x *Limits) String() string {
 func (*Limits) ProtoMessage() {}
 
 func (x *Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4806,7 +5014,7 @@ func (x *Limits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limits.ProtoReflect.Descriptor instead.
 func (*Limits) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Limits) GetFrameBytes() uint64 {
@@ -4861,7 +5069,7 @@ type Place struct {
 
 func (x *Place) Reset() {
 	*x = Place{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4873,7 +5081,7 @@ func (x *Place) String() string {
 func (*Place) ProtoMessage() {}
 
 func (x *Place) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4886,7 +5094,7 @@ func (x *Place) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Place.ProtoReflect.Descriptor instead.
 func (*Place) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Place) GetName() string {
@@ -4915,7 +5123,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4927,7 +5135,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4940,7 +5148,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Conversations) GetRe() uint64 {
@@ -4998,7 +5206,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5010,7 +5218,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5023,7 +5231,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Conversation) GetRe() uint64 {
@@ -5159,6 +5367,134 @@ func (x *Conversation) GetArchived() bool {
 	return false
 }
 
+type Bans struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Re            uint64                 `protobuf:"varint,1,opt,name=re,proto3" json:"re,omitempty"`
+	Conv          string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
+	Bans          []*BannedUser          `protobuf:"bytes,3,rep,name=bans,proto3" json:"bans,omitempty"`
+	More          bool                   `protobuf:"varint,4,opt,name=more,proto3" json:"more,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Bans) Reset() {
+	*x = Bans{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Bans) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Bans) ProtoMessage() {}
+
+func (x *Bans) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Bans.ProtoReflect.Descriptor instead.
+func (*Bans) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
+}
+
+func (x *Bans) GetRe() uint64 {
+	if x != nil {
+		return x.Re
+	}
+	return 0
+}
+
+func (x *Bans) GetConv() string {
+	if x != nil {
+		return x.Conv
+	}
+	return ""
+}
+
+func (x *Bans) GetBans() []*BannedUser {
+	if x != nil {
+		return x.Bans
+	}
+	return nil
+}
+
+func (x *Bans) GetMore() bool {
+	if x != nil {
+		return x.More
+	}
+	return false
+}
+
+type BannedUser struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	By            string                 `protobuf:"bytes,2,opt,name=by,proto3" json:"by,omitempty"`
+	Ts            uint64                 `protobuf:"varint,3,opt,name=ts,proto3" json:"ts,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *BannedUser) Reset() {
+	*x = BannedUser{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *BannedUser) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*BannedUser) ProtoMessage() {}
+
+func (x *BannedUser) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use BannedUser.ProtoReflect.Descriptor instead.
+func (*BannedUser) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
+}
+
+func (x *BannedUser) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *BannedUser) GetBy() string {
+	if x != nil {
+		return x.By
+	}
+	return ""
+}
+
+func (x *BannedUser) GetTs() uint64 {
+	if x != nil {
+		return x.Ts
+	}
+	return 0
+}
+
 type Rooms struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Re            uint64                 `protobuf:"varint,1,opt,name=re,proto3" json:"re,omitempty"`
@@ -5171,7 +5507,7 @@ type Rooms struct {
 
 func (x *Rooms) Reset() {
 	*x = Rooms{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5183,7 +5519,7 @@ func (x *Rooms) String() string {
 func (*Rooms) ProtoMessage() {}
 
 func (x *Rooms) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5196,7 +5532,7 @@ func (x *Rooms) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rooms.ProtoReflect.Descriptor instead.
 func (*Rooms) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Rooms) GetRe() uint64 {
@@ -5242,7 +5578,7 @@ type Room struct {
 
 func (x *Room) Reset() {
 	*x = Room{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5254,7 +5590,7 @@ func (x *Room) String() string {
 func (*Room) ProtoMessage() {}
 
 func (x *Room) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5267,7 +5603,7 @@ func (x *Room) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Room.ProtoReflect.Descriptor instead.
 func (*Room) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Room) GetId() string {
@@ -5331,7 +5667,7 @@ type Unread struct {
 
 func (x *Unread) Reset() {
 	*x = Unread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5343,7 +5679,7 @@ func (x *Unread) String() string {
 func (*Unread) ProtoMessage() {}
 
 func (x *Unread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5356,7 +5692,7 @@ func (x *Unread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unread.ProtoReflect.Descriptor instead.
 func (*Unread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Unread) GetMessages() uint64 {
@@ -5398,7 +5734,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5410,7 +5746,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5423,7 +5759,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Member) GetUser() string {
@@ -5459,7 +5795,7 @@ type Members struct {
 
 func (x *Members) Reset() {
 	*x = Members{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5471,7 +5807,7 @@ func (x *Members) String() string {
 func (*Members) ProtoMessage() {}
 
 func (x *Members) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5484,7 +5820,7 @@ func (x *Members) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Members.ProtoReflect.Descriptor instead.
 func (*Members) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Members) GetRe() uint64 {
@@ -5540,7 +5876,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5552,7 +5888,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5565,7 +5901,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Event) GetConv() string {
@@ -5702,7 +6038,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5714,7 +6050,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5727,7 +6063,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *File) GetId() string {
@@ -5795,7 +6131,7 @@ type Sent struct {
 
 func (x *Sent) Reset() {
 	*x = Sent{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5807,7 +6143,7 @@ func (x *Sent) String() string {
 func (*Sent) ProtoMessage() {}
 
 func (x *Sent) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5820,7 +6156,7 @@ func (x *Sent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sent.ProtoReflect.Descriptor instead.
 func (*Sent) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Sent) GetRe() uint64 {
@@ -5891,7 +6227,7 @@ type Page struct {
 
 func (x *Page) Reset() {
 	*x = Page{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5903,7 +6239,7 @@ func (x *Page) String() string {
 func (*Page) ProtoMessage() {}
 
 func (x *Page) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5916,7 +6252,7 @@ func (x *Page) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Page.ProtoReflect.Descriptor instead.
 func (*Page) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Page) GetRe() uint64 {
@@ -5957,7 +6293,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5969,7 +6305,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5982,7 +6318,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Gap) GetConv() string {
@@ -6012,7 +6348,7 @@ type MarkNotice struct {
 
 func (x *MarkNotice) Reset() {
 	*x = MarkNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6024,7 +6360,7 @@ func (x *MarkNotice) String() string {
 func (*MarkNotice) ProtoMessage() {}
 
 func (x *MarkNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6037,7 +6373,7 @@ func (x *MarkNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MarkNotice.ProtoReflect.Descriptor instead.
 func (*MarkNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *MarkNotice) GetConv() string {
@@ -6085,7 +6421,7 @@ type DmSettings struct {
 
 func (x *DmSettings) Reset() {
 	*x = DmSettings{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6097,7 +6433,7 @@ func (x *DmSettings) String() string {
 func (*DmSettings) ProtoMessage() {}
 
 func (x *DmSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6110,7 +6446,7 @@ func (x *DmSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DmSettings.ProtoReflect.Descriptor instead.
 func (*DmSettings) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *DmSettings) GetLeft() bool {
@@ -6137,7 +6473,7 @@ type MemberMark struct {
 
 func (x *MemberMark) Reset() {
 	*x = MemberMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6149,7 +6485,7 @@ func (x *MemberMark) String() string {
 func (*MemberMark) ProtoMessage() {}
 
 func (x *MemberMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6162,7 +6498,7 @@ func (x *MemberMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberMark.ProtoReflect.Descriptor instead.
 func (*MemberMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *MemberMark) GetFrom() string {
@@ -6189,7 +6525,7 @@ type TypingNotice struct {
 
 func (x *TypingNotice) Reset() {
 	*x = TypingNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6201,7 +6537,7 @@ func (x *TypingNotice) String() string {
 func (*TypingNotice) ProtoMessage() {}
 
 func (x *TypingNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6214,7 +6550,7 @@ func (x *TypingNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingNotice.ProtoReflect.Descriptor instead.
 func (*TypingNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *TypingNotice) GetConv() string {
@@ -6243,7 +6579,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6255,7 +6591,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6268,7 +6604,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Presence) GetUser() string {
@@ -6309,7 +6645,7 @@ type OK struct {
 
 func (x *OK) Reset() {
 	*x = OK{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6321,7 +6657,7 @@ func (x *OK) String() string {
 func (*OK) ProtoMessage() {}
 
 func (x *OK) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6334,7 +6670,7 @@ func (x *OK) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OK.ProtoReflect.Descriptor instead.
 func (*OK) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{74}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *OK) GetRe() uint64 {
@@ -6364,7 +6700,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6376,7 +6712,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6389,7 +6725,7 @@ func (x *Error) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Error.ProtoReflect.Descriptor instead.
 func (*Error) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{75}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Error) GetRe() uint64 {
@@ -6438,7 +6774,7 @@ type Goaway struct {
 
 func (x *Goaway) Reset() {
 	*x = Goaway{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6450,7 +6786,7 @@ func (x *Goaway) String() string {
 func (*Goaway) ProtoMessage() {}
 
 func (x *Goaway) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6463,7 +6799,7 @@ func (x *Goaway) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goaway.ProtoReflect.Descriptor instead.
 func (*Goaway) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{76}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Goaway) GetReason() string {
@@ -6496,7 +6832,7 @@ type Outage struct {
 
 func (x *Outage) Reset() {
 	*x = Outage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6508,7 +6844,7 @@ func (x *Outage) String() string {
 func (*Outage) ProtoMessage() {}
 
 func (x *Outage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6521,7 +6857,7 @@ func (x *Outage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outage.ProtoReflect.Descriptor instead.
 func (*Outage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{77}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Outage) GetConvs() []string {
@@ -6535,7 +6871,7 @@ var File_edge_wire_wirepb_wire_proto protoreflect.FileDescriptor
 
 const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
-	"\x1bedge/wire/wirepb/wire.proto\x12\x10parley.client.v1\"\xe2\x10\n" +
+	"\x1bedge/wire/wirepb/wire.proto\x12\x10parley.client.v1\"\xac\x12\n" +
 	"\n" +
 	"FromClient\x12/\n" +
 	"\x05hello\x18\x01 \x01(\v2\x17.parley.client.v1.HelloH\x00R\x05hello\x12,\n" +
@@ -6563,7 +6899,11 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	" \x01(\v2\x1b.parley.client.v1.ConfigureH\x00R\tconfigure\x12:\n" +
 	"\vdelete_room\x18\xfb\n" +
 	" \x01(\v2\x16.parley.client.v1.InfoH\x00R\n" +
-	"deleteRoom\x12.\n" +
+	"deleteRoom\x123\n" +
+	"\x06report\x18\xc0\f \x01(\v2\x18.parley.client.v1.ReportH\x00R\x06report\x12*\n" +
+	"\x03ban\x18\xc1\f \x01(\v2\x15.parley.client.v1.BanH\x00R\x03ban\x12.\n" +
+	"\x05unban\x18\xc2\f \x01(\v2\x15.parley.client.v1.BanH\x00R\x05unban\x127\n" +
+	"\x04bans\x18\xc3\f \x01(\v2 .parley.client.v1.MembersRequestH\x00R\x04bans\x12.\n" +
 	"\x05block\x18> \x01(\v2\x16.parley.client.v1.InfoH\x00R\x05block\x122\n" +
 	"\aunblock\x18? \x01(\v2\x16.parley.client.v1.InfoH\x00R\aunblock\x124\n" +
 	"\aadd_bot\x18\xca\x02 \x01(\v2\x18.parley.client.v1.AddBotH\x00R\x06addBot\x12:\n" +
@@ -6586,14 +6926,14 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x03pin\x18\xbf\x06 \x01(\v2\x15.parley.client.v1.PinH\x00R\x03pin\x12.\n" +
 	"\x05unpin\x18\xc0\x06 \x01(\v2\x15.parley.client.v1.PinH\x00R\x05unpin\x12-\n" +
 	"\x04pins\x18\xc1\x06 \x01(\v2\x16.parley.client.v1.PinsH\x00R\x04pinsB\a\n" +
-	"\x05frame\"\xd3\n" +
-	"\n" +
+	"\x05frame\"\x82\v\n" +
 	"\n" +
 	"FromServer\x125\n" +
 	"\awelcome\x18\x01 \x01(\v2\x19.parley.client.v1.WelcomeH\x00R\awelcome\x12G\n" +
 	"\rconversations\x18\x02 \x01(\v2\x1f.parley.client.v1.ConversationsH\x00R\rconversations\x12D\n" +
 	"\fconversation\x18\x03 \x01(\v2\x1e.parley.client.v1.ConversationH\x00R\fconversation\x125\n" +
-	"\amembers\x18\x04 \x01(\v2\x19.parley.client.v1.MembersH\x00R\amembers\x120\n" +
+	"\amembers\x18\x04 \x01(\v2\x19.parley.client.v1.MembersH\x00R\amembers\x12-\n" +
+	"\x04bans\x18\xc0\f \x01(\v2\x16.parley.client.v1.BansH\x00R\x04bans\x120\n" +
 	"\x05rooms\x18\xf8\n" +
 	" \x01(\v2\x17.parley.client.v1.RoomsH\x00R\x05rooms\x12/\n" +
 	"\x05event\x18\x05 \x01(\v2\x17.parley.client.v1.EventH\x00R\x05event\x12,\n" +
@@ -6742,7 +7082,16 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\barchived\x18\x05 \x01(\bH\x02R\barchived\x88\x01\x01B\t\n" +
 	"\a_publicB\x0f\n" +
 	"\r_announcementB\v\n" +
-	"\t_archived\"\x8a\x01\n" +
+	"\t_archived\"V\n" +
+	"\x06Report\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
+	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x10\n" +
+	"\x03ref\x18\x03 \x01(\tR\x03ref\x12\x16\n" +
+	"\x06reason\x18\x04 \x01(\tR\x06reason\"=\n" +
+	"\x03Ban\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
+	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x12\n" +
+	"\x04user\x18\x03 \x01(\tR\x04user\"\x8a\x01\n" +
 	"\tListRooms\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x19\n" +
 	"\x05query\x18\x02 \x01(\tH\x00R\x05query\x88\x01\x01\x12\x19\n" +
@@ -7046,7 +7395,17 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x05_zoneB\t\n" +
 	"\a_publicB\x0f\n" +
 	"\r_announcementB\v\n" +
-	"\t_archived\"\x89\x01\n" +
+	"\t_archived\"p\n" +
+	"\x04Bans\x12\x0e\n" +
+	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x12\n" +
+	"\x04conv\x18\x02 \x01(\tR\x04conv\x120\n" +
+	"\x04bans\x18\x03 \x03(\v2\x1c.parley.client.v1.BannedUserR\x04bans\x12\x12\n" +
+	"\x04more\x18\x04 \x01(\bR\x04more\"@\n" +
+	"\n" +
+	"BannedUser\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x0e\n" +
+	"\x02by\x18\x02 \x01(\tR\x02by\x12\x0e\n" +
+	"\x02ts\x18\x03 \x01(\x04R\x02ts\"\x89\x01\n" +
 	"\x05Rooms\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12,\n" +
 	"\x05rooms\x18\x02 \x03(\v2\x16.parley.client.v1.RoomR\x05rooms\x12\x17\n" +
@@ -7200,7 +7559,7 @@ func file_edge_wire_wirepb_wire_proto_rawDescGZIP() []byte {
 	return file_edge_wire_wirepb_wire_proto_rawDescData
 }
 
-var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 78)
+var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 82)
 var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*FromClient)(nil),       // 0: parley.client.v1.FromClient
 	(*FromServer)(nil),       // 1: parley.client.v1.FromServer
@@ -7220,169 +7579,179 @@ var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*Rename)(nil),           // 15: parley.client.v1.Rename
 	(*Topic)(nil),            // 16: parley.client.v1.Topic
 	(*Configure)(nil),        // 17: parley.client.v1.Configure
-	(*ListRooms)(nil),        // 18: parley.client.v1.ListRooms
-	(*Pin)(nil),              // 19: parley.client.v1.Pin
-	(*Pins)(nil),             // 20: parley.client.v1.Pins
-	(*Role)(nil),             // 21: parley.client.v1.Role
-	(*Mark)(nil),             // 22: parley.client.v1.Mark
-	(*Typing)(nil),           // 23: parley.client.v1.Typing
-	(*Watch)(nil),            // 24: parley.client.v1.Watch
-	(*Ping)(nil),             // 25: parley.client.v1.Ping
-	(*Wait)(nil),             // 26: parley.client.v1.Wait
-	(*RegionRTT)(nil),        // 27: parley.client.v1.RegionRTT
-	(*AddBot)(nil),           // 28: parley.client.v1.AddBot
-	(*ListBots)(nil),         // 29: parley.client.v1.ListBots
-	(*RemoveBot)(nil),        // 30: parley.client.v1.RemoveBot
-	(*SetProfile)(nil),       // 31: parley.client.v1.SetProfile
-	(*Find)(nil),             // 32: parley.client.v1.Find
-	(*Invite)(nil),           // 33: parley.client.v1.Invite
-	(*Uninvite)(nil),         // 34: parley.client.v1.Uninvite
-	(*Join)(nil),             // 35: parley.client.v1.Join
-	(*Search)(nil),           // 36: parley.client.v1.Search
-	(*Push)(nil),             // 37: parley.client.v1.Push
-	(*PushSubscription)(nil), // 38: parley.client.v1.PushSubscription
-	(*PushKeys)(nil),         // 39: parley.client.v1.PushKeys
-	(*Unpush)(nil),           // 40: parley.client.v1.Unpush
-	(*Notify)(nil),           // 41: parley.client.v1.Notify
-	(*QuietHours)(nil),       // 42: parley.client.v1.QuietHours
-	(*Found)(nil),            // 43: parley.client.v1.Found
-	(*FoundMessage)(nil),     // 44: parley.client.v1.FoundMessage
-	(*Span)(nil),             // 45: parley.client.v1.Span
-	(*Notifications)(nil),    // 46: parley.client.v1.Notifications
-	(*LevelOfConv)(nil),      // 47: parley.client.v1.LevelOfConv
-	(*Profile)(nil),          // 48: parley.client.v1.Profile
-	(*Profiles)(nil),         // 49: parley.client.v1.Profiles
-	(*Invitation)(nil),       // 50: parley.client.v1.Invitation
-	(*Invitations)(nil),      // 51: parley.client.v1.Invitations
-	(*Bot)(nil),              // 52: parley.client.v1.Bot
-	(*Bots)(nil),             // 53: parley.client.v1.Bots
-	(*Welcome)(nil),          // 54: parley.client.v1.Welcome
-	(*Limits)(nil),           // 55: parley.client.v1.Limits
-	(*Place)(nil),            // 56: parley.client.v1.Place
-	(*Conversations)(nil),    // 57: parley.client.v1.Conversations
-	(*Conversation)(nil),     // 58: parley.client.v1.Conversation
-	(*Rooms)(nil),            // 59: parley.client.v1.Rooms
-	(*Room)(nil),             // 60: parley.client.v1.Room
-	(*Unread)(nil),           // 61: parley.client.v1.Unread
-	(*Member)(nil),           // 62: parley.client.v1.Member
-	(*Members)(nil),          // 63: parley.client.v1.Members
-	(*Event)(nil),            // 64: parley.client.v1.Event
-	(*File)(nil),             // 65: parley.client.v1.File
-	(*Sent)(nil),             // 66: parley.client.v1.Sent
-	(*Page)(nil),             // 67: parley.client.v1.Page
-	(*Gap)(nil),              // 68: parley.client.v1.Gap
-	(*MarkNotice)(nil),       // 69: parley.client.v1.MarkNotice
-	(*DmSettings)(nil),       // 70: parley.client.v1.DmSettings
-	(*MemberMark)(nil),       // 71: parley.client.v1.MemberMark
-	(*TypingNotice)(nil),     // 72: parley.client.v1.TypingNotice
-	(*Presence)(nil),         // 73: parley.client.v1.Presence
-	(*OK)(nil),               // 74: parley.client.v1.OK
-	(*Error)(nil),            // 75: parley.client.v1.Error
-	(*Goaway)(nil),           // 76: parley.client.v1.Goaway
-	(*Outage)(nil),           // 77: parley.client.v1.Outage
+	(*Report)(nil),           // 18: parley.client.v1.Report
+	(*Ban)(nil),              // 19: parley.client.v1.Ban
+	(*ListRooms)(nil),        // 20: parley.client.v1.ListRooms
+	(*Pin)(nil),              // 21: parley.client.v1.Pin
+	(*Pins)(nil),             // 22: parley.client.v1.Pins
+	(*Role)(nil),             // 23: parley.client.v1.Role
+	(*Mark)(nil),             // 24: parley.client.v1.Mark
+	(*Typing)(nil),           // 25: parley.client.v1.Typing
+	(*Watch)(nil),            // 26: parley.client.v1.Watch
+	(*Ping)(nil),             // 27: parley.client.v1.Ping
+	(*Wait)(nil),             // 28: parley.client.v1.Wait
+	(*RegionRTT)(nil),        // 29: parley.client.v1.RegionRTT
+	(*AddBot)(nil),           // 30: parley.client.v1.AddBot
+	(*ListBots)(nil),         // 31: parley.client.v1.ListBots
+	(*RemoveBot)(nil),        // 32: parley.client.v1.RemoveBot
+	(*SetProfile)(nil),       // 33: parley.client.v1.SetProfile
+	(*Find)(nil),             // 34: parley.client.v1.Find
+	(*Invite)(nil),           // 35: parley.client.v1.Invite
+	(*Uninvite)(nil),         // 36: parley.client.v1.Uninvite
+	(*Join)(nil),             // 37: parley.client.v1.Join
+	(*Search)(nil),           // 38: parley.client.v1.Search
+	(*Push)(nil),             // 39: parley.client.v1.Push
+	(*PushSubscription)(nil), // 40: parley.client.v1.PushSubscription
+	(*PushKeys)(nil),         // 41: parley.client.v1.PushKeys
+	(*Unpush)(nil),           // 42: parley.client.v1.Unpush
+	(*Notify)(nil),           // 43: parley.client.v1.Notify
+	(*QuietHours)(nil),       // 44: parley.client.v1.QuietHours
+	(*Found)(nil),            // 45: parley.client.v1.Found
+	(*FoundMessage)(nil),     // 46: parley.client.v1.FoundMessage
+	(*Span)(nil),             // 47: parley.client.v1.Span
+	(*Notifications)(nil),    // 48: parley.client.v1.Notifications
+	(*LevelOfConv)(nil),      // 49: parley.client.v1.LevelOfConv
+	(*Profile)(nil),          // 50: parley.client.v1.Profile
+	(*Profiles)(nil),         // 51: parley.client.v1.Profiles
+	(*Invitation)(nil),       // 52: parley.client.v1.Invitation
+	(*Invitations)(nil),      // 53: parley.client.v1.Invitations
+	(*Bot)(nil),              // 54: parley.client.v1.Bot
+	(*Bots)(nil),             // 55: parley.client.v1.Bots
+	(*Welcome)(nil),          // 56: parley.client.v1.Welcome
+	(*Limits)(nil),           // 57: parley.client.v1.Limits
+	(*Place)(nil),            // 58: parley.client.v1.Place
+	(*Conversations)(nil),    // 59: parley.client.v1.Conversations
+	(*Conversation)(nil),     // 60: parley.client.v1.Conversation
+	(*Bans)(nil),             // 61: parley.client.v1.Bans
+	(*BannedUser)(nil),       // 62: parley.client.v1.BannedUser
+	(*Rooms)(nil),            // 63: parley.client.v1.Rooms
+	(*Room)(nil),             // 64: parley.client.v1.Room
+	(*Unread)(nil),           // 65: parley.client.v1.Unread
+	(*Member)(nil),           // 66: parley.client.v1.Member
+	(*Members)(nil),          // 67: parley.client.v1.Members
+	(*Event)(nil),            // 68: parley.client.v1.Event
+	(*File)(nil),             // 69: parley.client.v1.File
+	(*Sent)(nil),             // 70: parley.client.v1.Sent
+	(*Page)(nil),             // 71: parley.client.v1.Page
+	(*Gap)(nil),              // 72: parley.client.v1.Gap
+	(*MarkNotice)(nil),       // 73: parley.client.v1.MarkNotice
+	(*DmSettings)(nil),       // 74: parley.client.v1.DmSettings
+	(*MemberMark)(nil),       // 75: parley.client.v1.MemberMark
+	(*TypingNotice)(nil),     // 76: parley.client.v1.TypingNotice
+	(*Presence)(nil),         // 77: parley.client.v1.Presence
+	(*OK)(nil),               // 78: parley.client.v1.OK
+	(*Error)(nil),            // 79: parley.client.v1.Error
+	(*Goaway)(nil),           // 80: parley.client.v1.Goaway
+	(*Outage)(nil),           // 81: parley.client.v1.Outage
 }
 var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
-	2,  // 0: parley.client.v1.FromClient.hello:type_name -> parley.client.v1.Hello
-	4,  // 1: parley.client.v1.FromClient.send:type_name -> parley.client.v1.Send
-	8,  // 2: parley.client.v1.FromClient.history:type_name -> parley.client.v1.History
-	9,  // 3: parley.client.v1.FromClient.list:type_name -> parley.client.v1.List
-	10, // 4: parley.client.v1.FromClient.info:type_name -> parley.client.v1.Info
-	11, // 5: parley.client.v1.FromClient.create:type_name -> parley.client.v1.Create
-	12, // 6: parley.client.v1.FromClient.members:type_name -> parley.client.v1.MembersRequest
-	13, // 7: parley.client.v1.FromClient.add:type_name -> parley.client.v1.Add
-	14, // 8: parley.client.v1.FromClient.remove:type_name -> parley.client.v1.Users
-	22, // 9: parley.client.v1.FromClient.mark:type_name -> parley.client.v1.Mark
-	23, // 10: parley.client.v1.FromClient.typing:type_name -> parley.client.v1.Typing
-	24, // 11: parley.client.v1.FromClient.watch:type_name -> parley.client.v1.Watch
-	24, // 12: parley.client.v1.FromClient.unwatch:type_name -> parley.client.v1.Watch
-	25, // 13: parley.client.v1.FromClient.ping:type_name -> parley.client.v1.Ping
-	15, // 14: parley.client.v1.FromClient.rename:type_name -> parley.client.v1.Rename
-	21, // 15: parley.client.v1.FromClient.role:type_name -> parley.client.v1.Role
-	18, // 16: parley.client.v1.FromClient.rooms:type_name -> parley.client.v1.ListRooms
-	10, // 17: parley.client.v1.FromClient.join_room:type_name -> parley.client.v1.Info
-	17, // 18: parley.client.v1.FromClient.configure:type_name -> parley.client.v1.Configure
-	10, // 19: parley.client.v1.FromClient.delete_room:type_name -> parley.client.v1.Info
-	10, // 20: parley.client.v1.FromClient.block:type_name -> parley.client.v1.Info
-	10, // 21: parley.client.v1.FromClient.unblock:type_name -> parley.client.v1.Info
-	28, // 22: parley.client.v1.FromClient.add_bot:type_name -> parley.client.v1.AddBot
-	29, // 23: parley.client.v1.FromClient.list_bots:type_name -> parley.client.v1.ListBots
-	30, // 24: parley.client.v1.FromClient.remove_bot:type_name -> parley.client.v1.RemoveBot
-	7,  // 25: parley.client.v1.FromClient.file:type_name -> parley.client.v1.OpenFile
-	31, // 26: parley.client.v1.FromClient.profile:type_name -> parley.client.v1.SetProfile
-	24, // 27: parley.client.v1.FromClient.users:type_name -> parley.client.v1.Watch
-	32, // 28: parley.client.v1.FromClient.find:type_name -> parley.client.v1.Find
-	33, // 29: parley.client.v1.FromClient.invite:type_name -> parley.client.v1.Invite
-	10, // 30: parley.client.v1.FromClient.invitations:type_name -> parley.client.v1.Info
-	34, // 31: parley.client.v1.FromClient.uninvite:type_name -> parley.client.v1.Uninvite
-	35, // 32: parley.client.v1.FromClient.join:type_name -> parley.client.v1.Join
-	36, // 33: parley.client.v1.FromClient.search:type_name -> parley.client.v1.Search
-	37, // 34: parley.client.v1.FromClient.push:type_name -> parley.client.v1.Push
-	40, // 35: parley.client.v1.FromClient.unpush:type_name -> parley.client.v1.Unpush
-	41, // 36: parley.client.v1.FromClient.notify:type_name -> parley.client.v1.Notify
-	16, // 37: parley.client.v1.FromClient.topic:type_name -> parley.client.v1.Topic
-	19, // 38: parley.client.v1.FromClient.pin:type_name -> parley.client.v1.Pin
-	19, // 39: parley.client.v1.FromClient.unpin:type_name -> parley.client.v1.Pin
-	20, // 40: parley.client.v1.FromClient.pins:type_name -> parley.client.v1.Pins
-	54, // 41: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
-	57, // 42: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
-	58, // 43: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
-	63, // 44: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
-	59, // 45: parley.client.v1.FromServer.rooms:type_name -> parley.client.v1.Rooms
-	64, // 46: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
-	66, // 47: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
-	67, // 48: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
-	68, // 49: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
-	69, // 50: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
-	72, // 51: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
-	73, // 52: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
-	74, // 53: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
-	74, // 54: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
-	75, // 55: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
-	76, // 56: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
-	77, // 57: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
-	52, // 58: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
-	53, // 59: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
-	48, // 60: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
-	49, // 61: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
-	50, // 62: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
-	51, // 63: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
-	43, // 64: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
-	46, // 65: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
-	3,  // 66: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
-	6,  // 67: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
-	5,  // 68: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
-	27, // 69: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
-	26, // 70: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
-	38, // 71: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
-	39, // 72: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
-	42, // 73: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
-	44, // 74: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
-	64, // 75: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
-	45, // 76: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
-	47, // 77: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
-	42, // 78: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
-	48, // 79: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
-	50, // 80: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
-	52, // 81: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
-	58, // 82: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
-	55, // 83: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
-	56, // 84: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
-	58, // 85: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
-	62, // 86: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
-	64, // 87: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
-	61, // 88: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
-	60, // 89: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
-	62, // 90: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
-	65, // 91: parley.client.v1.Event.files:type_name -> parley.client.v1.File
-	64, // 92: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
-	71, // 93: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
-	70, // 94: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
-	56, // 95: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
-	96, // [96:96] is the sub-list for method output_type
-	96, // [96:96] is the sub-list for method input_type
-	96, // [96:96] is the sub-list for extension type_name
-	96, // [96:96] is the sub-list for extension extendee
-	0,  // [0:96] is the sub-list for field type_name
+	2,   // 0: parley.client.v1.FromClient.hello:type_name -> parley.client.v1.Hello
+	4,   // 1: parley.client.v1.FromClient.send:type_name -> parley.client.v1.Send
+	8,   // 2: parley.client.v1.FromClient.history:type_name -> parley.client.v1.History
+	9,   // 3: parley.client.v1.FromClient.list:type_name -> parley.client.v1.List
+	10,  // 4: parley.client.v1.FromClient.info:type_name -> parley.client.v1.Info
+	11,  // 5: parley.client.v1.FromClient.create:type_name -> parley.client.v1.Create
+	12,  // 6: parley.client.v1.FromClient.members:type_name -> parley.client.v1.MembersRequest
+	13,  // 7: parley.client.v1.FromClient.add:type_name -> parley.client.v1.Add
+	14,  // 8: parley.client.v1.FromClient.remove:type_name -> parley.client.v1.Users
+	24,  // 9: parley.client.v1.FromClient.mark:type_name -> parley.client.v1.Mark
+	25,  // 10: parley.client.v1.FromClient.typing:type_name -> parley.client.v1.Typing
+	26,  // 11: parley.client.v1.FromClient.watch:type_name -> parley.client.v1.Watch
+	26,  // 12: parley.client.v1.FromClient.unwatch:type_name -> parley.client.v1.Watch
+	27,  // 13: parley.client.v1.FromClient.ping:type_name -> parley.client.v1.Ping
+	15,  // 14: parley.client.v1.FromClient.rename:type_name -> parley.client.v1.Rename
+	23,  // 15: parley.client.v1.FromClient.role:type_name -> parley.client.v1.Role
+	20,  // 16: parley.client.v1.FromClient.rooms:type_name -> parley.client.v1.ListRooms
+	10,  // 17: parley.client.v1.FromClient.join_room:type_name -> parley.client.v1.Info
+	17,  // 18: parley.client.v1.FromClient.configure:type_name -> parley.client.v1.Configure
+	10,  // 19: parley.client.v1.FromClient.delete_room:type_name -> parley.client.v1.Info
+	18,  // 20: parley.client.v1.FromClient.report:type_name -> parley.client.v1.Report
+	19,  // 21: parley.client.v1.FromClient.ban:type_name -> parley.client.v1.Ban
+	19,  // 22: parley.client.v1.FromClient.unban:type_name -> parley.client.v1.Ban
+	12,  // 23: parley.client.v1.FromClient.bans:type_name -> parley.client.v1.MembersRequest
+	10,  // 24: parley.client.v1.FromClient.block:type_name -> parley.client.v1.Info
+	10,  // 25: parley.client.v1.FromClient.unblock:type_name -> parley.client.v1.Info
+	30,  // 26: parley.client.v1.FromClient.add_bot:type_name -> parley.client.v1.AddBot
+	31,  // 27: parley.client.v1.FromClient.list_bots:type_name -> parley.client.v1.ListBots
+	32,  // 28: parley.client.v1.FromClient.remove_bot:type_name -> parley.client.v1.RemoveBot
+	7,   // 29: parley.client.v1.FromClient.file:type_name -> parley.client.v1.OpenFile
+	33,  // 30: parley.client.v1.FromClient.profile:type_name -> parley.client.v1.SetProfile
+	26,  // 31: parley.client.v1.FromClient.users:type_name -> parley.client.v1.Watch
+	34,  // 32: parley.client.v1.FromClient.find:type_name -> parley.client.v1.Find
+	35,  // 33: parley.client.v1.FromClient.invite:type_name -> parley.client.v1.Invite
+	10,  // 34: parley.client.v1.FromClient.invitations:type_name -> parley.client.v1.Info
+	36,  // 35: parley.client.v1.FromClient.uninvite:type_name -> parley.client.v1.Uninvite
+	37,  // 36: parley.client.v1.FromClient.join:type_name -> parley.client.v1.Join
+	38,  // 37: parley.client.v1.FromClient.search:type_name -> parley.client.v1.Search
+	39,  // 38: parley.client.v1.FromClient.push:type_name -> parley.client.v1.Push
+	42,  // 39: parley.client.v1.FromClient.unpush:type_name -> parley.client.v1.Unpush
+	43,  // 40: parley.client.v1.FromClient.notify:type_name -> parley.client.v1.Notify
+	16,  // 41: parley.client.v1.FromClient.topic:type_name -> parley.client.v1.Topic
+	21,  // 42: parley.client.v1.FromClient.pin:type_name -> parley.client.v1.Pin
+	21,  // 43: parley.client.v1.FromClient.unpin:type_name -> parley.client.v1.Pin
+	22,  // 44: parley.client.v1.FromClient.pins:type_name -> parley.client.v1.Pins
+	56,  // 45: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
+	59,  // 46: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
+	60,  // 47: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
+	67,  // 48: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
+	61,  // 49: parley.client.v1.FromServer.bans:type_name -> parley.client.v1.Bans
+	63,  // 50: parley.client.v1.FromServer.rooms:type_name -> parley.client.v1.Rooms
+	68,  // 51: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
+	70,  // 52: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
+	71,  // 53: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
+	72,  // 54: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
+	73,  // 55: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
+	76,  // 56: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
+	77,  // 57: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
+	78,  // 58: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
+	78,  // 59: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
+	79,  // 60: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
+	80,  // 61: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
+	81,  // 62: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
+	54,  // 63: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
+	55,  // 64: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
+	50,  // 65: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
+	51,  // 66: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
+	52,  // 67: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
+	53,  // 68: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
+	45,  // 69: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
+	48,  // 70: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
+	3,   // 71: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
+	6,   // 72: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
+	5,   // 73: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
+	29,  // 74: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
+	28,  // 75: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
+	40,  // 76: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
+	41,  // 77: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
+	44,  // 78: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
+	46,  // 79: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
+	68,  // 80: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
+	47,  // 81: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
+	49,  // 82: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
+	44,  // 83: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
+	50,  // 84: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
+	52,  // 85: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
+	54,  // 86: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
+	60,  // 87: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
+	57,  // 88: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
+	58,  // 89: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
+	60,  // 90: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
+	66,  // 91: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
+	68,  // 92: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
+	65,  // 93: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
+	62,  // 94: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
+	64,  // 95: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
+	66,  // 96: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
+	69,  // 97: parley.client.v1.Event.files:type_name -> parley.client.v1.File
+	68,  // 98: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
+	75,  // 99: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
+	74,  // 100: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
+	58,  // 101: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
+	102, // [102:102] is the sub-list for method output_type
+	102, // [102:102] is the sub-list for method input_type
+	102, // [102:102] is the sub-list for extension type_name
+	102, // [102:102] is the sub-list for extension extendee
+	0,   // [0:102] is the sub-list for field type_name
 }
 
 func init() { file_edge_wire_wirepb_wire_proto_init() }
@@ -7411,6 +7780,10 @@ func file_edge_wire_wirepb_wire_proto_init() {
 		(*FromClient_JoinRoom)(nil),
 		(*FromClient_Configure)(nil),
 		(*FromClient_DeleteRoom)(nil),
+		(*FromClient_Report)(nil),
+		(*FromClient_Ban)(nil),
+		(*FromClient_Unban)(nil),
+		(*FromClient_Bans)(nil),
 		(*FromClient_Block)(nil),
 		(*FromClient_Unblock)(nil),
 		(*FromClient_AddBot)(nil),
@@ -7438,6 +7811,7 @@ func file_edge_wire_wirepb_wire_proto_init() {
 		(*FromServer_Conversations)(nil),
 		(*FromServer_Conversation)(nil),
 		(*FromServer_Members)(nil),
+		(*FromServer_Bans)(nil),
 		(*FromServer_Rooms)(nil),
 		(*FromServer_Event)(nil),
 		(*FromServer_Sent)(nil),
@@ -7468,45 +7842,45 @@ func file_edge_wire_wirepb_wire_proto_init() {
 	file_edge_wire_wirepb_wire_proto_msgTypes[12].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[13].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[17].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[18].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[20].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[25].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[26].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[22].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[27].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[28].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[31].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[32].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[30].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[33].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[36].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[37].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[41].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[42].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[34].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[35].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[38].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[39].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[43].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[46].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[44].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[45].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[48].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[50].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[52].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[54].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[55].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[56].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[57].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[58].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[59].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[60].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[61].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[62].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[63].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[64].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[65].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[66].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[68].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[69].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[70].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[73].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[74].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[75].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[77].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[78].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[79].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_edge_wire_wirepb_wire_proto_rawDesc), len(file_edge_wire_wirepb_wire_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   78,
+			NumMessages:   82,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -1,0 +1,120 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/shard"
+)
+
+var (
+	banRoute   = route{"/rooms/ban", fullAccess, jsonHandler((*Backend).ban)}
+	unbanRoute = route{"/rooms/unban", fullAccess, jsonHandler((*Backend).unban)}
+	bansRoute  = route{"/rooms/bans", readAccess, jsonHandler((*Backend).bans)}
+	bansCall   = newRegionCall("bans", (*Backend).bansHere)
+)
+
+type banRequest struct {
+	Room string `json:"room"`
+	User string `json:"user"`
+}
+
+// BanPage is a page of the users who are banned from a room, sorted by name.
+type BanPage struct {
+	Bans []Ban `json:"bans"`
+	Page
+}
+
+// Ban is a ban in force.
+type Ban struct {
+	User string    `json:"user"`
+	By   string    `json:"by"` // an owner, or event.Administrator
+	Time time.Time `json:"time"`
+}
+
+// Ban removes a user and their bots from a room, and keeps them out.
+func (c *Client) Ban(ctx context.Context, room, user string) error {
+	_, err := call[struct{}](ctx, c, banRoute, banRequest{room, user})
+	return err
+}
+
+// Unban lifts a ban, whoever has imposed it.
+func (c *Client) Unban(ctx context.Context, room, user string) error {
+	_, err := call[struct{}](ctx, c, unbanRoute, banRequest{room, user})
+	return err
+}
+
+// Bans returns a page of the users who are banned from a room.
+func (c *Client) Bans(ctx context.Context, req MembersRequest) (BanPage, error) {
+	return call[BanPage](ctx, c, bansRoute, req)
+}
+
+func (b *Backend) ban(ctx context.Context, req banRequest) (none struct{}, err error) {
+	conv, err := parseRoom(req.Room)
+	if err != nil {
+		return none, err
+	}
+	if err := checkUser(req.User); err != nil {
+		return none, err
+	}
+	if b.isUnknown(ctx, req.User) { // a ban must not wait for the user's home
+		return none, refusef(wire.CodeNotFound, "There is no user named %s.", req.User)
+	}
+	return none, b.Region.Rooms.Administer(ctx, conv, event.BanSetting(req.User, true))
+}
+
+func (b *Backend) unban(ctx context.Context, req banRequest) (none struct{}, err error) {
+	conv, err := parseRoom(req.Room)
+	if err = cmp.Or(err, checkUser(req.User)); err != nil {
+		return none, err
+	}
+	return none, b.Region.Rooms.Administer(ctx, conv, event.BanSetting(req.User, false))
+}
+
+func (b *Backend) bans(ctx context.Context, req MembersRequest) (*BanPage, error) {
+	page, err := firstAnswer(ctx, b, bansCall, req)
+	if page == nil && err == nil {
+		err = b.errNoRoom()
+	}
+	return page, err
+}
+
+// bansHere returns nil if this region does not follow the room.
+func (b *Backend) bansHere(ctx context.Context, req MembersRequest) (*BanPage, error) {
+	conv, err := parseRoom(req.Room)
+	if err != nil {
+		return nil, err
+	}
+	v, err := b.followedHere(ctx, conv)
+	if v == nil || v.Kind != event.ConvRoom || v.Settings.IsDeleted() {
+		return nil, err
+	}
+	q := &logpb.ListQuery{Kind: logpb.ListQuery_BANS, Of: conv[:]}
+	found, err := queryShards(ctx, []shard.Shard{b.Region.ShardOf(conv)}, q, req.page())
+	if err != nil {
+		return nil, err
+	}
+	page := &BanPage{Bans: []Ban{}}
+	found, page.Next = cutPage(found, req.page(), (*logpb.Listed).GetKey)
+	for _, item := range found {
+		ban := item.GetBan().InForce()
+		page.Bans = append(page.Bans, Ban{User: item.GetKey(), By: ban.GetBy(), Time: fromMillis(ban.Time())})
+	}
+	return page, nil
+}
+
+// followedHere returns a conversation if the asking region may see it, and no region has a more recent copy: it has a
+// member here, or none anywhere. Otherwise it returns nil.
+func (b *Backend) followedHere(ctx context.Context, conv event.Conv) (*state.View, error) {
+	v, err := b.Region.ShardOf(conv).Conversation(ctx, conv)
+	if err != nil || v == nil || !v.NeedsReplica && v.MemberCount > 0 ||
+		!b.Region.Zones.MayHold(askingRegion(ctx), v.Zone) {
+		return nil, err
+	}
+	return v, nil
+}

@@ -1,0 +1,178 @@
+package admin
+
+import (
+	"context"
+	"encoding/hex"
+	"sync"
+	"time"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+var (
+	reportsRoute = route{"/reports", fullAccess, confidential(jsonHandler((*Backend).reports))}
+	reportedCall = newRegionCall("reported", (*Backend).reportedHere)
+)
+
+// The values of ReportedMessage.Content.
+const (
+	ContentAvailable   = "available"
+	contentDeleted     = "deleted"     // by a user, an administrator, an erasure or retention
+	contentUnavailable = "unavailable" // no region that has it responds
+	contentClosed      = "closed"      // only an open report shows its message
+)
+
+// ReportsRequest selects a page of the open reports, or of the closed ones.
+type ReportsRequest struct {
+	Resolved bool   `json:"resolved,omitempty"`
+	After    string `json:"after,omitempty"`
+	Limit    int    `json:"limit,omitempty"`
+}
+
+// MessageReports is a page of reports, the latest first.
+type MessageReports struct {
+	Reports []MessageReport `json:"reports"`
+	Page
+}
+
+// MessageReport is a user's report of a message.
+type MessageReport struct {
+	ID       string    `json:"id"`
+	Time     time.Time `json:"time"`
+	Reporter string    `json:"reporter"`
+	Reason   string    `json:"reason"`
+	Room     string    `json:"room"` // the ID of the conversation
+	Message  string    `json:"message"`
+	Author   string    `json:"author"`
+	ReportedMessage
+
+	Outcome    string    `json:"outcome,omitempty"` // empty while the report is open
+	ResolvedBy string    `json:"resolved_by,omitempty"`
+	ResolvedAt time.Time `json:"resolved_at,omitzero"`
+}
+
+// ReportedMessage is a message as it was when it was reported.
+type ReportedMessage struct {
+	RoomName  string         `json:"room_name,omitempty"`
+	Direct    bool           `json:"direct,omitempty"`
+	Content   string         `json:"content"` // the fields below are set if it is ContentAvailable
+	Sent      time.Time      `json:"sent,omitzero"`
+	Text      string         `json:"text,omitempty"`
+	Files     []ReportedFile `json:"files,omitempty"`
+	Forwarded string         `json:"forwarded,omitempty"` // the author of the original
+	Edited    bool           `json:"edited,omitempty"`    // since it was reported
+}
+
+// ReportedFile is a file in a reported message.
+type ReportedFile struct {
+	Name string `json:"name"`
+	Type string `json:"type"`
+	Size int64  `json:"size"`
+}
+
+// Reports returns a page of reports.
+func (c *Client) Reports(ctx context.Context, req ReportsRequest) (MessageReports, error) {
+	return call[MessageReports](ctx, c, reportsRoute, req)
+}
+
+// reportsQuery returns a query for reports. It hides those about an administrator from that administrator.
+func reportsQuery(ctx context.Context, kind logpb.ListQuery_Kind) *logpb.ListQuery {
+	q := &logpb.ListQuery{Kind: kind}
+	if c := callerOf(ctx); c.isAdministrator {
+		q.Except = c.name
+	}
+	return q
+}
+
+func (b *Backend) reports(ctx context.Context, req ReportsRequest) (page MessageReports, err error) {
+	kind, selected := logpb.ListQuery_OPEN_REPORTS, PageRequest{After: req.After, Limit: req.Limit}
+	if req.Resolved {
+		kind = logpb.ListQuery_CLOSED_REPORTS
+	}
+	found, err := queryShards(ctx, b.Region.Shards(), reportsQuery(ctx, kind), selected)
+	if err != nil {
+		return page, err
+	}
+	found, page.Next = cutPage(found, selected, (*logpb.Listed).GetKey)
+	page.Reports = make([]MessageReport, len(found))
+	var reads sync.WaitGroup
+	for i, item := range found {
+		reads.Go(func() { page.Reports[i] = b.describeReport(ctx, item.GetReport()) })
+	}
+	reads.Wait()
+	return page, nil
+}
+
+func (b *Backend) describeReport(ctx context.Context, x *logpb.Report) MessageReport {
+	r := MessageReport{
+		ID:         hex.EncodeToString(x.GetId()),
+		Time:       fromMillis(x.GetTime()),
+		Reporter:   x.GetReporter(),
+		Reason:     x.GetReason(),
+		Room:       event.Conv(x.GetConv()).String(),
+		Message:    x.GetMessage(),
+		Author:     x.GetAuthor(),
+		Outcome:    x.GetOutcome(),
+		ResolvedBy: x.GetResolvedBy(),
+		ResolvedAt: fromMillis(x.GetResolvedAt()),
+	}
+	switch message, err := firstAnswer(ctx, b, reportedCall, x); {
+	case message != nil:
+		r.ReportedMessage = *message
+	case x.GetOutcome() != "":
+		r.Content = contentClosed
+	case err != nil:
+		r.Content = contentUnavailable
+	default: // it was lost with a region
+		r.Content = contentDeleted
+	}
+	return r
+}
+
+// reportedHere returns nil if this region lacks the message, or the asking region may not see it.
+func (b *Backend) reportedHere(ctx context.Context, x *logpb.Report) (*ReportedMessage, error) {
+	conv, err := event.ConvFromBytes(x.GetConv())
+	if err != nil {
+		return nil, err
+	}
+	sh := b.Region.ShardOf(conv)
+	v, err := sh.Conversation(ctx, conv)
+	if err != nil || v == nil || !b.Region.Zones.MayHold(askingRegion(ctx), v.Zone) {
+		return nil, err
+	}
+	m := &ReportedMessage{RoomName: v.Name, Direct: v.Kind == event.ConvDM, Content: contentDeleted}
+	if x.GetOutcome() != "" {
+		m.Content = contentClosed
+	}
+	if x.GetOutcome() != "" || v.Settings.IsDeleted() {
+		return m, nil
+	}
+	events, err := sh.Reported(ctx, x)
+	if err != nil || len(events) == 0 {
+		return nil, err
+	}
+	if events[0].IsDeleted() || events[len(events)-1].IsDeleted() || events[0].Stamp.TS < v.ExpiredBefore {
+		return m, nil
+	}
+	if events, err = b.Region.History.WithContent(ctx, events); err != nil {
+		return nil, err
+	}
+	message, version := events[0], events[len(events)-1]
+	m.Content, m.Sent = ContentAvailable, fromMillis(message.Stamp.TS)
+	m.Text, m.Forwarded = version.Text, message.Forwarded
+	for _, f := range message.Files {
+		m.Files = append(m.Files, ReportedFile{Name: f.Name, Type: f.Type, Size: f.Size})
+	}
+	current, err := sh.Messages(ctx, conv, []event.ID{message.ID()}, "")
+	m.Edited = len(current) > 0 && current[len(current)-1].ID() != version.ID()
+	return m, err
+}
+
+// fromMillis converts Unix milliseconds. 0 becomes the zero time.
+func fromMillis(ms int64) time.Time {
+	if ms == 0 {
+		return time.Time{}
+	}
+	return time.UnixMilli(ms).UTC()
+}

@@ -1,0 +1,103 @@
+package request
+
+import (
+	"context"
+
+	"github.com/parley-chat/parley/edge/internal/policy"
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/history"
+)
+
+// Reports and bans end a flood, so they are not shed with the room's events.
+var moderationRecords = []declaration{
+	declare(report, parallel, reportPolicy).route("POST /v1/conversations/{conv}/reports"),
+	declare(ban, serial, changePolicy.Costing(2)).route("PUT /v1/conversations/{conv}/bans/{user}"),
+	declare(unban, serial, changePolicy.Costing(2)).route("DELETE /v1/conversations/{conv}/bans/{user}"),
+	declare(listBans, parallel, readPolicy).route("GET /v1/conversations/{conv}/bans"),
+}
+
+// reportPolicy leaves out bots: each could fill the administrators' queue with reports of its own.
+var reportPolicy = policy.Policy{
+	Access:   policy.People,
+	Bucket:   policy.Changes,
+	Cost:     5,
+	Priority: policy.Always,
+	Repeat:   policy.Idempotent,
+	Body:     policy.FrameBody,
+	Deadline: policy.Timeout,
+}
+
+// report reads the message as the user, so nobody can show the administrators what they cannot read themselves.
+func report(ctx context.Context, s *Session, f *wire.Report) (wire.ServerFrame, error) {
+	if err := s.checkMember(ctx, f.Conv); err != nil {
+		return nil, err
+	}
+	if err := s.Region.Rooms.CheckSupported(ctx, f.Conv); err != nil {
+		return nil, err
+	}
+	page, err := s.Region.History.Page(ctx, f.Conv, history.Query{Messages: []event.ID{f.Ref}, Member: s.User})
+	switch {
+	case err != nil:
+		return nil, err
+	case len(page.Events) == 0:
+		return nil, state.NoSuchMessage()
+	case page.Events[0].From == s.User:
+		return nil, refusal(state.Forbidden, "You can't report your own message.")
+	}
+	return s.execute(ctx, f.ID, f.Conv, &logpb.Command{ReportMessage: &logpb.Report{
+		Conv:     f.Conv[:],
+		Message:  f.Ref.String(),
+		Author:   page.Events[0].From,
+		Reporter: s.User,
+		Reason:   f.Reason,
+	}})
+}
+
+func ban(ctx context.Context, s *Session, f *wire.Ban) (wire.ServerFrame, error) {
+	return changeBan(ctx, s, f.ID, f.Conv, event.BanSetting(f.User, true))
+}
+
+func unban(ctx context.Context, s *Session, f *wire.Unban) (wire.ServerFrame, error) {
+	return changeBan(ctx, s, f.ID, f.Conv, event.BanSetting(f.User, false))
+}
+
+func changeBan(ctx context.Context, s *Session, id uint64, conv event.Conv, setting string) (wire.ServerFrame, error) {
+	if err := checkManagesBans(ctx, s, conv); err != nil { // the log checks too, but speaks of settings
+		return nil, err
+	}
+	return configureRoom(ctx, s, id, conv, setting)
+}
+
+func checkManagesBans(ctx context.Context, s *Session, conv event.Conv) error {
+	v, err := s.view(ctx, conv)
+	switch {
+	case err != nil:
+		return err
+	case v.Kind != event.ConvRoom:
+		return refusal(state.Forbidden, "You can't ban people from a direct message. Block them instead.")
+	case v.Role != event.RoleOwner:
+		return refusal(state.Forbidden, "Only room owners can manage bans.")
+	}
+	return nil
+}
+
+func listBans(ctx context.Context, s *Session, f *wire.ListBans) (wire.ServerFrame, error) {
+	if err := checkManagesBans(ctx, s, f.Conv); err != nil {
+		return nil, err
+	}
+	limit := uint32(f.Limit + 1) //nolint:gosec // at most a page
+	q := &logpb.ListQuery{Kind: logpb.ListQuery_BANS, Of: f.Conv[:], After: f.After, Limit: limit}
+	found, err := s.Region.ShardOf(f.Conv).List(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	reply := &wire.Bans{Re: f.ID, Conv: f.Conv, More: len(found) > f.Limit}
+	for _, item := range found[:min(len(found), f.Limit)] {
+		ban := item.GetBan().InForce()
+		reply.Bans = append(reply.Bans, wire.BannedUser{User: item.GetKey(), By: ban.GetBy(), TS: ban.Time()})
+	}
+	return reply, nil
+}
