@@ -183,6 +183,17 @@ export class Scripted {
       case 'pins': answer({ t: 'page', conv: conv.id, events: (conv.pins ?? []).map((ref) => conv.events.find((e) => `${e.origin}/${e.seq}` === ref)), more: false }); break;
       case 'add': this.#join(conv, session.user, frame.users); answer({ t: 'ok' }); break;
       case 'remove': this.remove(session.user, conv.id, frame.users); answer({ t: 'ok' }); break;
+      case 'report': (conv.reports ??= []).push(frame); answer({ t: 'ok' }); break;
+      case 'bans': answer({ t: 'bans', conv: conv.id, bans: conv.bans ?? [], more: false }); break;
+      case 'ban': case 'unban':
+        conv.bans = (conv.bans ?? []).filter(({ user }) => user !== frame.user);
+        this.send(session.user, conv.id, { kind: 'setting', text: `${t}ned ${frame.user}` });
+        if (t === 'ban') {
+          conv.bans.push({ user: frame.user, by: session.user, ts: this.now() });
+          this.remove(session.user, conv.id, [frame.user]);
+        }
+        answer({ t: 'ok' });
+        break;
       case 'history': {
         if (frame.thread) {
           answer({ t: 'page', conv: conv.id, events: conv.events.filter((e) => [`${e.origin}/${e.seq}`, e.ref].includes(frame.thread)), more: false });

@@ -69,6 +69,13 @@ test('a change of a setting is a notice, unless the setting is unknown', () => {
   assert.deepEqual(notices, ['bob made this room public', 'An administrator archived this room']);
 });
 
+test('a ban is a notice with the names of both people', () => {
+  const events = [setting(1, 'banned carol'), { ...setting(2, 'unbanned carol'), from: '@admin' }];
+  events.push(setting(3, 'banned'));
+  const notices = itemsOf(events, (user) => user.toUpperCase()).map(({ text }) => text);
+  assert.deepEqual(notices, ['BOB banned CAROL', 'An administrator unbanned CAROL']);
+});
+
 test('people who join a public room at the same time have not added each other', () => {
   const join = event(US, 1, 10, { kind: 'join', text: 'bob carol', data: btoa('public') });
   assert.equal(itemsOf([join], (user) => user)[0].text, 'bob and carol joined the room');

@@ -149,7 +149,7 @@ test('an owner publishes, archives and unarchives a room', async () => {
   await audit('an archived room');
   await alice.message('We are live').press('Enter');
   assert.deepEqual(await page.getByRole('menuitem').allTextContents(),
-    ['Forward…', 'Copy text', 'Copy link', 'Message bob', 'Delete message…']);
+    ['Forward…', 'Copy text', 'Copy link', 'Message bob', 'Report message…', 'Ban from room…', 'Delete message…']);
   await keyboard.press('Escape');
   await noDialog();
   await tabTo('Unarchive');
@@ -180,6 +180,34 @@ test('an owner deletes a room by typing its name, and it closes for a member', a
   await carol.leave();
 });
 
+test('an owner reports a message, bans its author, and lifts the ban', async () => {
+  const { id, send } = room('Lobby');
+  const { origin, seq } = send('bob', 'Cheap watches');
+  await alice.choose('Lobby');
+  await alice.act('Cheap watches', 'Report message…');
+  await tabTo('Report');
+  await page.getByRole('alert').filter({ hasText: 'Choose a reason.' }).waitFor();
+  await page.getByRole('radio', { name: 'Spam' }).check();
+  await audit('a report');
+  await tabTo('Report');
+  await page.getByText('Report sent').waitFor();
+  assert.deepEqual(world.conversations.get(id).reports, [{ conv: id, ref: `${origin}/${seq}`, reason: 'spam' }]);
+
+  await noDialog();
+  await button('Members').click();
+  await button('Ban bob').click();
+  await audit('the question before a ban');
+  await button('Ban').click();
+  await page.locator('.notice', { hasText: 'alice banned bob' }).waitFor();
+  await button('Unban bob').waitFor();
+  await audit('the banned people');
+  await button('Unban bob').click();
+  await page.getByRole('heading', { name: 'Banned' }).waitFor({ state: 'hidden' });
+  await page.locator('.notice', { hasText: 'alice unbanned bob' }).waitFor();
+  await keyboard.press('Escape');
+  await noDialog();
+});
+
 test('on a phone the screens fit, and all targets are large enough', async () => {
   const name = 'Anticonstitutionnellement'.repeat(3);
   publicRoom(name, name);
@@ -198,6 +226,8 @@ test('on a phone the screens fit, and all targets are large enough', async () =>
   await looks('the directory');
   await button(`Open ${name}`, phone).tap();
   await button('Members', phone).tap();
+  await button('Ban carol', phone).waitFor();
+  await looks('the members');
   await button('Room settings', phone).tap();
   await looks('the settings');
   await button('Archive', phone).tap();

@@ -33,7 +33,7 @@ const NOT_A_MEMBER = 'You’re no longer a member of this conversation. Ask a me
 const MESSAGE_GONE = 'The message was deleted, or you no longer have access to it.';
 const RECOVERING = 'This room is being restored. Try again in a few minutes.';
 
-/** The actions that a room's zone can forbid. Only the server knows the zone and the regions involved. */
+/** The actions that a room's zone or a ban can forbid. Only the server knows the cause. */
 const ZONED_ACTIONS = ['create', 'add', 'join', 'join_room', 'attach', 'forward'];
 /** The other actions that an archived room or an announcement room can forbid. The server says which it is. */
 const RESTRICTED_ACTIONS = ['message', 'edit', 'reaction', 'pin', 'unpin', 'rename', 'topic', 'invite'];
@@ -76,6 +76,19 @@ const BY_ACTION = {
     too_large: TOO_MANY_PEOPLE,
   },
   remove: { forbidden: 'Only room owners can remove people. Ask an owner for help.' },
+  ban: {
+    forbidden: serverSentenceOr('Only room owners can ban people. Ask an owner for help.'),
+    not_found: 'This person was never in the room, or you’re no longer a member.',
+    conflict: RECOVERING,
+  },
+  unban: {
+    forbidden: serverSentenceOr('Only room owners can unban people. Ask an owner for help.'),
+    conflict: RECOVERING,
+  },
+  report: {
+    not_found: MESSAGE_GONE,
+    conflict: 'You have too many open reports. Wait until an administrator has reviewed them.',
+  },
   rename: {
     forbidden: 'Only room owners can rename the room. Ask an owner for help.',
     bad_request: serverSentenceOr('Enter another room name.'),

@@ -140,6 +140,8 @@ export function reactionOf(text) {
 export function notice({ kind, from, text = '', data }, nameOf = (user) => user, direct = false) {
   const by = actorOf(from, nameOf);
   if (kind === 'rename') return text ? `${by} renamed the room to “${text}”` : `${by} removed the room name`;
+  const [, change, banned] = (kind === 'setting' && /^(banned|unbanned) (\S+)$/.exec(text)) || [];
+  if (banned) return `${by} ${change} ${nameOf(banned)}`;
   if (kind === 'setting') return SETTINGS.has(text) ? `${by} ${SETTINGS.get(text)}` : OPERATOR_SETTINGS.get(text) ?? '';
   if (kind === 'join' && data === SELF_JOIN) return `${listed(text.split(' ').map(nameOf))} joined the room`;
   if (kind === 'pin') return `${by} pinned a message`;

@@ -9,6 +9,7 @@ import { dialog, form, menu } from './view_dialog.mjs';
 import { chooseEmoji } from './view_emoji.mjs';
 import { forward } from './view_forward.mjs';
 import { details } from './view_message.mjs';
+import { confirmBan, report } from './view_moderation.mjs';
 
 const REACTIONS = ['👍', '❤️', '😂', '🎉', '👀'];
 
@@ -73,6 +74,9 @@ export class Actions {
       can && client.pins.may(c) && this.#pin(item),
       !c.direct && !mine && [`Message ${client.profiles.name(item.event.from)}`, () => view.write(item.event.from)],
       canPost && mine && item.text && !item.forwarded && ['Edit message', () => view.composer.edit(item)],
+      can && !mine && ['Report message…', () => report(client, c, item)],
+      c.member && !c.direct && !mine && c.owner(client.me)
+        && ['Ban from room…', () => confirmBan(client, c, item.event.from), undefined, 'danger'],
       can && (mine || c.owner(client.me)) && ['Delete message…', () => this.#delete(item), undefined, 'danger'],
     ].filter(Boolean);
     const quick = can && c.isActive ? [...REACTIONS.map((text) => [text, () => this.react(id, text), `React with ${text}`]), [icon('plus'), () => this.#choose(item), 'Add reaction']] : [];

@@ -5,6 +5,7 @@ import { hue } from '../shared/format.mjs';
 import { uuid } from '../shared/random.mjs';
 import { dialog, field, form, select, twice } from './view_dialog.mjs';
 import { invitations } from './view_invitations.mjs';
+import { bans, confirmBan } from './view_moderation.mjs';
 import { people } from './view_profile.mjs';
 import { accessToggles, entered, roomSettings } from './view_room_settings.mjs';
 
@@ -44,6 +45,7 @@ export function members(client, c, { onLeft, onWrite }) {
   const more = h('button', { class: 'link', type: 'button', hidden: true, onclick: () => load(last) }, 'Show more');
   let last; // the last one shown
   const owns = () => c.member && !c.direct && (c.role === 'owner' || c.owner(client.me));
+  const banned = bans(client, c);
 
   const shown = new Map(); // user -> what of their row changes: a face and a word
   const row = ({ user, home, role }) => {
@@ -64,7 +66,11 @@ export function members(client, c, { onLeft, onWrite }) {
       !own && owns() && h('button', { class: 'link', type: 'button', onclick: () => give(user, role === 'owner' ? 'member' : 'owner') },
         role === 'owner' ? 'Make member' : 'Make owner'),
       may && h('button', { class: 'link danger', type: 'button', 'aria-label': own ? 'Leave room' : `Remove ${user}`, onclick: twice(() => remove(user)) },
-        own ? 'Leave' : 'Remove'));
+        own ? 'Leave' : 'Remove'),
+      !own && owns() && h('button', {
+        class: 'link danger', type: 'button', 'aria-label': `Ban ${user}`,
+        onclick: () => confirmBan(client, c, user, load),
+      }, 'Ban'));
   };
 
   async function load(after) {
@@ -72,6 +78,7 @@ export function members(client, c, { onLeft, onWrite }) {
       const page = await client.membersOf(c, after);
       if (!after) {
         c.people = page.members;
+        if (owns()) banned.reload();
         const user = list.contains(document.activeElement) && document.activeElement.closest('li').dataset.user;
         list.replaceChildren(...page.members.map(row));
         if (user) (list.querySelector(`[data-user="${CSS.escape(user)}"] button`) ?? box.querySelector('button')).focus();
@@ -131,6 +138,7 @@ export function members(client, c, { onLeft, onWrite }) {
       await load();
     }, names.el),
     !c.direct && c.isActive && invitations(client, c),
+    banned.el,
     owns() && h('button', { class: 'secondary', type: 'button', onclick: settings }, 'Room settings'));
   if (c.direct) box.append(h('button', { class: 'secondary', type: 'button', onclick: twice(() => remove(client.me)) }, 'Hide conversation'));
   if (c.direct && c.other(client.me)) {
