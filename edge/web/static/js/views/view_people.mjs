@@ -63,14 +63,18 @@ export function members(client, c, { onLeft, onWrite }) {
     return h('li', { 'data-user': user }, face,
       h('span', { class: 'member' }, own || c.direct ? h('strong', {}, name, own && ' (you)') : h('button', { class: 'name', type: 'button', title: `Message ${name}`, onclick: write }, name),
         h('span', { class: 'meta' }, profile.name && h('span', {}, user), h('span', { class: 'net' }, h('span', { class: `region ${hue(home)}`, title: 'Home region' }, home)), role === 'owner' && h('span', {}, 'Owner'), word)),
-      !own && owns() && h('button', { class: 'link', type: 'button', onclick: () => give(user, role === 'owner' ? 'member' : 'owner') },
-        role === 'owner' ? 'Make member' : 'Make owner'),
-      may && h('button', { class: 'link danger', type: 'button', 'aria-label': own ? 'Leave room' : `Remove ${user}`, onclick: twice(() => remove(user)) },
-        own ? 'Leave' : 'Remove'),
-      !own && owns() && h('button', {
-        class: 'link danger', type: 'button', 'aria-label': `Ban ${user}`,
-        onclick: () => confirmBan(client, c, user, load),
-      }, 'Ban'));
+      h('span', { class: 'member-actions' },
+        !own && owns() && h('button', {
+          class: 'link', type: 'button', onclick: () => give(user, role === 'owner' ? 'member' : 'owner'),
+        }, role === 'owner' ? 'Make member' : 'Make owner'),
+        may && h('button', {
+          class: 'link danger', type: 'button', 'aria-label': own ? 'Leave room' : `Remove ${user}`,
+          onclick: twice(() => remove(user)),
+        }, own ? 'Leave' : 'Remove'),
+        !own && owns() && h('button', {
+          class: 'link danger', type: 'button', 'aria-label': `Ban ${user}`,
+          onclick: () => confirmBan(client, c, user, load),
+        }, 'Ban')));
   };
 
   async function load(after) {
