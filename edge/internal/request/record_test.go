@@ -63,12 +63,12 @@ func TestBotAccessOfFrames(t *testing.T) {
 	writes := []string{wire.TypeSend, wire.TypeTyping}
 	reads := []string{
 		wire.TypeHistory, wire.TypeSearch, wire.TypePins, wire.TypeInfo, wire.TypeFile, wire.TypeMembers, wire.TypeMark,
-		wire.TypeList, wire.TypeWatch, wire.TypeUnwatch, wire.TypeUsers,
+		wire.TypeList, wire.TypeWatch, wire.TypeUnwatch, wire.TypeUsers, wire.TypeBans,
 	}
 	require.ElementsMatch(t, slices.Concat(always, writes), permitted(&policy.Scope{Access: wire.AccessWrite}))
 	require.ElementsMatch(t, slices.Concat(always, reads), permitted(&policy.Scope{Access: wire.AccessRead}))
 	require.ElementsMatch(t, slices.Concat(always, reads, writes), permitted(&policy.Scope{Convs: []event.Conv{event.NewRoom()}}))
-	forPeople := []string{wire.TypeAddBot, wire.TypeListBots, wire.TypeRemoveBot}
+	forPeople := []string{wire.TypeAddBot, wire.TypeListBots, wire.TypeRemoveBot, wire.TypeReport}
 	require.ElementsMatch(t, permitted(nil), slices.Concat(permitted(&policy.Scope{}), forPeople))
 }
 
