@@ -1293,11 +1293,21 @@ paths:
       responses:
         '200': { description: Success, content: { application/json: { schema: { type: object } } } }
         default: { $ref: '#/components/responses/problem' }
+  /v1/admin/reset-link:
+    post:
+      operationId: adminCreateResetLink
+      summary: Create a one-time link that sets a user's password or passkey
+      description: Whoever opens the link gets the account, including its private conversations. Using it signs the user out everywhere and removes their credentials. Fails with 403 if the user is an administrator.
+      tags: [administration]
+      requestBody: { $ref: '#/components/requestBodies/adminUser' }
+      responses:
+        '200': { description: Success, content: { application/json: { schema: { type: object, required: [url, expires], properties: { url: { type: string }, expires: { type: string, format: date-time } } } } } }
+        default: { $ref: '#/components/responses/problem' }
   /v1/admin/users/send-reset:
     post:
       operationId: adminSendReset
       summary: Email a reset link to a user's confirmed address
-      description: The link isn't returned, because it gives access to the user's conversations.
+      description: The link isn't returned. Fails with 409 if the user has no confirmed address.
       tags: [administration]
       requestBody: { $ref: '#/components/requestBodies/adminUser' }
       responses:

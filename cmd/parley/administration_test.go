@@ -59,7 +59,7 @@ func testAdministrationOfAllRegions(t *testing.T, d *devProcess) {
 	d.adminPrints(t, 0, `promoted`, "promote", "--user", "staff-al")
 	d.adminPrints(t, 2, `staff-al .* administrator\n`, "users", "--search", "staff-al")
 	require.Len(t, do(http.StatusOK, "users", `{"query":"staff"}`)["users"], 3)
-	for _, command := range []string{"deactivate", "erase", "demote", "reset-link"} {
+	for _, command := range []string{"deactivate", "erase", "demote", "unbind"} {
 		do(http.StatusForbidden, command, `{"user":"staff-al"}`)
 	}
 	do(http.StatusNotFound, "users/send-reset", `{"user":"staff-bea"}`)

@@ -21,12 +21,18 @@ func (ls *Logins) IsAdministrator(ctx context.Context, user string) (bool, error
 
 // SetAdministrator grants or ends the role of a user in all regions, however the user signs in. The latest change
 // counts. A deactivation or an erasure ends the role too. From then on, nobody can register the user's name.
+//
+// Granting the role ends the user's ResetByAdministrator link, whose holder would otherwise get the role.
 func (ls *Logins) SetAdministrator(ctx context.Context, user string, isAdministrator bool) error {
 	if err := ls.checkVersions(); err != nil {
 		return err
 	}
 	role := &logpb.LoginField{Name: state.FieldAdministrator, Removed: !isAdministrator}
-	_, err := ls.changeIn(ctx, ls.name, &logpb.LoginChange{User: user, Set: []*logpb.LoginField{role}})
+	c := &logpb.LoginChange{User: user, Set: []*logpb.LoginField{role}}
+	if isAdministrator {
+		c.Remove = []string{ResetByAdministrator.field()}
+	}
+	_, err := ls.changeIn(ctx, ls.name, c)
 	return err
 }
 

@@ -3,7 +3,6 @@ package admin
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
@@ -13,7 +12,6 @@ import (
 var (
 	setupLinkRoute = route{"/setup-link", fullAccess, confidential(jsonHandler((*Backend).setupLink))}
 	resetLinkRoute = route{"/reset-link", fullAccess, confidential(jsonHandler((*Backend).resetLink))}
-	// Whoever has a reset link can read the account's conversations, so an administrator can only have it sent.
 	sendResetRoute = route{"/users/send-reset", fullAccess, jsonHandler((*Backend).sendReset)}
 )
 
@@ -46,21 +44,47 @@ func (c *Client) ResetLink(ctx context.Context, user string) (Link, error) {
 	return call[Link](ctx, c, resetLinkRoute, userRequest{user})
 }
 
+// resetLink is the only command by which an administrator can get into another account. That leaves traces: the command
+// is audited, and using the link locks the user out.
 func (b *Backend) resetLink(ctx context.Context, req userRequest) (link Link, err error) {
-	if err := checkPerson(req.User); err != nil {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	l, err := b.accountToReset(ctx, req.User)
+	if err != nil {
 		return link, err
 	}
-	if !b.SignIn.HasAccounts() {
-		return link, errNoAccounts
+	if callerOf(ctx).isAdministrator {
+		isAdministrator, err := b.Region.Logins.IsAdministrator(ctx, l.User) // the user's home may not know it yet
+		if err != nil {
+			return link, err
+		}
+		if isAdministrator || l.IsAdministrator {
+			return link, refusef(wire.CodeForbidden, "Only an operator can create a reset link for an administrator.")
+		}
 	}
-	link.URL, link.Expires, err = b.SignIn.ResetLink(ctx, req.User)
-	switch {
-	case errors.Is(err, accounts.ErrNoAccount):
-		err = fmt.Errorf("user: %s has no built-in account: check the name", req.User)
-	case errors.Is(err, accounts.ErrDeactivated):
-		err = fmt.Errorf("user: %s is deactivated: run parley admin reactivate first", req.User)
+	link.URL, link.Expires, err = b.SignIn.ResetLink(ctx, l.User)
+	if errors.Is(err, accounts.ErrReadOnly) {
+		err = refusef(wire.CodeUnavailable, "The home region of %s is unavailable. Try again when it's back.", l.User)
 	}
 	return link, err
+}
+
+// accountToReset returns a user's built-in account, provided that it is active.
+func (b *Backend) accountToReset(ctx context.Context, user string) (*accounts.Login, error) {
+	if err := checkPerson(user); err != nil {
+		return nil, err
+	}
+	if !b.SignIn.HasAccounts() {
+		return nil, errNoAccounts
+	}
+	l, err := b.Region.Logins.Latest(ctx, user)
+	switch {
+	case errors.Is(err, accounts.ErrNoAccount):
+		return nil, refusef(wire.CodeNotFound, "%s has no built-in account, so there's no password to reset.", user)
+	case err == nil && l.IsDeactivated:
+		return nil, refusef(wire.CodeConflict, "%s is deactivated. Reactivate them first.", user)
+	}
+	return l, err
 }
 
 // SendReset e-mails a reset link to a user's confirmed address.
@@ -70,22 +94,12 @@ func (c *Client) SendReset(ctx context.Context, user string) error {
 }
 
 func (b *Backend) sendReset(ctx context.Context, req userRequest) (none struct{}, err error) {
-	if err := checkPerson(req.User); err != nil {
-		return none, err
-	}
-	if !b.SignIn.HasAccounts() {
-		return none, errNoAccounts
-	}
-	const remedy = "An operator can create a link with parley admin reset-link."
+	const remedy = "Create a reset link instead."
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	switch l, err := b.Region.Logins.Latest(ctx, req.User); {
-	case errors.Is(err, accounts.ErrNoAccount):
-		return none, refusef(wire.CodeNotFound, "%s has no password or passkey to reset.", req.User)
+	switch l, err := b.accountToReset(ctx, req.User); {
 	case err != nil:
 		return none, err
-	case l.IsDeactivated:
-		return none, refusef(wire.CodeConflict, "%s is deactivated. Reactivate them first.", req.User)
 	case !b.SignIn.SendsMail():
 		return none, refusef(wire.CodeConflict, "Email isn't set up on this server. %s", remedy)
 	case l.Email == "":

@@ -11,7 +11,8 @@ import (
 )
 
 // sharedRoutes are the commands that administrators may send too, on the client port. None of them may let its caller
-// read a private conversation beyond a reported message, sign in as somebody else, or change the deployment.
+// read a private conversation beyond a reported message, sign in as somebody else, or change the deployment. The one
+// exception is resetLink.
 var sharedRoutes = []route{
 	auditRoute,
 	banRoute,
@@ -35,6 +36,7 @@ var sharedRoutes = []route{
 	administratorsRoute,
 	promoteRoute,
 	demoteRoute,
+	resetLinkRoute,
 	sendResetRoute,
 	roomsRoute,
 	archiveRoomRoute,

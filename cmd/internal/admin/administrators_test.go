@@ -3,6 +3,7 @@ package admin
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"io"
 	"log/slog"
@@ -72,6 +73,15 @@ func send(t *testing.T, b *Backend, c caller, h handler) int {
 	return w.Code
 }
 
+// post serves a user's request on the client port.
+func post(t *testing.T, b *Backend, user, path, body string) *httptest.ResponseRecorder {
+	t.Helper()
+	w := httptest.NewRecorder()
+	r := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/v1/admin"+path, http.NoBody)
+	b.ServeAdministrator(w, r, user, path, []byte(body))
+	return w
+}
+
 func auditEntries(t *testing.T, b *Backend) []AuditEntry {
 	t.Helper()
 	page, err := b.audit(t.Context(), PageRequest{})
@@ -131,16 +141,11 @@ func TestOnlyOperatorsActWhileTheAuditLogIsDown(t *testing.T) {
 func TestAdministratorsGetOnlySharedCommands(t *testing.T) {
 	t.Parallel()
 	b, _ := newAuditedBackend(t)
-	status := func(user, path, body string) int {
-		w := httptest.NewRecorder()
-		r := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/v1/admin"+path, http.NoBody)
-		b.ServeAdministrator(w, r, user, path, []byte(body))
-		return w.Code
-	}
+	status := func(user, path, body string) int { return post(t, b, user, path, body).Code }
 	for _, rt := range allRoutes() {
 		require.Equal(t, http.StatusForbidden, status("bob", rt.path, "{}"), rt.path)
 	}
-	for _, rt := range []route{copyShardRoute, copyFilesRoute, bindRoute, unbindRoute, resetLinkRoute, setupLinkRoute} {
+	for _, rt := range []route{copyShardRoute, copyFilesRoute, bindRoute, unbindRoute, setupLinkRoute} {
 		require.Equal(t, http.StatusForbidden, status("ann", rt.path, "{}"), rt.path)
 	}
 	for _, path := range []string{"/wan", "/debug/pprof/", "/metrics"} {
@@ -203,7 +208,8 @@ func TestUserIsDescribedByTheLatestHome(t *testing.T) {
 // mailbox is a SignIn that records where reset links go.
 type mailbox struct {
 	SignIn
-	to []string
+	logins *accounts.Logins
+	to     []string
 }
 
 func (*mailbox) HasAccounts() bool { return true }
@@ -212,6 +218,39 @@ func (*mailbox) SendsMail() bool   { return true }
 func (m *mailbox) MailResetLink(_ context.Context, l *accounts.Login) error {
 	m.to = append(m.to, l.Email)
 	return nil
+}
+
+func (m *mailbox) ResetLink(ctx context.Context, user string) (string, time.Time, error) {
+	link, err := m.logins.CreateLink(ctx, user, accounts.ResetByAdministrator, "")
+	return link.Secret, link.Expires, err
+}
+
+func TestAnAdministratorsResetLinkIsAuditedAndNeverOpensAnotherAdministratorsAccount(t *testing.T) {
+	t.Parallel()
+	b, _ := newAuditedBackend(t)
+	var log bytes.Buffer
+	ctx, logins := t.Context(), b.Region.Logins
+	b.SignIn, b.Logger = &mailbox{logins: logins}, slog.New(slog.NewTextHandler(&log, nil))
+	_, err := logins.Register(ctx, accounts.Registration{Name: "bob", PasswordHash: "hash"})
+	require.NoError(t, err)
+	require.Equal(t, http.StatusNotFound, post(t, b, "ann", "/reset-link", `{"user":"cy"}`).Code)
+
+	var link Link
+	require.NoError(t, json.Unmarshal(post(t, b, "ann", "/reset-link", `{"user":"bob"}`).Body.Bytes(), &link))
+	_, err = logins.CheckLink(ctx, link.URL)
+	require.NoError(t, err)
+	e := auditEntries(t, b)[0]
+	require.Equal(t, []string{"ann", "/reset-link", `{"user":"bob"}`, "ok"},
+		[]string{e.Who, e.Action, e.Request, e.Outcome})
+	require.Contains(t, log.String(), "status=200")
+	require.NotContains(t, log.String(), link.URL)
+
+	require.NoError(t, logins.SetAdministrator(ctx, "bob", true))
+	_, err = logins.CheckLink(ctx, link.URL)
+	require.ErrorIs(t, err, accounts.ErrLinkInvalid)
+	require.Equal(t, http.StatusForbidden, post(t, b, "ann", "/reset-link", `{"user":"bob"}`).Code)
+	_, err = b.resetLink(ctx, userRequest{"bob"})
+	require.NoError(t, err, "an operator")
 }
 
 func TestResetLinkGoesOnlyToAConfirmedAddress(t *testing.T) {

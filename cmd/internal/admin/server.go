@@ -19,7 +19,6 @@ var routes = []route{
 	copyShardRoute,
 	copyFilesRoute,
 	setupLinkRoute,
-	resetLinkRoute,
 	bindRoute,
 	unbindRoute,
 	disconnectRoute,
