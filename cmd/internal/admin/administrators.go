@@ -86,6 +86,11 @@ func (b *Backend) ServeAdministrator(w http.ResponseWriter, r *http.Request, use
 		fail(w, r, err)
 		return
 	}
+	body, err := canonicalRequest(body)
+	if err != nil {
+		fail(w, r, err)
+		return
+	}
 	if path == exportRoute.path {
 		b.serveAdministratorsExport(w, r, body)
 		return

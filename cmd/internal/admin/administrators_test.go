@@ -158,6 +158,28 @@ func TestAdministratorsGetOnlySharedCommands(t *testing.T) {
 	require.Empty(t, auditEntries(t, b))
 }
 
+func TestAuditLogNamesTheUserHoweverTheRequestIsWritten(t *testing.T) {
+	t.Parallel()
+	b, _ := newAuditedBackend(t)
+	b.SignIn = &mailbox{}
+	padding := strings.Repeat(" ", maxAudited)
+	for _, body := range []string{
+		`{` + padding + `"user":"bob"}`, `{"user":"\u0062ob"}`, `{"user":"cy","user":"bob"}`, `{"user":"bob"} cy`,
+	} {
+		require.Contains(t, post(t, b, "ann", "/reset-link", body).Body.String(), "bob has no built-in account")
+		require.JSONEq(t, `{"user":"bob"}`, auditEntries(t, b)[0].Request)
+		require.Contains(t, auditEntries(t, b)[0].Request, "bob", "a search finds it")
+	}
+	for body, want := range map[string]int{
+		`{"user":"cy","USER":"bob"}`:            http.StatusBadRequest,
+		`{"user":"cy","u\u017fer":"bob"}`:       http.StatusBadRequest,
+		`{"to":"` + padding + `","user":"bob"}`: http.StatusRequestEntityTooLarge,
+	} {
+		require.Equal(t, want, post(t, b, "ann", "/users/move", body).Code, body)
+	}
+	require.Len(t, auditEntries(t, b), 4)
+}
+
 func TestSecretsAndFilesAreNotLogged(t *testing.T) {
 	respond := func(contentType string) handler {
 		return func(_ *Backend, w http.ResponseWriter, _ *http.Request) {

@@ -1,13 +1,16 @@
 package admin
 
 import (
+	"bytes"
 	"context"
 	"crypto/rand"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"strings"
 	"time"
 
+	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/retry"
 )
@@ -87,6 +90,10 @@ func toAuditEntry(x *logpb.AuditEntry) AuditEntry {
 // first one fails, an administrator's command does not run. An operator's does, because it may be the repair.
 func (b *Backend) serveAudited(rt route, w http.ResponseWriter, r *http.Request, request []byte) {
 	c, id, began := callerOf(r.Context()), rand.Text()[:16], b.Now()
+	if c.isAdministrator && len(request) > maxAudited { // the entry might leave out what matters
+		fail(w, r, refusef(wire.CodeTooLarge, "body: want at most %d bytes", maxAudited))
+		return
+	}
 	entry := func(isFinished bool, failure string) *logpb.AuditEntry {
 		return &logpb.AuditEntry{
 			Time:            began.UnixMicro(),
@@ -127,6 +134,21 @@ func (b *Backend) serveAudited(rt route, w http.ResponseWriter, r *http.Request,
 	}()
 	rt.handler(b, response, r)
 	failure = response.failure()
+}
+
+// canonicalRequest rewrites an administrator's request so that the audit log reads as the command understands it:
+// without padding, needless escapes, repeated fields, or names in another case, all of which package json accepts.
+func canonicalRequest(body []byte) ([]byte, error) {
+	var fields map[string]any
+	if err := decodeStrictly(bytes.NewReader(body), &fields); err != nil || fields == nil {
+		return nil, err
+	}
+	for name := range fields {
+		if name != strings.ToLower(strings.ToUpper(name)) {
+			return nil, fmt.Errorf("unknown field %.40q", name)
+		}
+	}
+	return json.Marshal(fields)
 }
 
 func auditText(text string) string {
