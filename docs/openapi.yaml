@@ -1359,6 +1359,20 @@ paths:
       responses:
         '200': { description: Success, content: { application/json: { schema: { type: object } } } }
         default: { $ref: '#/components/responses/problem' }
+  /v1/admin/rooms/set-role:
+    post:
+      operationId: adminSetRole
+      summary: Change the role of a room's member
+      description: The user must already be a member. A room always keeps one owner, and a bot can't be made one.
+      tags: [administration]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [room, user, role], properties: { room: { $ref: '#/components/schemas/conv' }, user: { type: string }, role: { enum: [owner, member] } } }
+      responses:
+        '200': { description: Success, content: { application/json: { schema: { type: object } } } }
+        default: { $ref: '#/components/responses/problem' }
   /v1/admin/rooms/unarchive:
     post:
       operationId: adminUnarchiveRoom

@@ -57,6 +57,7 @@ PARLEY_CREDENTIAL environment variable, or from the file that PARLEY_CREDENTIAL_
 		newRooms(api),
 		newSendReset(api),
 		newSetRetention(api),
+		newSetRole(api),
 		newSetupLink(api),
 		newUnarchiveRoom(api),
 		newUnban(api),

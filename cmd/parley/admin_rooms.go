@@ -55,6 +55,30 @@ follows when it is back. Existing backups still contain the room.`,
 	})
 }
 
+func newSetRole(api *admin.Client) *cobra.Command {
+	var req admin.SetRoleRequest
+	c := &cobra.Command{
+		Use:   "set-role --room ROOM --user USER --role ROLE",
+		Short: "Change who owns a room",
+		Long: `Make a member an owner of a room, or make an owner an ordinary member. A room always keeps one owner.
+
+Run this against any node, for a pinned room one in its zone.`,
+		Example: `  parley admin set-role --room "$ROOM" --user bob --role owner`,
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := api.SetRole(cmd.Context(), req); err != nil {
+				return err
+			}
+			return printf(cmd, "%s: %s\n", req.Role, req.User)
+		},
+	}
+	c.Flags().StringVar(&req.Room, "room", "", "`ID` of the room, from parley admin rooms")
+	c.Flags().StringVar(&req.User, "user", "", "`USER` who is a member of the room")
+	c.Flags().StringVar(&req.Role, "role", "", "new `ROLE`: owner or member")
+	requireFlags(c, "room", "user", "role")
+	return c
+}
+
 // newRoomCommand completes the command for an action on a room.
 func newRoomCommand(action string, apply func(context.Context, string) error, c *cobra.Command) *cobra.Command {
 	var room string

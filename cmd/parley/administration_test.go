@@ -76,6 +76,15 @@ func testAdministrationOfAllRegions(t *testing.T, d *devProcess) {
 	do(http.StatusOK, "rooms/archive", named)
 	d.adminPrints(t, 0, `SETTINGS\n\S+ +Payroll +2 +staff-bea +- +archived\n$`, "rooms", "--search", "payroll")
 	d.adminPrints(t, 0, `^unarchived: `, "unarchive-room", "--room", room.ID.String())
+	role := func(user, role string) string {
+		return `{"room":"` + room.ID.String() + `","user":"` + user + `","role":"` + role + `"}`
+	}
+	do(http.StatusNotFound, "rooms/set-role", role("staff-al", "owner"))
+	do(http.StatusForbidden, "rooms/set-role", role("staff-bea", "member"))
+	do(http.StatusOK, "rooms/set-role", role("staff-cy", "owner"))
+	d.adminPrints(t, 0, `^member: staff-bea\n$`,
+		"set-role", "--room", room.ID.String(), "--user", "staff-bea", "--role", "member")
+	d.adminPrints(t, 0, `staff-bea .* member\nstaff-cy .* owner\n$`, "members", "--room", room.ID.String())
 	status, _ = d.api(0, al, "POST", "admin/default-rooms/set", `{"room":"`+room.ID.String()+`","default":true}`)
 	require.Contains(t, []int{http.StatusBadRequest, http.StatusConflict}, status, "newcomers would read it")
 	do(http.StatusNotFound, "rooms/delete", `{"room":"`+direct.ID.String()+`"}`)

@@ -22,7 +22,7 @@ func RoomChange(e *event.Event) string {
 		}
 		return e.From + " set the topic to " + e.Text
 	case event.KindSetting:
-		return settingChange(e.From, e.Text)
+		return settingChange(actor(e.From), e.Text)
 	case event.KindPin:
 		return e.From + " pinned a message"
 	case event.KindUnpin:
@@ -30,29 +30,34 @@ func RoomChange(e *event.Event) string {
 	case event.KindRole:
 		role, names, _ := strings.Cut(e.Text, " ")
 		users := slices.DeleteFunc(strings.Fields(names), func(name string) bool { return name == e.From })
-		who := strings.Join(users, ", ")
+		by, who := actor(e.From), strings.Join(users, ", ")
 		switch {
 		case role == event.RoleOwner && who == "":
-			return e.From + " is now an owner"
+			return by + " is now an owner"
 		case role == event.RoleOwner && len(users) == 1:
-			return e.From + " made " + who + " an owner"
+			return by + " made " + who + " an owner"
 		case role == event.RoleOwner:
-			return e.From + " made " + who + " owners"
+			return by + " made " + who + " owners"
 		case who == "":
-			return e.From + " is no longer an owner"
+			return by + " is no longer an owner"
 		case len(users) == 1:
-			return e.From + " removed " + who + " as an owner"
+			return by + " removed " + who + " as an owner"
 		}
-		return e.From + " removed " + who + " as owners"
+		return by + " removed " + who + " as owners"
 	}
 	return ""
 }
 
+// actor returns the name of whoever has changed a room, at the start of a sentence.
+func actor(from string) string {
+	if from == event.Administrator {
+		return "An administrator"
+	}
+	return from
+}
+
 // settingChange describes an event of event.KindSetting. It returns "" for an unknown setting.
 func settingChange(who, setting string) string {
-	if who == event.Administrator {
-		who = "An administrator"
-	}
 	if user, _ := event.ParseBan(setting); user != "" {
 		return who + " " + setting
 	}

@@ -30,6 +30,8 @@ func TestRoomChangeInPlainWords(t *testing.T) {
 	}
 	byAdministrator := &event.Event{From: event.Administrator, Kind: event.KindSetting, Text: event.SettingPrivate}
 	require.Equal(t, "An administrator made this room private", RoomChange(byAdministrator))
+	byAdministrator.Kind, byAdministrator.Text = event.KindRole, "owner bob"
+	require.Equal(t, "An administrator made bob an owner", RoomChange(byAdministrator))
 	ban := &event.Event{From: "ann", Kind: event.KindSetting, Text: event.BanSetting("bob", true)}
 	require.Equal(t, "ann banned bob", RoomChange(ban))
 }

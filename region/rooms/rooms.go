@@ -65,6 +65,16 @@ func (r *Rooms) Join(ctx context.Context, conv event.Conv, member *logpb.Member)
 // Administer changes a setting or a ban of a room, or deletes it, on behalf of an administrator. setting is the text of
 // the event, such as event.SettingArchived.
 func (r *Rooms) Administer(ctx context.Context, conv event.Conv, setting string) error {
+	return r.administer(ctx, conv, &logpb.ConversationChange{Conv: conv[:], Settings: []string{setting}})
+}
+
+// SetRole gives a member of a room a role on behalf of an administrator.
+func (r *Rooms) SetRole(ctx context.Context, conv event.Conv, user, role string) error {
+	members := []*logpb.Member{{User: user, Role: role}}
+	return r.administer(ctx, conv, &logpb.ConversationChange{Conv: conv[:], Kind: event.KindRole, Members: members})
+}
+
+func (r *Rooms) administer(ctx context.Context, conv event.Conv, change *logpb.ConversationChange) error {
 	region, err := r.locate(ctx, logpb.RoomsQuery_ALL, conv)
 	if err != nil {
 		return err
@@ -72,7 +82,6 @@ func (r *Rooms) Administer(ctx context.Context, conv event.Conv, setting string)
 	if region == "" {
 		return state.NoSuchRoom(conv)
 	}
-	change := &logpb.ConversationChange{Conv: conv[:], Settings: []string{setting}}
 	return r.changeIn(ctx, region, &logpb.Command{AdministerRoom: change})
 }
 

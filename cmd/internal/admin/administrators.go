@@ -45,6 +45,7 @@ var sharedRoutes = []route{
 	defaultRoomsRoute,
 	setDefaultRoomRoute,
 	membersRoute,
+	setRoleRoute,
 	usersRoute,
 	moveUserRoute,
 }

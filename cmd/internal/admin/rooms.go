@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -14,6 +15,7 @@ var (
 	archiveRoomRoute   = route{"/rooms/archive", fullAccess, changeRoom(event.SettingArchived)}
 	unarchiveRoomRoute = route{"/rooms/unarchive", fullAccess, changeRoom(event.SettingUnarchived)}
 	deleteRoomRoute    = route{"/rooms/delete", fullAccess, changeRoom(event.SettingDeleted)}
+	setRoleRoute       = route{"/rooms/set-role", fullAccess, jsonHandler((*Backend).setRole)}
 )
 
 // RoomPage is a page of the rooms of all regions, sorted by name.
@@ -97,4 +99,36 @@ func changeRoom(setting string) handler {
 		defer cancel()
 		return none, b.Region.Rooms.Administer(ctx, conv, setting)
 	})
+}
+
+// SetRoleRequest names a member of a room and their new role.
+type SetRoleRequest struct {
+	Room string `json:"room"`
+	User string `json:"user"`
+	Role string `json:"role"` // "owner" or "member"
+}
+
+// SetRole makes a member an owner of a room, or an ordinary member.
+func (c *Client) SetRole(ctx context.Context, req SetRoleRequest) error {
+	_, err := call[struct{}](ctx, c, setRoleRoute, req)
+	return err
+}
+
+func (b *Backend) setRole(ctx context.Context, req SetRoleRequest) (none struct{}, _ error) {
+	conv, err := parseRoom(req.Room)
+	switch {
+	case err != nil:
+	case req.Role == event.RoleOwner:
+		err = checkPerson(req.User) // a bot would act for its creator, who may not be a member
+	case req.Role == event.RoleMember:
+		err = checkUser(req.User)
+	default:
+		err = fmt.Errorf("role %q: want %s or %s", req.Role, event.RoleOwner, event.RoleMember)
+	}
+	if err != nil {
+		return none, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	return none, b.Region.Rooms.SetRole(ctx, conv, req.User, req.Role)
 }

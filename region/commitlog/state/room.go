@@ -37,7 +37,7 @@ func (t *txn) changeRoom(m *logpb.ConversationChange) (Result, error) {
 	case c.settings.IsArchived() && m.GetKind() != event.KindRole:
 		return refuseArchived(), nil
 	case len(c.heads) == 0: // the change could not name the events before it
-		return refuse(Conflict, "This room's history is being restored. Try again later."), nil
+		return refuseRestoring(), nil
 	}
 	switch m.GetKind() {
 	case event.KindPin, event.KindUnpin:

@@ -58,7 +58,7 @@ func (t *txn) configureRoom(m *logpb.ConversationChange) (Result, error) {
 	return t.changeSettings(c, m.GetBy(), m.GetSettings())
 }
 
-// administerRoom is configureRoom for an administrator, who need not be a member.
+// administerRoom is configureRoom for an administrator, who need not be a member. It also changes roles.
 func (t *txn) administerRoom(m *logpb.ConversationChange) (Result, error) {
 	id, err := event.ConvFromBytes(m.GetConv())
 	if err != nil {
@@ -67,6 +67,12 @@ func (t *txn) administerRoom(m *logpb.ConversationChange) (Result, error) {
 	c, err := t.loadConversation(id)
 	if err != nil || c == nil || !c.isInScope(logpb.RoomsQuery_ALL, t.s.region) {
 		return Result{Refusal: NoSuchRoom(id)}, err
+	}
+	if m.GetKind() == event.KindRole {
+		if len(c.heads) == 0 { // as in changeRoom
+			return refuseRestoring(), nil
+		}
+		return t.setRoles(c, &logpb.ConversationChange{By: event.Administrator, Members: m.GetMembers()})
 	}
 	if slices.Contains(m.GetSettings(), event.SettingDefault) && !c.isInScope(logpb.RoomsQuery_PUBLIC, t.s.region) {
 		return refuse(Conflict, "Only a public room that isn't archived can be a default room."), nil
@@ -82,7 +88,7 @@ func NoSuchRoom(id event.Conv) *Refusal {
 // changeSettings writes an event for each setting that changes. A deletion or a ban comes alone.
 func (t *txn) changeSettings(c *conversation, by string, texts []string) (r Result, err error) {
 	if len(c.heads) == 0 { // as in changeRoom
-		return refuse(Conflict, "This room's history is being restored. Try again later."), nil
+		return refuseRestoring(), nil
 	}
 	if slices.Equal(texts, []string{event.SettingDeleted}) {
 		return t.deleteRoom(c, by)
@@ -127,6 +133,10 @@ func checkSettings(name string, texts []string) *Refusal {
 }
 
 func refuseUnnamed() Result { return refuse(BadRequest, "A public room needs a name.") }
+
+func refuseRestoring() Result {
+	return refuse(Conflict, "This room's history is being restored. Try again later.")
+}
 
 func refuseArchived() Result { return refuse(Forbidden, "This room is archived.") }
 
