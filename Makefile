@@ -148,6 +148,7 @@ check-web: ## test the web client's accessibility, speed, offline use and three-
 	@.ci/deps
 	go test -count=1 -timeout 10m -run TestScreens -v ./edge/web/browser/screens
 	go test -count=1 -timeout 10m ./edge/web/browser/rooms
+	go test -count=1 -timeout 10m ./edge/web/browser/admin
 	go test -count=1 -timeout 10m ./edge/web/browser/regions
 	go test -count=1 -timeout 10m ./edge/web/browser/accounts
 	go test -count=1 -run TestLinksAndPasswordsWorkInEveryRegion ./cmd/parley
@@ -157,6 +158,7 @@ pictures: ## retake docs/chat.png, and write the other screenshots to .tools/pic
 	@.ci/deps
 	go test -count=1 -run TestPictures ./edge/web/browser/regions -pictures $(TOOLS)/pictures
 	SLOW_TESTS=1 go test -count=1 -run TestScreens ./edge/web/browser/accounts -pictures $(TOOLS)/pictures
+	SLOW_TESTS=1 go test -count=1 ./edge/web/browser/admin -pictures $(TOOLS)/pictures
 	pngquant --force --output docs/chat.png $(TOOLS)/pictures/chat.png
 
 # CLIENT="command" is that of another client: edge/client/conformance/doc.go describes what it reads and writes.

@@ -1,7 +1,10 @@
 // The start of the web client: keeps the token, makes the client and its views, and draws
 // them once per frame when something changed.
 
-import { format as addressOf, invitationIn, oneTimeLinkIn, parse as parseAddress } from './shared/address.mjs';
+import {
+  consoleAddress, consoleIn, format as addressOf, invitationIn, oneTimeLinkIn, parse as parseAddress,
+} from './shared/address.mjs';
+import { call } from './state/accounts.mjs';
 import { Alerts } from './views/alerts.mjs';
 import { Archive } from './state/archive.mjs';
 import { Client } from './state/client.mjs';
@@ -207,6 +210,7 @@ function start(token) {
     show(id, message);
   };
   const show = (id, message = null) => {
+    if (!consoleIn(location.hash)) admin?.update(); // closes it: a hidden chat can't scroll or take the focus
     const scrolled = conversation.leave();
     shell.dataset.pane = id ? 'conversation' : 'list';
     client.select(id, scrolled);
@@ -283,6 +287,35 @@ function start(token) {
   });
   const account = async () => (await import('./account/settings.mjs').catch(failedToLoad)).openAccount(token);
 
+  // The admin console takes the place of the chat while the address names it.
+  let admin = null;
+  let adminLoad = null;
+  let beforeAdmin = null; // the conversation that was open
+  const openAdmin = () => {
+    beforeAdmin = client.open;
+    location.hash = consoleAddress('users');
+  };
+  const leaveAdmin = () => {
+    const id = client.get(beforeAdmin) ? beforeAdmin : null;
+    history.pushState(null, '', location.pathname + addressOf(id));
+    show(id);
+  };
+  const loadAdmin = () => import('./admin/console.mjs').catch(failedToLoad).then(({ Console }) => {
+    admin = new Console(client, token, shell, leaveAdmin);
+    changed();
+  }, (error) => {
+    notice(error.message);
+    adminLoad = null;
+    leaveAdmin();
+  });
+  let isRoleKnown = false; // it is requested once, so that a storm of reconnects brings no more requests
+  client.onFrame('welcome', async () => {
+    if (isRoleKnown) return;
+    const role = await call('GET', '/v1/account', { token }).catch(() => null);
+    isRoleKnown = role !== null;
+    list.admin.hidden = !role?.admin;
+  });
+
   // follow opens what the address names, once that is known.
   let following = '';
   const follow = async () => {
@@ -319,6 +352,7 @@ function start(token) {
     onOpen: open,
     onGo: go,
     onNew: begin,
+    onAdmin: openAdmin,
     onInvite: hasAccounts && invite,
     onBrowse: browse,
     onWrite: write,
@@ -362,12 +396,14 @@ function start(token) {
       list.update();
       close();
     }
+    if (consoleIn(location.hash)) adminLoad ??= loadAdmin();
+    admin?.update();
     follow();
     list.update();
     conversation.update();
     if (panel?.box.isConnected) panel.update();
     const current = client.get(client.open);
-    alerts.count(client.list().filter((c) => client.isUnread(c) && (!client.notify.isMuted(c) || c.isCalled || client.notify.isMarkedUnread(c))), current ? client.title(current) : '');
+    alerts.count(client.list().filter((c) => client.isUnread(c) && (!client.notify.isMuted(c) || c.isCalled || client.notify.isMarkedUnread(c))), current ? client.title(current) : admin?.title);
   }
 
   const stopped = new AbortController();
@@ -376,11 +412,16 @@ function start(token) {
   listen(window, 'offline', () => client.connection.network(false));
   listen(window, 'focus', changed);
   listen(window, 'popstate', () => {
-    if (LINK.test(location.hash)) return;
+    if (LINK.test(location.hash)) {
+      admin?.update(); // closes it, before the link opens a dialog
+      return;
+    }
     const { conv, message, thread } = parseAddress(location.hash);
+    const leavesAdmin = admin?.title && !consoleIn(location.hash);
     if (conv && message) go(conv, message);
-    else if (conv !== client.open) show(client.get(conv) ? conv : null);
+    else if (conv !== client.open || leavesAdmin) show(client.get(conv) ? conv : null);
     if (client.open) conversation.thread.show(client.get(client.open), thread);
+    changed();
   });
   if (navigator.serviceWorker) listen(navigator.serviceWorker, 'message', ({ data }) => go(data.open)); // a notification was clicked
   listen(window, 'pagehide', save);
@@ -394,6 +435,10 @@ function start(token) {
     changed();
   });
   listen(document, 'keydown', (event) => {
+    if (admin?.title) {
+      admin.onKey(event);
+      return;
+    }
     const act = isControl(event) ? { k: find, '/': shortcuts }[event.key] : event.altKey && { ArrowUp: () => openNeighbour(-1, event.shiftKey), ArrowDown: () => openNeighbour(1, event.shiftKey) }[event.key];
     if (!act || document.querySelector('dialog')) return;
     event.preventDefault();
@@ -423,6 +468,7 @@ function start(token) {
     stop: () => {
       stopped.abort();
       clearInterval(links);
+      admin?.el.remove();
       client.stop();
     },
   };

@@ -16,6 +16,24 @@ export function oneTimeLinkIn(fragment) {
   return /^#((?:setup|reset|email)=\S+)$/.exec(fragment)?.[1] ?? null;
 }
 
+/**
+ * Returns the place in the admin console that a fragment names, or null.
+ * @param {string} fragment
+ */
+export function consoleIn(fragment) {
+  const [isConsole, section, search] = /^#\/admin\/?(\w*)(\?.*)?$/.exec(fragment) ?? [];
+  return isConsole ? { section, query: new URLSearchParams(search).get('q') ?? '' } : null;
+}
+
+/**
+ * Returns the fragment of a section of the admin console.
+ * @param {string} section
+ * @param {string} [query] its search
+ */
+export function consoleAddress(section, query = '') {
+  return `#/admin/${section}${query && `?${new URLSearchParams({ q: query })}`}`;
+}
+
 // parse reads a fragment: {conv, message, thread}, each null if it is missing or has the wrong form. thread is the first message of the
 // thread in view.
 export function parse(fragment) {

@@ -176,6 +176,18 @@ export function explainAccount({ code = '', message = '' }) {
 }
 
 /**
+ * Returns what to tell an administrator. They also get the server's technical reason, to act on or to pass on.
+ * @param {Failure} failure
+ * @returns {string}
+ */
+export function explainAdmin({ code = '', message = '' }) {
+  if (isForUsers(message)) return message;
+  if (['lost', 'rate_limited', 'unauthenticated'].includes(code)) return GENERAL[code];
+  const sentence = code === 'unavailable' ? GENERAL.unavailable : 'That didn’t work.';
+  return message ? `${sentence} (${message})` : sentence;
+}
+
+/**
  * Returns what to tell the user while there is no connection.
  * @param {{offline: boolean, code: string}} connection
  * @returns {string}

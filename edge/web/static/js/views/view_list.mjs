@@ -17,7 +17,7 @@ const RESULTS = '.conv, .match, .result'; // what the arrow keys and Enter reach
 const HELD = 500; // ms that a finger rests on a conversation for its menu
 
 export class ListView {
-  constructor(client, { onOpen, onGo, onNew, onInvite, onBrowse, onWrite, onMe }) {
+  constructor(client, { onOpen, onGo, onNew, onAdmin, onInvite, onBrowse, onWrite, onMe }) {
     this.client = client;
     this.headings = ['Favorites', 'Conversations', 'Archived']
       .map((name, i) => h('h2', { id: `list-${i}`, hidden: true }, name));
@@ -53,8 +53,10 @@ export class ListView {
     const decide = (f) => () => f().catch((error) => client.on.notice(error.message)).finally(() => this.update());
     this.offer = h('div', { class: 'offer', role: 'group', 'aria-label': 'Notifications' }, h('span', {}, 'Turn on notifications?'),
       h('button', { class: 'link', type: 'button', onclick: decide(() => allow(client)) }, 'Turn on'), h('button', { class: 'link', type: 'button', onclick: decide(async () => settings.set('notify', 'off')) }, 'No thanks'));
+    this.admin = iconButton('shield', 'Admin console', onAdmin, { hidden: true }); // shown to administrators
     this.el = h('nav', { class: 'side', 'aria-label': 'Conversations' },
       h('header', {}, h('p', { class: 'brand', 'aria-hidden': 'true' }, 'Parley'),
+        this.admin,
         onInvite && iconButton('invite', 'Invite people', onInvite),
         iconButton('hash', 'Browse rooms', onBrowse), iconButton('plus', 'New conversation', onNew)),
       h('div', { class: 'search' }, this.search, this.found.within),
@@ -109,7 +111,7 @@ export class ListView {
 
   // focus goes to the open conversation, or the first.
   focus() {
-    (this.list.querySelector('[tabindex="0"]') ?? this.el.querySelector('button')).focus();
+    (this.list.querySelector('[tabindex="0"]') ?? this.el.querySelector('button:not([hidden])')).focus();
   }
 
   // searched also lists the conversations that were not needed until now.

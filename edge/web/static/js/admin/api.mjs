@@ -1,0 +1,96 @@
+// Requests to the administration API. They go to the page's own host, which has the session cookie.
+
+import { explainAdmin } from '../shared/errors.mjs';
+
+/** @import { Client } from '../state/client.mjs' */
+
+const READ_TIMEOUT = 30_000; // ms
+
+/** The signed-in administrator's access to the API, and what the console's sections share. */
+export class Admin {
+  /** @type {Map<string, string>} by ID, of the rooms that the console has listed */
+  #roomNames = new Map();
+
+  /**
+   * @param {Client} client
+   * @param {string} token
+   */
+  constructor(client, token) {
+    this.client = client;
+    this.token = token;
+  }
+
+  /**
+   * Sends a request that changes nothing. Like all others, it rejects with a sentence for the administrator.
+   * @param {string} name the route, below /v1/admin
+   * @param {object} [body]
+   * @returns {Promise<any>}
+   */
+  async read(name, body = {}) {
+    return parse(await this.fetch(name, body, AbortSignal.timeout(READ_TIMEOUT)));
+  }
+
+  /**
+   * Sends a command. It has no timeout, because erasing or moving a user can take minutes.
+   * @param {string} name
+   * @param {object} body
+   * @returns {Promise<any>}
+   */
+  async send(name, body) {
+    return parse(await this.fetch(name, body));
+  }
+
+  /**
+   * Returns a successful response.
+   * @param {string} name
+   * @param {object} [body] without one, the method is GET
+   * @param {AbortSignal} [signal]
+   */
+  async fetch(name, body, signal) {
+    const response = await fetch(`/v1/admin/${name}`, {
+      method: body ? 'POST' : 'GET',
+      headers: { 'Authorization': `Bearer ${this.token}`, 'Content-Type': 'application/json' },
+      body: JSON.stringify(body),
+      cache: 'no-store',
+      signal,
+    }).catch(() => fail('lost'));
+    if (response.ok) return response;
+    const { code, detail } = await parse(response);
+    return fail(code, detail);
+  }
+
+  /** @param {string} message */
+  notify(message) {
+    this.client.on.notice(message);
+  }
+
+  /**
+   * Remembers a room's name for the lists that only have its ID.
+   * @param {string} id
+   * @param {string} [name]
+   */
+  noteRoom(id, name) {
+    if (name) this.#roomNames.set(id, name);
+  }
+
+  /**
+   * Returns the name of a room if the page knows it, and otherwise the start of its ID.
+   * @param {string} id
+   * @returns {string}
+   */
+  roomName(id) {
+    return this.#roomNames.get(id) || this.client.get(id)?.name || `Room ${id.slice(0, 8)}`;
+  }
+}
+
+/** @param {Response} response */
+const parse = (response) => response.json().catch(() => fail('unavailable')); // a proxy's error page isn't JSON
+
+/**
+ * @param {string} code
+ * @param {string} [message]
+ * @returns {never}
+ */
+function fail(code, message) {
+  throw new Error(explainAdmin({ code, message }));
+}

@@ -1,0 +1,210 @@
+// The console's list of people, and the commands about one of them.
+
+import { h } from '../shared/dom.mjs';
+import { bytes, hue } from '../shared/format.mjs';
+import { select } from '../views/view_dialog.mjs';
+import { hasAccounts } from '../views/view_signin.mjs';
+import { confirm } from './confirm.mjs';
+import { exportUser } from './export.mjs';
+import { Listing, table } from './listing.mjs';
+import { actionMenu, counted, group, moment, number, searchLink, tag } from './parts.mjs';
+import { userIdentity, userSource } from './sources.mjs';
+
+/** @import { Admin } from './api.mjs' */
+/** @import { Section } from './console.mjs' */
+/** @import { User } from './sources.mjs' */
+
+/** @typedef {(changes: Partial<User>) => void} OnChange */
+
+/** @type {Section} */
+export const usersSection = {
+  id: 'users',
+  title: 'Users',
+  icon: 'people',
+  about: 'Everyone with an account, in all regions.',
+  render(admin, search) {
+    /** @type {Listing<User>} */
+    const list = new Listing({
+      ...search,
+      ...userSource(admin),
+      layout: table('Users', [
+        ['Name', (u) => userIdentity(admin, u)],
+        ['Role', (u) => group(u.administrator && tag('Administrator', 'good'),
+          u.deactivated ? tag('Deactivated', 'bad') : !u.administrator && 'Member')],
+        ['Home region', ({ home }) => h('span', { class: `region ${hue(home)}` }, home)],
+        ['Last seen', (u) => (u.online ? 'Online' : u.last_seen && moment(u.last_seen))],
+        ['Bots', (u) => u.bots > 0 && searchLink('bots', `${u.user}:`, number(u.bots)), 'numeric'],
+        ['Storage', (u) => u.storage_bytes !== undefined && bytes(u.storage_bytes), 'numeric'],
+        ['', (u) => menuOf(admin, u, (changes) => list.change(u, changes))],
+      ]),
+    });
+    return list.el;
+  },
+};
+
+/**
+ * @param {Admin} admin
+ * @param {User} u
+ * @param {OnChange} onChange
+ */
+function menuOf(admin, u, onChange) {
+  const { user, administrator, deactivated } = u;
+  const isOther = user !== admin.client.me; // nobody can lock themselves out
+  const roleLabel = administrator ? 'Remove administrator role…' : 'Make administrator…';
+  return actionMenu(admin, user, [
+    isOther && (administrator || !deactivated) && [roleLabel, () => changeRole(admin, u, onChange)],
+    hasAccounts && !deactivated && ['Send password reset…', () => sendReset(admin, user)],
+    ['Change home region…', () => move(admin, u, onChange)],
+    ['Export data…', () => exportUser(admin, user)],
+    isOther && !deactivated && ['Sign out everywhere…', () => signOut(admin, user, onChange)],
+    deactivated && ['Reactivate…', () => reactivate(admin, user, onChange)],
+    isOther && !deactivated && ['Deactivate…', () => deactivate(admin, user, onChange), 'danger'],
+    isOther && ['Erase…', () => erase(admin, user, onChange), 'danger'],
+  ]);
+}
+
+/**
+ * @param {Admin} admin
+ * @param {User} u
+ * @param {OnChange} onChange
+ */
+function changeRole(admin, { user, administrator }, onChange) {
+  confirm(admin, {
+    title: administrator ? `Remove ${user}’s administrator role?` : `Make ${user} an administrator?`,
+    body: [administrator
+      ? 'They’ll lose access to the admin console, and keep their account and rooms.'
+      : 'They’ll be able to do everything in this console, including erasing users and deleting rooms.'],
+    label: administrator ? 'Remove role' : 'Make administrator',
+    async run() {
+      const result = await admin.send(administrator ? 'demote' : 'promote', { user });
+      onChange({ administrator: !administrator });
+      return { ...result, message: `${user} is ${administrator ? 'no longer' : 'now'} an administrator.` };
+    },
+  });
+}
+
+/**
+ * @param {Admin} admin
+ * @param {string} user
+ */
+function sendReset(admin, user) {
+  confirm(admin, {
+    title: `Send ${user} a password reset?`,
+    body: ['The link goes to their confirmed email address. Their current password works until they use it.'],
+    label: 'Send email',
+    async run() {
+      await admin.send('users/send-reset', { user });
+      return { message: `A reset link was sent to ${user}.` };
+    },
+  });
+}
+
+/**
+ * @param {Admin} admin
+ * @param {User} u
+ * @param {OnChange} onChange
+ */
+async function move(admin, { user, home }, onChange) {
+  /** @type {{regions: {region: string, error?: string}[]}} */
+  const { regions } = await admin.read('regions');
+  const others = regions.filter(({ region, error }) => region !== home && !error);
+  if (others.length === 0) throw new Error('No other region is available.');
+  const to = select('New home region', `Currently ${home}.`, others.map(({ region }) => [region, region]));
+  confirm(admin, {
+    title: `Move ${user}`,
+    body: ['Their conversations and bots move with them, and their devices reconnect. This can take a few minutes.',
+      to.el],
+    label: 'Move',
+    async run() {
+      const region = to.input.value;
+      await admin.send('users/move', { user, to: region });
+      onChange({ home: region });
+      return { message: `${user} was moved to ${region}.` };
+    },
+  });
+}
+
+/**
+ * @param {Admin} admin
+ * @param {string} user
+ * @param {OnChange} onChange
+ */
+function signOut(admin, user, onChange) {
+  confirm(admin, {
+    title: `Sign ${user} out everywhere?`,
+    body: ['They’ll need to sign in again on every device. Their bots keep working.'],
+    label: 'Sign out',
+    async run() {
+      const result = await admin.send('revoke', { user });
+      onChange({ online: false });
+      return { ...result, message: `${user} was signed out.` };
+    },
+  });
+}
+
+/**
+ * Asks whether to lock a user out.
+ * @param {Admin} admin
+ * @param {string} user
+ * @param {OnChange} [onChange]
+ */
+export function deactivate(admin, user, onChange) {
+  confirm(admin, {
+    title: `Deactivate ${user}?`,
+    body: ['They’ll be signed out and can’t sign in until you reactivate them. Their messages and files stay.',
+      'Their bots and invitations are revoked, and they stop owning their rooms. Reactivation doesn’t restore these.'],
+    label: 'Deactivate',
+    isDestructive: true,
+    async run() {
+      const result = await admin.send('deactivate', { user });
+      onChange?.({ deactivated: true, online: false, bots: 0 });
+      return { ...result, message: `${user} was deactivated.` };
+    },
+  });
+}
+
+/**
+ * @param {Admin} admin
+ * @param {string} user
+ * @param {OnChange} onChange
+ */
+function reactivate(admin, user, onChange) {
+  confirm(admin, {
+    title: `Reactivate ${user}?`,
+    body: ['They’ll be able to sign in again and return to their conversations.'],
+    label: 'Reactivate',
+    async run() {
+      const result = await admin.send('reactivate', { user });
+      onChange({ deactivated: false });
+      return { ...result, message: `${user} was reactivated.` };
+    },
+  });
+}
+
+/**
+ * @param {Admin} admin
+ * @param {string} user
+ * @param {OnChange} onChange
+ */
+function erase(admin, user, onChange) {
+  const total = h('p', { role: 'status' }, 'Counting their messages…');
+  admin.send('erase', { user, only_count: true }).then(
+    ({ events, error }) => `${error ? 'At least ' : ''}${counted(events, 'message')} will be deleted.`,
+    () => 'Their messages couldn’t be counted.',
+  ).then((text) => total.replaceChildren(h('strong', {}, text)));
+  confirm(admin, {
+    title: `Erase ${user}?`,
+    body: ['This deactivates the account, and permanently deletes its messages, files, profile, password and passkeys '
+      + 'in all regions, along with its bots’ messages. It can’t be undone.', total],
+    label: 'Erase user',
+    isDestructive: true,
+    typed: user,
+    async run() {
+      const { error, still_active: isActive } = await admin.send('erase', { user });
+      if (!isActive) onChange({ deactivated: true, online: false, bots: 0 });
+      if (error) throw new Error(`Some of their content hasn’t been erased yet. Try again later. (${error})`);
+      onChange({ name: '', administrator: false, storage_bytes: undefined });
+      return { message: `${user} was erased${isActive ? ', but can sign in until the upgrade is finalized' : ''}.` };
+    },
+  });
+}
