@@ -3,21 +3,25 @@
 // Between steps, ada (the administrator, in us-east), grace and linus are online with the room General open.
 
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { after } from 'node:test';
 import { check } from '../accessible.mjs';
-import { PHONE } from '../person.mjs';
+import { ConsolePage } from '../admin/console_page.mjs';
+import { eventually, PHONE } from '../person.mjs';
 import { admin, arrive, pageOf, SETUP_LINK, step } from './team.mjs';
 
 const PASSWORDS = {
   ada: 'plum kettle orbit sofa',
   linus: 'gravel piano lantern moss',
+  ken: 'meadow tulip anchor wax',
   next: 'walnut ferry cobalt drum',
 };
 
-let ada, grace, linus;
+let ada, grace, linus, ken;
+let adminConsole; // ada's
 let invitation; // ada's link to General
 
-after(() => assert.deepEqual([ada, grace, linus].flatMap((member) => member?.problems ?? []), []));
+after(() => assert.deepEqual([ada, grace, linus, ken].flatMap((member) => member?.problems ?? []), []));
 
 step('the printed link creates the first administrator, who invites the team', async () => {
   ada = await arrive('ada', SETUP_LINK);
@@ -155,4 +159,146 @@ step('an administrator’s link recovers an account, and signs out its devices',
   await linus.button('Save and continue').click();
   await linus.choose('General');
   assert.equal((await linus.passkeys()).length, 1);
+});
+
+step('a newcomer in a third region finds a public room in the directory, and joins it', async () => {
+  await grace.button('Browse rooms').click();
+  await grace.button('Create a public room').click();
+  await grace.input('Room name').fill('Book club');
+  await grace.button('Create').click();
+  await grace.reaches('Book club');
+  await grace.send('Chapter one');
+  await grace.receives('Chapter one');
+  await grace.choose('General');
+
+  ken = await arrive('ken', pageOf('ap-south') + new URL(invitation).hash);
+  await ken.register({ password: PASSWORDS.ken });
+  await ken.reaches('General');
+  await ken.button('Browse rooms').click();
+  await ken.input('Search rooms').fill('book');
+  await ken.button('Join Book club').click();
+  await ken.receives('Chapter one');
+  assert.equal(await ken.button('Admin console').count(), 0);
+  await ken.choose('General');
+});
+
+step('a report leads to a ban, and the old invitation doesn’t undo it', async () => {
+  await ken.send('Buy cheap watches');
+  await grace.act('Buy cheap watches', 'Report message…');
+  await grace.page.getByRole('radio', { name: 'Spam' }).check();
+  await grace.button('Report').click();
+  await grace.sees('Report sent');
+
+  adminConsole = new ConsolePage(ada.page);
+  await adminConsole.go('Reports');
+  await adminConsole.refreshUntil(ada.page.getByRole('blockquote').getByText('Buy cheap watches'));
+  await check(ada.page, 'a report');
+  await ada.button('Ban from room…').click();
+  await ada.input('Also delete the message').check();
+  await adminConsole.answer('Ban');
+  await ada.sees('No reports to review');
+  await grace.sees('An administrator banned ken');
+  for (const member of [grace, linus]) await member.message('Buy cheap watches').waitFor({ state: 'detached' });
+
+  await ken.sees('You’re no longer a member.');
+  await ken.page.goto(pageOf('ap-south') + new URL(invitation).hash);
+  await ken.button('Join').click();
+  await ken.sees(/You.re banned from this room/);
+  await ken.closeDialogs();
+  await ken.choose('Book club');
+  await ken.send('Still here');
+  await ken.receives('Still here');
+});
+
+step('a deactivated user is signed out, and can’t sign in until they are reactivated', async () => {
+  await adminConsole.go('Users');
+  await ada.input('Search users').fill('KEN');
+  await ada.input('Search users').press('Enter');
+  await adminConsole.refreshUntil(ada.page.getByText('1 shown'));
+  await adminConsole.act('ken', 'Deactivate…');
+  await adminConsole.answer('Deactivate');
+  await ada.sees('ken was deactivated.');
+  await ken.sees('You’ve been signed out.');
+  await adminConsole.refreshUntil(adminConsole.row('ken').getByText('Deactivated'));
+  await ken.signIn(PASSWORDS.ken);
+  await ken.sees('Your account is deactivated.');
+
+  await adminConsole.act('ken', 'Reactivate…');
+  await adminConsole.answer('Reactivate');
+  await ada.sees('ken was reactivated.');
+  await eventually(async () => {
+    const [response] = await Promise.all([ken.page.waitForResponse('**/login/password'), ken.signIn(PASSWORDS.ken)]);
+    assert.equal(response.status(), 200);
+  });
+  await ken.online();
+});
+
+step('the console manages a room’s bans, retention and export', async () => {
+  await adminConsole.go('Rooms');
+  await adminConsole.act('General', 'Members and bans');
+  await adminConsole.row('linus').waitFor();
+  await ada.page.getByRole('radio', { name: 'Banned' }).check();
+  await ada.button('Unban ken').click();
+  await adminConsole.answer('Unban');
+  await ada.sees('No one is banned from this room');
+  await adminConsole.answer('Close');
+
+  await adminConsole.act('Book club', 'Add to default rooms');
+  await adminConsole.refreshUntil(adminConsole.row('Book club').getByText('Default'));
+  await adminConsole.act('Book club', 'Export…');
+  const [file] = await Promise.all([ada.page.waitForEvent('download'), adminConsole.answer('Download')]);
+  assert.match(readFileSync(await file.path(), 'latin1'), /^PK.*index\.html/s);
+
+  await adminConsole.act('General', 'Message retention…');
+  await ada.page.getByLabel('Keep messages').selectOption('days');
+  await ada.input('Days').fill('30');
+  await adminConsole.answer('Save');
+  await adminConsole.answer('Set period');
+  await ada.sees('Messages will be kept for 30 days.');
+  await adminConsole.go('Retention');
+  await adminConsole.row('General').getByText('Deletion starts').waitFor();
+});
+
+step('the console moves and erases a user, and deletes a room', async () => {
+  await adminConsole.go('Users');
+  await adminConsole.act('ken', 'Change home region…');
+  await ada.page.getByLabel('New home region').selectOption('eu-west');
+  await adminConsole.answer('Move');
+  await ada.sees('ken was moved to eu-west.');
+  await adminConsole.refreshUntil(adminConsole.row('ken').getByText('eu-west'));
+
+  await grace.choose('Book club');
+  await grace.receives('Still here');
+  await adminConsole.act('ken', 'Erase…');
+  await adminConsole.dialog.getByRole('textbox').fill('ken');
+  await adminConsole.answer('Erase user');
+  await ada.sees('ken was erased.');
+  await grace.message('Still here').waitFor({ state: 'detached' });
+
+  await adminConsole.go('Rooms');
+  await adminConsole.act('Book club', 'Delete…');
+  await adminConsole.dialog.getByRole('textbox').fill('Book club');
+  await adminConsole.answer('Delete room');
+  await grace.conv('Book club').waitFor({ state: 'detached' });
+  await grace.choose('General');
+});
+
+step('the console shows the regions, the SLO report, and all of this in the audit log', async () => {
+  await adminConsole.go('Regions');
+  for (const region of ['ap-south', 'eu-west', 'us-east']) await ada.reaches(region);
+  await check(ada.page, 'the regions');
+  const [report] = await Promise.all([
+    ada.page.waitForEvent('popup'), ada.page.getByRole('link', { name: 'Last hour' }).click(),
+  ]);
+  await report.getByText('eu-west').filter({ visible: true }).first().waitFor();
+  await report.close();
+
+  await adminConsole.go('Audit log');
+  await ada.input('Search by user or command').fill('ken');
+  await ada.input('Search by user or command').press('Enter');
+  await adminConsole.refreshUntil(adminConsole.row('Erase user').getByText('Succeeded'));
+  assert.deepEqual(await ada.page.getByRole('rowheader').locator('strong').allTextContents(),
+    ['Erase user', 'Move user', 'Unban from room', 'Reactivate user', 'Deactivate user', 'Ban from room']);
+  await ada.button('Back to chat').click();
+  await ada.reaches('General');
 });
