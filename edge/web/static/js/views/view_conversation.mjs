@@ -34,7 +34,7 @@ export class ConversationView {
     this.where = h('span', { class: 'net' });
     this.topic = h('span', { class: 'topic', dir: 'auto' });
     this.zone = h('span', { class: 'zone', hidden: true });
-    this.retention = h('span', { class: 'zone', hidden: true });
+    this.retention = h('span', { class: 'retention', hidden: true });
     this.badge = h('span', { class: 'badge', hidden: true });
     this.subtitle = h('p', { class: 'meta' }, this.badge, this.zone, this.retention, this.about, this.topic, this.where);
     this.people = iconButton('people', 'Members', onMembers);
