@@ -233,10 +233,12 @@ step('a deactivated user is signed out, and can’t sign in until they are react
   await ken.online();
 });
 
-step('the console manages a room’s bans, retention and export', async () => {
+step('the console manages a room’s owners, bans, retention and export', async () => {
   await adminConsole.go('Rooms');
   await adminConsole.act('General', 'Members and bans');
-  await adminConsole.row('linus').waitFor();
+  await adminConsole.act('linus', 'Make owner…');
+  await adminConsole.answer('Make owner');
+  await ada.sees('linus is now an owner.');
   await ada.page.getByRole('radio', { name: 'Banned' }).check();
   await ada.button('Unban ken').click();
   await adminConsole.answer('Unban');
@@ -259,8 +261,12 @@ step('the console manages a room’s bans, retention and export', async () => {
   await adminConsole.row('General').getByText('Deletion starts').waitFor();
 });
 
-step('the console moves and erases a user, and deletes a room', async () => {
+step('the console creates a reset link, moves and erases a user, and deletes a room', async () => {
   await adminConsole.go('Users');
+  await adminConsole.act('grace', 'Create reset link…');
+  await adminConsole.answer('Create link');
+  assert.match(await ada.input('Reset link').inputValue(), /#reset=./);
+  await adminConsole.answer('Close');
   await adminConsole.act('ken', 'Change home region…');
   await ada.page.getByLabel('New home region').selectOption('eu-west');
   await adminConsole.answer('Move');

@@ -202,7 +202,11 @@ test('each action sends its command once it is confirmed', async () => {
 
   await alice.go('Rooms');
   await alice.act('Launch', 'Members and bans');
-  await alice.answer('Ban bob');
+  await alice.act('bob', 'Remove as owner…');
+  await alice.answer('Remove as owner');
+  await alice.sees('bob is no longer an owner.');
+  assert.deepEqual(alice.sent('rooms/set-role'), [{ room: LAUNCH, user: 'bob', role: 'member' }]);
+  await alice.act('bob', 'Ban…');
   await alice.answer('Ban');
   await alice.sees('bob was banned.');
   await alice.answer('Close');

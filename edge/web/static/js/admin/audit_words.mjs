@@ -26,6 +26,7 @@ const ACTIONS = {
   '/rooms/archive': 'Archive room',
   '/rooms/ban': 'Ban from room',
   '/rooms/delete': 'Delete room',
+  '/rooms/set-role': 'Change role in room',
   '/rooms/unarchive': 'Unarchive room',
   '/rooms/unban': 'Unban from room',
   '/setup-link': 'Create setup link',

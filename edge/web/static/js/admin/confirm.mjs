@@ -21,7 +21,7 @@ import { button } from './parts.mjs';
  * @typedef {object} Result
  * @property {string} [message] says that the command has succeeded
  * @property {{region: string, why: string}[]} [pending] the regions that haven't applied it
- * @property {Question} [next] what to ask before anything is changed
+ * @property {Question} [next] the dialog that follows
  */
 
 /** @param {string} text */

@@ -4,10 +4,13 @@ import { h } from '../shared/dom.mjs';
 import { dialog } from '../views/view_dialog.mjs';
 import { confirm } from './confirm.mjs';
 import { Listing, table } from './listing.mjs';
-import { identity, moment, rowButton, switcher } from './parts.mjs';
+import { actionMenu, identity, moment, rowButton, switcher } from './parts.mjs';
 
 /** @import { Admin } from './api.mjs' */
 /** @import { Room } from './sources.mjs' */
+
+/** @typedef {{user: string, home: string, role: string}} Member */
+/** @typedef {(user: string, change: {removed?: number, isOwner?: boolean}) => void} OnMember */
 
 /** What a ban does, for its confirmation. */
 export const BAN_EFFECT = 'They and their bots will be removed from the room. '
@@ -20,12 +23,13 @@ export const BAN_EFFECT = 'They and their bots will be removed from the room. '
  */
 export function showMembers(admin, room, onChange) {
   const current = { ...room };
-  const onBanned = (/** @type {string} */ user, /** @type {number} */ removed) => {
+  /** @type {OnMember} */
+  const onMember = (user, { removed = 0, isOwner = false }) => {
     current.member_count -= removed;
-    current.owners = current.owners.filter((owner) => owner !== user);
+    current.owners = [...current.owners.filter((owner) => owner !== user), ...isOwner ? [user] : []];
     onChange(current);
   };
-  const lists = [() => memberList(admin, room.id, onBanned), () => banList(admin, room.id)];
+  const lists = [() => memberList(admin, room.id, onMember), () => banList(admin, room.id)];
   const body = h('div', {}, lists[0]());
   const tabs = switcher('List', ['Members', 'Banned'], (i) => body.replaceChildren(lists[i]()));
   dialog(admin.roomName(room.id), tabs, body).classList.add('list-dialog');
@@ -35,9 +39,9 @@ export function showMembers(admin, room, onChange) {
 /**
  * @param {Admin} admin
  * @param {string} room
- * @param {(user: string, removed: number) => void} onBanned
+ * @param {OnMember} onMember
  */
-function memberList(admin, room, onBanned) {
+function memberList(admin, room, onMember) {
   const ban = (/** @type {string} */ user) => confirm(admin, {
     title: `Ban ${user} from ${admin.roomName(room)}?`,
     body: [BAN_EFFECT],
@@ -45,11 +49,24 @@ function memberList(admin, room, onBanned) {
     isDestructive: true,
     async run() {
       await admin.send('rooms/ban', { room, user });
-      onBanned(user, list.remove((member) => member.user === user || member.user.startsWith(`${user}:`)));
+      const removed = list.remove((member) => member.user === user || member.user.startsWith(`${user}:`));
+      onMember(user, { removed });
       return { message: `${user} was banned.` };
     },
   });
-  /** @type {Listing<{user: string, home: string, role: string}>} */
+  const setRole = (/** @type {Member} */ member, /** @type {boolean} */ isOwner) => confirm(admin, {
+    title: isOwner ? `Make ${member.user} an owner?` : `Remove ${member.user} as an owner?`,
+    body: ['Owners can change the room’s settings, remove members, and delete messages or the whole room.'],
+    label: isOwner ? 'Make owner' : 'Remove as owner',
+    async run() {
+      const role = isOwner ? 'owner' : 'member';
+      await admin.send('rooms/set-role', { room, user: member.user, role });
+      list.change(member, { role });
+      onMember(member.user, { isOwner });
+      return { message: `${member.user} is ${isOwner ? 'now' : 'no longer'} an owner.` };
+    },
+  });
+  /** @type {Listing<Member>} */
   const list = new Listing({
     noun: 'members',
     empty: 'No members',
@@ -57,7 +74,12 @@ function memberList(admin, room, onBanned) {
     key: ({ user }) => user,
     layout: table('Members', [
       ['Name', ({ user, home, role }) => identity(user, user, { below: role === 'owner' ? `Owner · ${home}` : home })],
-      ['', ({ user }) => user !== admin.client.me && rowButton('Ban', `Ban ${user}`, () => ban(user))],
+      ['', (member) => actionMenu(admin, member.user, [
+        member.role === 'owner'
+          ? ['Remove as owner…', () => setRole(member, false)]
+          : !member.user.includes(':') && ['Make owner…', () => setRole(member, true)],
+        ['Ban…', () => ban(member.user), 'danger'],
+      ])],
     ]),
   });
   return list.el;

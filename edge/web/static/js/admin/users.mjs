@@ -1,8 +1,9 @@
 // The console's list of people, and the commands about one of them.
 
+import { copy } from '../shared/clipboard.mjs';
 import { h } from '../shared/dom.mjs';
-import { bytes, hue } from '../shared/format.mjs';
-import { select } from '../views/view_dialog.mjs';
+import { bytes, exactTime, hue } from '../shared/format.mjs';
+import { field, select } from '../views/view_dialog.mjs';
 import { hasAccounts } from '../views/view_signin.mjs';
 import { confirm } from './confirm.mjs';
 import { exportUser } from './export.mjs';
@@ -54,6 +55,7 @@ function menuOf(admin, u, onChange) {
   return actionMenu(admin, user, [
     isOther && (administrator || !deactivated) && [roleLabel, () => changeRole(admin, u, onChange)],
     hasAccounts && !deactivated && ['Send password reset…', () => sendReset(admin, user)],
+    hasAccounts && !deactivated && !administrator && ['Create reset link…', () => createResetLink(admin, user)],
     ['Change home region…', () => move(admin, u, onChange)],
     ['Export data…', () => exportUser(admin, user)],
     isOther && !deactivated && ['Sign out everywhere…', () => signOut(admin, user, onChange)],
@@ -95,6 +97,30 @@ function sendReset(admin, user) {
     async run() {
       await admin.send('users/send-reset', { user });
       return { message: `A reset link was sent to ${user}.` };
+    },
+  });
+}
+
+/**
+ * @param {Admin} admin
+ * @param {string} user
+ */
+function createResetLink(admin, user) {
+  confirm(admin, {
+    title: `Create a reset link for ${user}?`,
+    body: ['Anyone with the link can take over the account, so make sure that the request came from its owner.',
+      'Using the link removes their password and passkeys, and signs them out everywhere.'],
+    label: 'Create link',
+    async run() {
+      const { url, expires } = await admin.send('reset-link', { user });
+      const hint = `It works once, until ${exactTime(Date.parse(expires))}. It won’t be shown again.`;
+      const link = field('Reset link', hint, { value: url, readonly: true, onfocus: () => link.input.select() });
+      const run = async () => {
+        const problem = await copy(url, '');
+        if (problem) throw new Error(problem);
+        return { message: 'Link copied.' };
+      };
+      return { next: { title: `Reset link for ${user}`, body: [link.el], label: 'Copy link', run } };
     },
   });
 }
