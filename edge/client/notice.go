@@ -22,7 +22,7 @@ func RoomChange(e *event.Event) string {
 		}
 		return e.From + " set the topic to " + e.Text
 	case event.KindSetting:
-		return settingChange(actor(e.From), e.Text)
+		return settingChange(Actor(e.From), e.Text)
 	case event.KindPin:
 		return e.From + " pinned a message"
 	case event.KindUnpin:
@@ -30,7 +30,7 @@ func RoomChange(e *event.Event) string {
 	case event.KindRole:
 		role, names, _ := strings.Cut(e.Text, " ")
 		users := slices.DeleteFunc(strings.Fields(names), func(name string) bool { return name == e.From })
-		by, who := actor(e.From), strings.Join(users, ", ")
+		by, who := Actor(e.From), strings.Join(users, ", ")
 		switch {
 		case role == event.RoleOwner && who == "":
 			return by + " is now an owner"
@@ -48,8 +48,8 @@ func RoomChange(e *event.Event) string {
 	return ""
 }
 
-// actor returns the name of whoever has changed a room, at the start of a sentence.
-func actor(from string) string {
+// Actor names the sender of an event at the start of a sentence. event.Administrator becomes "An administrator".
+func Actor(from string) string {
 	if from == event.Administrator {
 		return "An administrator"
 	}

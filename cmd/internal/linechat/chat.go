@@ -242,7 +242,7 @@ func (c *Chat) printEvent(e *event.Event) {
 		}
 		c.print("%s  %s added %s\n", at, e.From, escape.Line(otherMembers(e)))
 	case event.KindLeave:
-		c.print("%s  %s removed %s\n", at, e.From, escape.Line(e.Text))
+		c.print("%s  %s removed %s\n", at, client.Actor(e.From), escape.Line(e.Text))
 	case event.KindRename, event.KindTopic, event.KindRole, event.KindPin, event.KindSetting:
 		if change := client.RoomChange(e); change != "" {
 			c.print("%s  %s\n", at, escape.Line(change))

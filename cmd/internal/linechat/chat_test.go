@@ -17,3 +17,10 @@ func TestSettingsAndPublicJoinsArePrinted(t *testing.T) {
 	c.printEvent(&event.Event{From: "ann", Kind: event.KindSetting, Text: event.SettingArchived})
 	require.Regexp(t, `^[\d:]+  ann, ben joined\n[\d:]+  ann archived this room\n$`, out.String())
 }
+
+func TestRemovalByAnAdministratorIsPrinted(t *testing.T) {
+	var out strings.Builder
+	c := &Chat{cfg: Config{Out: &out}}
+	c.printEvent(&event.Event{From: event.Administrator, Kind: event.KindLeave, Text: "ben"})
+	require.Regexp(t, `^[\d:]+  An administrator removed ben\n$`, out.String())
+}

@@ -123,7 +123,7 @@ func (m *model) look(r *row) rowLook {
 		v.text = memberChangeText(who, r.text, "joined", "added")
 		return v
 	case r.Kind == event.KindLeave:
-		v.text = memberChangeText(who, r.text, "left", "removed")
+		v.text = memberChangeText(client.Actor(who), r.text, "left", "removed")
 		return v
 	case r.ChangesRoom():
 		v.text = oneLine(client.RoomChange(r.Event))

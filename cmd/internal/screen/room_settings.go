@@ -7,6 +7,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -68,13 +69,10 @@ func (m *model) forgetRoom(conv event.Conv, by string) tea.Cmd {
 	if m.deleted[conv] {
 		return nil
 	}
-	switch by {
-	case m.user:
+	if by == m.user {
 		by = "You"
-	case event.Administrator:
-		by = "An administrator"
 	}
-	m.showNote("%s deleted %s.", by, m.title(conv))
+	m.showNote("%s deleted %s.", client.Actor(by), m.title(conv))
 	m.deleted[conv] = true
 	delete(m.threads, conv)
 	m.order = slices.DeleteFunc(m.order, func(c event.Conv) bool { return c == conv })

@@ -269,6 +269,15 @@ func TestScrollingBackLoadsEarlierPages(t *testing.T) {
 	})
 }
 
+func TestRemovalByAnAdministratorIsShown(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		p.convs[room.ID] = room
+		p.join(room)
+		p.deliver(by(bob(room.ID, 1, "dan"), event.Administrator, event.KindLeave, event.ID{}))
+		require.Contains(t, p.screen(), "An administrator removed dan")
+	})
+}
+
 // Who comes and goes is counted anew, and whoever it happens to is told.
 func TestMemberChangesUpdateTheCount(t *testing.T) {
 	perform(t, Config{}, func(t *testing.T, p *play) {
