@@ -60,9 +60,14 @@ func (b *Backend) planExport(ctx context.Context, req ExportRequest, to recipien
 	x = &export{Backend: b, to: to}
 	x.manifest = archive.Manifest{Created: b.Now().UTC().Truncate(time.Second), Region: b.RegionName}
 	if req.User != "" {
-		return x, x.planUser(ctx, req.User)
+		err = x.planUser(ctx, req.User)
+	} else {
+		err = x.planRoom(ctx, req.Room)
 	}
-	return x, x.planRoom(ctx, req.Room)
+	if err != nil {
+		return nil, err
+	}
+	return x, nil
 }
 
 func (x *export) planUser(ctx context.Context, user string) error {
@@ -101,7 +106,7 @@ func (x *export) planRoom(ctx context.Context, room string) error {
 	case len(found) == 0 && len(unreachable) > 0:
 		return refusef(wire.CodeUnavailable, "This room may be in %s, which is unreachable.", unreachable[0])
 	case len(found) == 0:
-		return refusef(wire.CodeNotFound, "This room doesn't exist, or is pinned to a zone outside %s.", x.RegionName)
+		return x.errNoRoom()
 	case !x.to.mayRead(found[0]):
 		return refusef(wire.CodeForbidden,
 			"Administrators can export only public rooms and rooms that they're a member of. Ask an operator.")

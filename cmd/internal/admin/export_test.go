@@ -13,7 +13,8 @@ import (
 
 func TestAdministratorReadsOnlyWhatAllCurrentReplicasAllow(t *testing.T) {
 	room := archive.Conversation{Kind: event.ConvRoom}
-	open, private := replica{Conversation: room, IsCurrent: true, IsOpen: true}, replica{Conversation: room, IsCurrent: true}
+	open := replica{Conversation: room, IsCurrent: true, IsOpen: true}
+	private := replica{Conversation: room, IsCurrent: true}
 	wasOpen, wasPrivate := replica{Conversation: room, IsOpen: true}, replica{Conversation: room}
 	direct := replica{Conversation: archive.Conversation{Kind: event.ConvDM}, IsCurrent: true, IsOpen: true}
 	ann := recipient{user: "ann", isAdministrator: true}
