@@ -56,7 +56,7 @@ async function arrive(fragment, changed = {}, options = DESK) {
       const body = (await response.text()).replace('"accounts" content=""', '"accounts" content="on"');
       await route.fulfill({ response, body });
     });
-    await page.route(/\/v1\/(login|session|account|passkeys|terminal)/, (route, request) => {
+    await page.route(/\/v1\/(login|session|account|passkeys|terminal|export)/, (route, request) => {
       const name = `${request.method()} ${new URL(request.url()).pathname}`;
       const response = responses[name];
       const json = typeof response === 'function' ? response(request.postDataJSON(), request.headers()) : response;
@@ -142,6 +142,20 @@ for (const [where, options] of Object.entries({ desk: DESK, phone: PHONE })) {
     await alice.leave();
   });
 }
+
+test('users download their data, or learn why they can’t', async () => {
+  const busy = 'Another export is running. Try again when it has finished.';
+  const alice = await arrive('', { 'GET /v1/export': refusal(429, 'rate_limited', '', busy) });
+  await signInWithToken(alice);
+  await alice.page.locator('.me').click();
+  await alice.button('Download my data').click();
+  await alice.page.getByText(busy).waitFor();
+  alice.responses['GET /v1/export'] = {};
+  const saving = alice.page.waitForEvent('download');
+  await alice.button('Download my data').click();
+  assert.equal((await saving).suggestedFilename(), 'parley-alice.zip');
+  await alice.leave();
+});
 
 test('password managers can tell the fields apart', async () => {
   const alice = await arrive('');

@@ -8,6 +8,7 @@ import { call } from './state/accounts.mjs';
 import { Alerts } from './views/alerts.mjs';
 import { Archive } from './state/archive.mjs';
 import { Client } from './state/client.mjs';
+import { download } from './state/download.mjs';
 import { h, iconButton, setText } from './shared/dom.mjs';
 import { explainDisconnect } from './shared/errors.mjs';
 import { unsubscribe } from './state/push.mjs';
@@ -372,7 +373,7 @@ function start(token) {
         archive.remove();
         tokens.tellSignOut(userOf(token));
         signedOut('');
-      }, hasAccounts && account);
+      }, hasAccounts && account, () => download('/v1/export', `parley-${client.me}.zip`, token));
     },
   });
   const conversation = new ConversationView(client, store, { onBack: back, onNew: begin, onBrowse: browse, onGo: go, onThread: openThread, onSearch: () => find(client.open), onWrite: write, onMembers: () => { panel = members(client, client.get(client.open), { onLeft: close, onWrite: write }); } });

@@ -18,8 +18,8 @@ function describePlace({ name, unreachable, via }) {
 }
 
 // me returns the dialog, and what draws it anew. onSignOut(everywhere) signs out, or throws the reason why not.
-// onAccount opens the account's dialog, if the server has built-in accounts.
-export function me(client, onSignOut, onAccount) {
+// onAccount opens the account's dialog, if the server has built-in accounts. onExport downloads the user's data.
+export function me(client, onSignOut, onAccount, onExport) {
   const { connection, outbox } = client;
   const facts = h('dl', { class: 'facts' });
   const rows = new Rows(facts, {
@@ -82,6 +82,7 @@ export function me(client, onSignOut, onAccount) {
     looks,
     network,
     matchMedia('(hover: hover)').matches && h('button', { class: 'link', type: 'button', onclick: shortcuts }, 'Keyboard shortcuts'),
+    Object.assign(form('Download my data', onExport), { className: 'account-button' }),
     facts,
     unsent && h('p', { class: 'hint' }, 'If you sign out, your unsent messages will be lost.'),
     refusal,

@@ -1,0 +1,38 @@
+// Saving a response of the HTTP API as a file.
+
+import { h } from '../shared/dom.mjs';
+import { explainAccount } from '../shared/errors.mjs';
+import { isCookie } from './session.mjs';
+
+const KEEP_FOR = 60_000; // ms in which the browser starts to save a Blob
+
+/**
+ * With the session cookie, the browser streams the file to disk. A link can't carry a token, so then the page fetches
+ * the file first, and throws an error for the user if that fails.
+ * @param {string} path
+ * @param {string} name of the file, unless a link gets one from the server
+ * @param {string} token
+ * @returns {Promise<void>}
+ */
+export async function download(path, name, token) {
+  const href = isCookie(token) ? path : URL.createObjectURL(await fetchBlob(path, token));
+  h('a', { href, download: name }).click();
+  if (href !== path) setTimeout(() => URL.revokeObjectURL(href), KEEP_FOR);
+}
+
+/**
+ * @param {string} path
+ * @param {string} token
+ * @returns {Promise<Blob>}
+ */
+async function fetchBlob(path, token) {
+  let problem;
+  try {
+    const response = await fetch(path, { headers: { Authorization: `Bearer ${token}` }, cache: 'no-store' });
+    if (response.ok) return await response.blob();
+    problem = await response.json();
+  } catch {
+    throw new Error('The download was interrupted. Try again.');
+  }
+  throw new Error(explainAccount({ code: problem.code, message: problem.detail }));
+}
