@@ -22,7 +22,7 @@ const (
 	// exportStall is how long a download waits for its client to read, or for the next bytes of a file.
 	exportStall = 2 * time.Minute
 	// A node runs up to maxExports exports for administrators, and as many for users. Each person can have one.
-	maxExports = 2
+	maxExports = 4
 )
 
 // ExportRequest names either the user or the room to export.

@@ -110,7 +110,8 @@ func (b *Backend) accountHere(ctx context.Context, req userRequest) (*exportedAc
 func addLogin(a *archive.Account, l *accounts.Login) {
 	a.Created, a.Email, a.PendingEmail, a.HasPassword = l.Created.UTC(), l.Email, l.PendingEmail, l.PasswordHash != ""
 	for _, p := range l.Passkeys {
-		a.Passkeys = append(a.Passkeys, archive.Item{Name: p.Name, Created: p.Created.UTC(), LastUsed: p.LastUsed.UTC()})
+		passkey := archive.Item{Name: p.Name, Created: p.Created.UTC(), LastUsed: p.LastUsed.UTC()}
+		a.Passkeys = append(a.Passkeys, passkey)
 	}
 	for _, d := range l.Devices {
 		a.Devices = append(a.Devices, archive.Item{Name: d.Name, Created: d.Created.UTC(), Address: d.Address})

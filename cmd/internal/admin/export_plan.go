@@ -82,6 +82,9 @@ func (x *export) planUser(ctx context.Context, user string) error {
 	found, _ := x.findReplicas(ctx, replicasRequest{Authors: x.authors})
 	for _, replicas := range found {
 		if !x.to.mayRead(replicas) {
+			if best := replicas[0]; best.IsOpen && !best.IsCurrent {
+				x.manifest.LeaveOutf("Rooms that no longer have members are left out. An operator can export them.")
+			}
 			continue
 		}
 		if refusal := x.checkZone(replicas[0].zone()); refusal != nil {
@@ -129,8 +132,8 @@ func (x *export) findReplicas(ctx context.Context, req replicasRequest) (found [
 			x.manifest.Missf("%s didn't respond, so whatever only that region has is missing.", a.region)
 		}
 		if a.value.HasPinned && req.Room == "" {
-			x.manifest.LeaveOutf("Rooms that are pinned to a zone outside %s are left out. To get them, export through %s.",
-				x.RegionName, a.region)
+			x.manifest.LeaveOutf("Rooms that are pinned to a zone outside %s are left out. To get them, "+
+				"export through %s.", x.RegionName, a.region)
 		}
 		for _, r := range a.value.Replicas {
 			r.region = a.region
