@@ -266,8 +266,12 @@ check-notifications: ## send digests to a real mail server (mailpit), and pushes
 
 .PHONY: check-residency
 check-residency: ## check that cuts, failovers and moves leave no pinned data outside its zone (1 minute)
-	go test -count=1 -timeout 10m -run 'TestPinnedRoomStaysInItsZone|TestExportKeepsPinned|TestExportReadsTheDatabase' -v ./cmd/parley
+	go test -count=1 -timeout 10m -run TestPinnedRoomStaysInItsZone -v ./cmd/parley
 	go test -count=1 -run TestRoomsOfAllRegionsAreListedJoinedAndDeleted -v ./region/link
+
+.PHONY: check-archive
+check-archive: ## export users and rooms with a database, zones and an unreachable region (1 minute)
+	go test -count=1 -timeout 10m -run 'TestExport(Has|Keeps|Reports)' -v ./cmd/parley ./cmd/internal/node
 
 check-backup check-files: export PATH := $(dir $(VERSITY)):$(PATH)
 

@@ -17,7 +17,6 @@ import (
 	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/store/storetest"
 )
 
 // unzipped returns the names and contents of all entries of an archive as one text.
@@ -140,10 +139,9 @@ func TestInterruptedExportLeavesNoFile(t *testing.T) {
 	require.Empty(t, left)
 }
 
-func TestExportReadsTheDatabaseAndReportsALostRegion(t *testing.T) {
-	slowtest.Mark(t, "check-residency")
-	url := storetest.Database(t)
-	d := startDev(t, "--regions", "us-east,eu-west", "--nodes", "1", "--wan", "2ms", "--store", url, "--keep", "1s")
+func TestExportReportsAnUnreachableRegion(t *testing.T) {
+	slowtest.Mark(t, "check-archive")
+	d := startDev(t, "--regions", "us-east,eu-west", "--nodes", "1", "--wan", "2ms")
 	operator := d.Regions[0].Nodes[0].Admin
 	ada, ben := d.connect(0, "ada"), d.connect(1, "ben")
 	both, err := ben.Create(t.Context(), wire.Create{Kind: event.ConvRoom, Name: "both", Members: []string{"ada"}})
@@ -171,7 +169,7 @@ func TestExportReadsTheDatabaseAndReportsALostRegion(t *testing.T) {
 }
 
 func TestExportKeepsPinnedRoomsInTheirZone(t *testing.T) {
-	slowtest.Mark(t, "check-residency")
+	slowtest.Mark(t, "check-archive")
 	w := startZonedWorld(t)
 	ann := connect(t, w.secret, "ann", "eu-west", w.west.url)
 	connect(t, w.secret, "dan", "eu-west", w.west.url)
