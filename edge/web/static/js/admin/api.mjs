@@ -27,7 +27,7 @@ export class Admin {
    * @returns {Promise<any>}
    */
   async read(name, body = {}) {
-    return parse(await this.fetch(name, body, AbortSignal.timeout(READ_TIMEOUT)));
+    return parse(await this.#post(name, body, AbortSignal.timeout(READ_TIMEOUT)));
   }
 
   /**
@@ -37,18 +37,18 @@ export class Admin {
    * @returns {Promise<any>}
    */
   async send(name, body) {
-    return parse(await this.fetch(name, body));
+    return parse(await this.#post(name, body));
   }
 
   /**
    * Returns a successful response.
    * @param {string} name
-   * @param {object} [body] without one, the method is GET
+   * @param {object} body
    * @param {AbortSignal} [signal]
    */
-  async fetch(name, body, signal) {
+  async #post(name, body, signal) {
     const response = await fetch(`/v1/admin/${name}`, {
-      method: body ? 'POST' : 'GET',
+      method: 'POST',
       headers: { 'Authorization': `Bearer ${this.token}`, 'Content-Type': 'application/json' },
       body: JSON.stringify(body),
       cache: 'no-store',

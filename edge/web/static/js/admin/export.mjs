@@ -2,7 +2,7 @@
 
 import { h } from '../shared/dom.mjs';
 import { confirm } from './confirm.mjs';
-import { download } from './download.mjs';
+import { download } from '../state/download.mjs';
 import { counted, switcher } from './parts.mjs';
 import { roomChoice, userChoice } from './sources.mjs';
 
@@ -69,7 +69,7 @@ async function offer(admin, subject, title, describe) {
     ],
     label: 'Download',
     async run() {
-      await download(admin, `export?${new URLSearchParams(subject)}`, name);
+      await download(`/v1/admin/export?${new URLSearchParams(subject)}`, name, admin.token);
       return { message: `Downloading ${name}` };
     },
   });

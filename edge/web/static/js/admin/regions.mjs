@@ -3,7 +3,7 @@
 import { h, Rows, setText } from '../shared/dom.mjs';
 import { duration, exactTime, hue } from '../shared/format.mjs';
 import { isCookie } from '../state/session.mjs';
-import { download } from './download.mjs';
+import { download } from '../state/download.mjs';
 import { button, counted, facts, number, reporting, tag } from './parts.mjs';
 
 /** @import { Admin } from './api.mjs' */
@@ -113,10 +113,10 @@ function lines(title, entries) {
  */
 function sloCard(admin) {
   const open = (/** @type {[string, string]} */ [since, label]) => {
-    const route = `slo/report?since=${since}`;
+    const path = `/v1/admin/slo/report?since=${since}`;
     return isCookie(admin.token)
-      ? h('a', { class: 'secondary', href: `/v1/admin/${route}`, target: '_blank' }, label)
-      : button(label, reporting(admin, () => download(admin, route, `parley-slo-${since}.html`)));
+      ? h('a', { class: 'secondary', href: path, target: '_blank' }, label)
+      : button(label, reporting(admin, () => download(path, `parley-slo-${since}.html`, admin.token)));
   };
   return h('section', { class: 'card', 'aria-label': 'SLO report' },
     h('div', {}, h('h2', {}, 'SLO report'),
