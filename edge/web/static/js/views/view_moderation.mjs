@@ -55,7 +55,7 @@ export function confirmBan(client, c, user, onBanned = () => {}) {
     box.close();
     onBanned();
   }, h('p', {}, h('bdi', {}, name), name !== user && ` (${user})`, ' and their bots will be removed from this room. ',
-    'They can’t rejoin, even with an invite link, until an owner unbans them.'));
+    'They can’t rejoin, even with an invite link, until they’re unbanned.'));
   el.classList.add('destructive');
   const box = dialog('Ban from this room?', el);
 }
