@@ -239,11 +239,11 @@ func (r *reader) optCursor(name string) event.Cursor { return parsed(r, name, ev
 // optID reads an optional event ID.
 func (r *reader) optID(name string) event.ID { return parsed(r, name, event.ParseID) }
 
-// message reads the required ID of a message.
-func (r *reader) message(name string) event.ID {
-	id := r.optID(name)
+// ref reads the required field ref, which is the ID of a message.
+func (r *reader) ref() event.ID {
+	id := r.optID("ref")
 	if id.IsZero() {
-		r.fail(name, CodeBadRequest, "missing: want a message ID, such as us-east.k3f9ab/17")
+		r.fail("ref", CodeBadRequest, "missing: want a message ID, such as us-east.k3f9ab/17")
 	}
 	return id
 }

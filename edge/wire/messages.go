@@ -110,7 +110,7 @@ func (r *reader) kind() string {
 }
 
 func (r *reader) original() Original {
-	return Original{Conv: r.conv("conv"), Ref: r.message("ref")}
+	return Original{Conv: r.conv("conv"), Ref: r.ref()}
 }
 
 // Sent confirms that a majority of the voters in the event's region has stored the event on disk.

@@ -36,7 +36,7 @@ func (f *Report) appendTo(dst []byte) []byte {
 func (f *Report) decode(r reader) *Error {
 	f.ID = r.positive("id")
 	f.Conv = r.conv("conv")
-	f.Ref = r.message("ref")
+	f.Ref = r.ref()
 	r.need("reason")
 	f.Reason = r.checked("reason", event.CheckReason)
 	return r.err

@@ -33,7 +33,7 @@ func (f *Pin) appendTo(dst []byte) []byte {
 func (f *Pin) decode(r reader) *Error {
 	f.ID = r.positive("id")
 	f.Conv = r.conv("conv")
-	f.Ref = r.message("ref")
+	f.Ref = r.ref()
 	return r.err
 }
 
@@ -61,7 +61,7 @@ func (f *Unpin) appendTo(dst []byte) []byte {
 func (f *Unpin) decode(r reader) *Error {
 	f.ID = r.positive("id")
 	f.Conv = r.conv("conv")
-	f.Ref = r.message("ref")
+	f.Ref = r.ref()
 	return r.err
 }
 
