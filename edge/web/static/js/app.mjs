@@ -441,7 +441,7 @@ function start(token) {
       return;
     }
     const act = isControl(event) ? { k: find, '/': shortcuts }[event.key] : event.altKey && { ArrowUp: () => openNeighbour(-1, event.shiftKey), ArrowDown: () => openNeighbour(1, event.shiftKey) }[event.key];
-    if (!act || document.querySelector('dialog')) return;
+    if (!act || document.querySelector('dialog[open]')) return;
     event.preventDefault();
     act();
   });

@@ -86,7 +86,7 @@ export class Console {
     const isTyping = /** @type {HTMLElement} */ (event.target).matches('input:not([type=radio]), select');
     const isSearchKey = isControl(event) ? event.key === 'k' : event.key === '/' && !isTyping;
     const search = this.#content.querySelector('[type=search]');
-    if (!isSearchKey || !search || document.querySelector('dialog')) return;
+    if (!isSearchKey || !search || document.querySelector('dialog[open]')) return;
     event.preventDefault();
     search.focus();
     search.select();
