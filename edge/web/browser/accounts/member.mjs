@@ -80,9 +80,11 @@ export class Member extends Person {
   }
 
   async signOut() {
+    // Autofill may sign in again at once, so this waits for the old element and not for the selector.
+    const shell = await this.page.locator('.shell').elementHandle();
     await this.page.locator('.me').click();
     await this.button('Sign out').click();
-    await this.page.locator('.shell').waitFor({ state: 'detached' });
+    await shell?.waitForElementState('hidden');
   }
 
   async openAccount() {
