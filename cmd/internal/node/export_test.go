@@ -45,6 +45,9 @@ func TestExportHasWhatOnlyTheDatabaseHas(t *testing.T) {
 	require.NoError(t, err)
 	sent, err := ann.Send(ctx, wire.Send{Conv: room.ID, Kind: event.KindMessage, Text: "old", Files: []string{file}})
 	require.NoError(t, err)
+	// The log keeps the content of a conversation's last message.
+	_, err = ann.Send(ctx, wire.Send{Conv: room.ID, Kind: event.KindMessage, Text: "new"})
+	require.NoError(t, err)
 	require.NoError(t, retry.Until(ctx, func() (bool, error) {
 		e, err := n.region.ShardOf(room.ID).Event(ctx, room.ID, sent.ID)
 		return err == nil && e.Stored, err
