@@ -18,12 +18,8 @@ func TestRegionThatIsToBeRemovedGetsNoNewUsers(t *testing.T) {
 	require.NoError(t, err)
 	require.True(t, isSet)
 	for user, claim := range map[string]string{"dan": "", "eve": "bb"} {
-		eventually(t, "a first sign-in, once the regions are connected", func() bool {
-			at, err := bb.Homes.SignIn(t.Context(), user, claim)
-			return err == nil && at == "cc"
-		})
-		for name, s := range w.sites {
-			at, err := s.Homes.SignIn(t.Context(), user, claim)
+		for _, name := range []string{"bb", "aa", "bb", "cc"} {
+			at, err := w.sites[name].Homes.SignIn(t.Context(), user, claim)
 			require.NoError(t, err)
 			require.Equal(t, "cc", at, "%s at %s", user, name)
 		}

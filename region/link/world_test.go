@@ -66,6 +66,13 @@ func newTestRegions(t *testing.T, names ...string) *testRegions {
 			s.stop()
 		}
 	})
+	// A region that started before another was refused by it, and takes it for unreachable until it dials again.
+	for _, s := range w.sites {
+		eventually(t, "an answer from all other regions", func() bool {
+			_, err := s.Homes.Home(t.Context(), "nobody")
+			return err == nil
+		})
+	}
 	return w
 }
 
