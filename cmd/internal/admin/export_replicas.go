@@ -180,20 +180,35 @@ func (b *Backend) eventsHere(ctx context.Context, req eventsRequest) (out eventP
 	}
 	q := history.Query{Forward: true, After: after, Upto: upto, Limit: exportPageEvents, Bytes: exportPageBytes}
 	page, err := b.Region.History.Page(ctx, conv, q)
+	if err != nil {
+		return out, err
+	}
 	for _, e := range page.Events {
 		after = after.With(e.Origin, e.Seq)
 		if e.Kind == event.KindLost {
 			out.Lost++
-		} else if isExported(e, v.ExpiredBefore) && (req.Authors == nil || slices.Contains(req.Authors, e.From)) {
+			continue
+		}
+		if req.Authors != nil && !slices.Contains(req.Authors, e.From) {
+			continue
+		}
+		var edited *event.Event
+		if e.Kind == event.KindEdit && v.ExpiredBefore > 0 {
+			if edited, err = b.Region.ShardOf(conv).Event(ctx, conv, e.Ref); err != nil {
+				return out, err
+			}
+		}
+		if isExported(e, edited, v.ExpiredBefore) {
 			out.Events = append(out.Events, archive.NewEvent(e))
 		}
 	}
 	out.After, out.More = after.String(), page.More
-	return out, err
+	return out, nil
 }
 
-// isExported reports whether an event is neither deleted, nor a deletion, nor hidden until retention deletes it.
-func isExported(e *event.Event, expiredBefore int64) bool {
-	isExpired := e.Stamp.TS < expiredBefore && !e.ServerMade() && !e.IsRoomChange()
+// isExported reports whether an event is neither deleted, nor a deletion, nor hidden until retention deletes it. An
+// edit expires with the message that it edited, which is nil if the commit log doesn't have it.
+func isExported(e, edited *event.Event, expiredBefore int64) bool {
+	isExpired := cmp.Or(edited, e).Stamp.TS < expiredBefore && !e.ServerMade() && !e.IsRoomChange()
 	return !e.IsDeleted() && e.Kind != event.KindDelete && !isExpired
 }

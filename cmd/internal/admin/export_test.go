@@ -27,9 +27,11 @@ func TestAdministratorReadsOnlyWhatAllCurrentReplicasAllow(t *testing.T) {
 
 func TestExpiredMessagesAreNotExportedBeforeTheyAreDeleted(t *testing.T) {
 	at := func(kind string, ms int64) *event.Event { return &event.Event{Kind: kind, Stamp: event.Stamp{TS: ms}} }
-	require.False(t, isExported(at(event.KindMessage, 99), 100))
-	require.True(t, isExported(at(event.KindMessage, 100), 100))
-	require.True(t, isExported(at(event.KindJoin, 99), 100))
+	require.False(t, isExported(at(event.KindMessage, 99), nil, 100))
+	require.True(t, isExported(at(event.KindMessage, 100), nil, 100))
+	require.False(t, isExported(at(event.KindEdit, 200), at(event.KindMessage, 99), 100))
+	require.True(t, isExported(at(event.KindEdit, 200), at(event.KindMessage, 100), 100))
+	require.True(t, isExported(at(event.KindJoin, 99), nil, 100))
 }
 
 func TestEachPersonHasOneExportAtATime(t *testing.T) {
