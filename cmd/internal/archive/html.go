@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -14,9 +15,10 @@ import (
 var pagesHTML string
 
 var templates = template.Must(template.New("").Funcs(template.FuncMap{
-	"link": link,
-	"join": strings.Join,
-	"time": func(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 UTC") },
+	"link":  link,
+	"join":  strings.Join,
+	"time":  func(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 UTC") },
+	"actor": client.Actor,
 	"isPicture": func(f File) bool {
 		return slices.Contains([]string{"image/png", "image/jpeg", "image/gif", "image/webp"}, f.Type)
 	},

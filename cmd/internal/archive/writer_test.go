@@ -117,6 +117,11 @@ func TestNamesAndTextStayText(t *testing.T) {
 	require.Equal(t, "files/aa_f1-résumé_履歴書.pdf", pathOf(File{ID: "aa.f1", Name: "résumé 履歴書.pdf"}))
 }
 
+func TestPagesSayWhatAnAdministratorDid(t *testing.T) {
+	a := build(t, nil, "ops", Event{From: event.Administrator, Kind: event.KindLeave, Text: "bob"})
+	require.Contains(t, a.html(0), "An administrator removed")
+}
+
 func TestLongConversationsAreSplitIntoPages(t *testing.T) {
 	events := []Event{
 		message(0, "draft"),
