@@ -211,6 +211,9 @@ test('each action sends its command once it is confirmed', async () => {
 
   await alice.go('Rooms');
   await alice.act('Launch', 'Members and bans');
+  await alice.button('Actions for alice').click();
+  assert.deepEqual(await alice.page.getByRole('menuitem').allTextContents(), ['Remove as owner…']);
+  await alice.page.keyboard.press('Escape');
   await alice.act('bob', 'Remove as owner…');
   await alice.answer('Remove as owner');
   await alice.sees('bob is no longer an owner.');

@@ -78,7 +78,7 @@ function memberList(admin, room, onMember) {
         member.role === 'owner'
           ? ['Remove as owner…', () => setRole(member, false)]
           : !member.user.includes(':') && ['Make owner…', () => setRole(member, true)],
-        ['Ban…', () => ban(member.user), 'danger'],
+        member.user !== admin.client.me && ['Ban…', () => ban(member.user), 'danger'],
       ])],
     ]),
   });
