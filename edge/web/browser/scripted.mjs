@@ -87,15 +87,16 @@ export class Scripted {
     return { t: 'rooms', rooms: found.slice(Number(after), end), next, unreachable: this.unreachable };
   }
 
-  // send appends an event and delivers it. late is how long ago it was accepted.
-  send(from, id, { kind = 'message', text, ref, key = randomUUID(), late = 0, forward, data }) {
+  // send appends an event and delivers it. late is how long ago it was accepted. With at, it has that time, and
+  // sorts before later events.
+  send(from, id, { kind = 'message', text, ref, key = randomUUID(), late = 0, at, forward, data }) {
     const conv = this.conversations.get(id);
     const origin = `${this.homes[from]}.k3f9ab`;
     const seq = (conv.heads.get(origin) ?? 0) + 1;
     this.ts = Math.max(this.ts + 1, this.now() - late);
-    const event = { conv: id, origin, seq, ts: this.ts, n: 0, from, key, kind, text, data, ref, forwarded: forward && this.#author(forward) };
+    const event = { conv: id, origin, seq, ts: at ?? this.ts, n: at ? seq : 0, from, key, kind, text, data, ref, forwarded: forward && this.#author(forward) };
     conv.heads.set(origin, seq);
-    conv.events.push(event);
+    conv.events.splice(conv.events.findLastIndex(({ ts }) => ts <= event.ts) + 1, 0, event);
     for (const s of this.sessions) {
       if (!conv.users.includes(s.user)) continue;
       const wait = this.delay(this.homes[from], s.region);

@@ -113,15 +113,15 @@ test('nothing is missing between the first event held and the last, whatever arr
   }
 });
 
-test('what was read up to an event is known where nothing unread is missing before it', () => {
+test('the events before those held are known for each origin', () => {
   const log = new Log('u:3,v:1');
   log.ask();
   log.page([event('u', 2, 20), event('v', 1, 25), event('u', 3, 30)], true);
-  const upTo = (read) => log.upTo(log.events[1], new Map(read));
-  assert.deepEqual([...upTo([['u', 2]])], [['u', 2], ['v', 1]]);
-  assert.equal(upTo([['u', 1]]), null, 'there may be more before the first event');
+  assert.deepEqual([...log.start], [['u', 1], ['v', 0]]);
+  log.deliver(event('w', 1, 5));
+  assert.deepEqual([...log.start], [['u', 1], ['v', 0], ['w', 1]], 'an origin of which nothing is held');
   log.more = false;
-  assert.deepEqual([...upTo([])], [['u', 2], ['v', 1]]);
+  assert.deepEqual([...log.start], []);
 });
 
 test('who scrolls far back and returns misses nothing', () => {

@@ -249,21 +249,16 @@ export class Client {
 
   // forget removes what this browser keeps for the user, who signs out.
   forget() {
-    for (const kind of ['unsent', 'draft', 'muted', 'pushed', 'profiles', 'conversations']) this.store.clear(`${kind}.${this.me}/`);
+    for (const kind of ['unsent', 'draft', 'muted', 'pushed', 'profiles', 'conversations', 'seen']) this.store.clear(`${kind}.${this.me}/`);
   }
 
   typing(conv) {
     this.signals.sendTyping(conv);
   }
 
-  // seen notes that the user has seen c up to an event, or all of it.
-  seen(c, event = null) {
-    if (!c.log.loaded) return;
-    const upto = event ? c.log.upTo(event, c.read) : c.log.cursor;
-    if (!upto || Cursor.covers(c.read, upto)) return;
-    c.readTo(upto, this.me);
-    this.marks.add(c);
-    this.on.changed();
+  // seen notes that the events of c from first to last are on screen: by default, all that are held.
+  seen(c, last = c.log.events.at(-1) ?? null, first = c.log.events[0] ?? null) {
+    if (c.log.loaded) this.marks.look(c, first, last);
   }
 
   // markRead notes that the user has read all of c, without a look at it.
@@ -399,6 +394,7 @@ export class Client {
     const mine = event.from === this.me;
     const took = mine ? this.outbox.acknowledge(event.key) : undefined;
     Object.assign(event, { fresh: !mine, own: took !== undefined, took: took ?? this.#took(event) });
+    if (!mine) c.reading.onDelivered(event);
     if (!c.log.deliver(event)) {
       // The server has left something out, against its promise. The newest page has it.
       this.restart(c, new Map([[event.origin, event.seq]]));

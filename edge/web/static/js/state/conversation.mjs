@@ -2,6 +2,7 @@
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { compare, idOf, Log } from './log.mjs';
+import { Reading } from './reading.mjs';
 import { Unread } from './unread.mjs';
 
 const LISTED = new Set(['message', 'join', 'leave']); // what the list shows
@@ -17,6 +18,7 @@ export class Conversation {
     this.stale = false; // its cursor did not fit into hello: its head must be requested
     this.last = null; // the event that the list shows
     this.counter = new Unread();
+    this.reading = new Reading(this);
     this.people = []; // the members: of a direct one always, of a room once it has been opened, 200 at most
     this.pins = []; // the pinned messages, once it has been opened
     this.loading = false;
@@ -165,7 +167,8 @@ export class Conversation {
   // recount counts what is held, if that is all that is unread.
   recount(me) {
     const { log } = this;
-    if (log.loaded && !log.ahead && (!log.more || Cursor.has(this.read, log.events[0]))) this.counter.replace([...log.late, ...log.events], log.cursor, this.read, me);
+    if (!log.loaded || log.ahead || !Cursor.covers(this.read, log.start)) return;
+    this.counter.replace(log.events.filter((event) => !this.reading.has(event)), log.cursor, this.read, me);
   }
 
   // isCalled reports whether an unread message mentions the user.

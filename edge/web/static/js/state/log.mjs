@@ -109,16 +109,15 @@ export class Log {
     if (!more) for (const event of newest) this.put(event);
   }
 
-  // upTo returns a cursor of what was read before, and of all events up to one of those held. It is null if older unread events
-  // are not held.
-  upTo(event, read) {
-    if (this.more && !Cursor.has(read, this.events[0])) return null;
-    const upto = new Map(read);
-    for (const { origin, seq } of this.events) {
-      if ((upto.get(origin) ?? 0) < seq) upto.set(origin, seq);
-      if (origin === event.origin && seq === event.seq) return upto;
+  /** The cursor of the events that sort before those held. An origin may have such events without any that is held. */
+  get start() {
+    if (!this.more) return new Map();
+    const start = new Map(this.ahead ? this.end : this.cursor);
+    for (const { origin, seq } of this.late) start.set(origin, Math.max(seq, start.get(origin) ?? 0));
+    for (const { origin, seq } of this.events.toReversed()) {
+      start.set(origin, Math.min(seq - 1, this.cursor.get(origin) ?? 0));
     }
-    return null;
+    return start;
   }
 
   // trim forgets the oldest events beyond a number; history has them.

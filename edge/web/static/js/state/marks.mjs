@@ -1,13 +1,93 @@
-// Marks tells the server how far the user has read.
+// Marks moves the read marks over what the user has seen, and tells the server.
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
 
+/** @import { Conversation } from './conversation.mjs' */
+/** @import { ChatEvent } from './reading.mjs' */
+
 const EVERY = 1000; // ms
+const LOOKED_UP = 200; // events of a page
+const RETRY_AFTER = 5000; // ms after a failed lookup
 
 export class Marks {
   constructor(client) {
     this.client = client;
     this.waiting = new Set(); // conversations whose read mark is to be sent
+    this.lookingUp = new Set(); // conversations whose unread events above the loaded ones are being fetched
+    this.stored = new WeakMap(); // conversation -> what the store has of the events seen beyond its mark, as text
+  }
+
+  /**
+   * Records that the events of c from first to last are on screen.
+   * @param {Conversation} c
+   * @param {ChatEvent | null} first
+   * @param {ChatEvent | null} last
+   */
+  look(c, first, last) {
+    const { store, me } = this.client;
+    if (!this.stored.has(c)) for (const range of store.get(this.#nameOf(c)) ?? []) c.reading.seen.add(...range);
+    if (Cursor.covers(c.read, c.log.cursor)) {
+      this.#store(c);
+      return;
+    }
+    const labels = c.reading.labeled;
+    this.#move(c, c.reading.look(first, last, me));
+    if (c.reading.labeled > labels) this.client.on.changed();
+    this.#lookUp(c);
+  }
+
+  /**
+   * Marks the messages above the screen as read.
+   * @param {Conversation} c
+   */
+  dismiss(c) {
+    this.#move(c, c.reading.dismiss());
+    this.client.on.changed();
+  }
+
+  /** Moves the mark of c. Messages that were seen don't count as unread, even while the mark can't cover them. */
+  #move(c, upto) {
+    const { me, on } = this.client;
+    if (!Cursor.covers(c.read, upto)) {
+      c.readTo(upto, me);
+      this.add(c);
+      on.changed();
+    }
+    this.#store(c);
+    const { unseen, hasUnknown } = c.reading;
+    const { messages, more } = c.counter.total;
+    if (hasUnknown || c.log.ahead || (messages === unseen.length && !more)) return;
+    c.counter.replace(unseen, c.log.cursor, c.read, me);
+    if (more || c.counter.total.messages !== messages) on.changed();
+  }
+
+  /** Keeps what was seen beyond the mark of c, so that it isn't new again after a reload. */
+  #store(c) {
+    const ranges = c.reading.unseen.length > 0 || c.reading.hasUnknown ? c.reading.seen.beyond(c.read) : [];
+    if (this.stored.get(c) === String(ranges)) return;
+    this.stored.set(c, String(ranges));
+    this.client.store.set(this.#nameOf(c), ranges.length > 0 ? ranges : null);
+  }
+
+  #nameOf(c) {
+    return `seen.${this.client.me}/${c.id}`;
+  }
+
+  /** Fetches the unread events above the loaded ones. Until they are known, they hold back the mark. */
+  async #lookUp(c) {
+    const { client } = this;
+    const range = c.reading.toLookUp();
+    if (!range || this.lookingUp.has(c) || !c.member || client.connection.state !== 'online') return;
+    this.lookingUp.add(c);
+    try {
+      const after = Cursor.format(range.after);
+      const page = await client.request({ t: 'history', conv: c.id, after, limit: LOOKED_UP });
+      c.reading.onLookedUp(range, page, client.me);
+    } catch {
+      await new Promise((resolve) => { client.after(resolve, RETRY_AFTER); });
+    }
+    this.lookingUp.delete(c);
+    client.on.changed(); // the view looks again
   }
 
   // add has the server told soon how far the user has read c.

@@ -7,7 +7,7 @@ import { calls } from '../shared/mentions.mjs';
 const MOST = 200; // messages whose IDs are known
 
 // isMessage reports whether an event is a message of another user that was not deleted, as far as the event says.
-const isMessage = ({ kind, from, text, data, files }, me) => kind === 'message' && from !== me && Boolean(text || data || files);
+export const isMessage = ({ kind, from, text, data, files }, me) => kind === 'message' && from !== me && Boolean(text || data || files);
 
 export class Unread {
   constructor() {

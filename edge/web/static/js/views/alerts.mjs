@@ -1,12 +1,11 @@
 // Alerts: desktop notifications and a sound for messages that nobody looks at, and the number of unread messages in the title and on
 // the icon.
 
-import * as Cursor from '../../../../client/js/cursor.mjs';
 import { clip, few } from '../shared/format.mjs';
 import { contentOf } from '../state/items.mjs';
 import { idOf } from '../state/log.mjs';
 import { plain } from '../shared/markdown.mjs';
-import { withNames } from '../shared/mentions.mjs';
+import { calls, withNames } from '../shared/mentions.mjs';
 import { closeRead, subscribe } from '../state/push.mjs';
 import * as settings from '../state/settings.mjs';
 
@@ -17,7 +16,7 @@ export class Alerts {
   // looking(conv) says whether a conversation is in view; open(conv) opens it.
   constructor(client, { looking, open }) {
     Object.assign(this, { client, looking, open, shown: null });
-    this.latest = new Map(); // conversation -> its last message that may notify
+    this.latest = new Map(); // conversation -> its messages that may notify
     this.notified = new Set(); // ids of conversations with a notification of this page
     this.checked = null; // what count had seen when it last closed pushed notifications
     client.onFrame('welcome', () => { this.checked = null; });
@@ -34,19 +33,27 @@ export class Alerts {
   // onMessage notifies the user of a new message of another user, if their settings say so.
   onMessage(c, event) {
     if (!this.#isDue(c, event)) return;
-    const waits = this.latest.has(c);
-    this.latest.set(c, event);
-    if (waits) return; // after a time without a connection, one notification tells of many messages
+    const waiting = this.latest.get(c);
+    if (waiting) { // after a time without a connection, one notification tells of many messages
+      waiting.push(event);
+      return;
+    }
+    this.latest.set(c, [event]);
     setTimeout(() => {
-      const last = this.latest.get(c);
+      const { me } = this.client;
+      // In the conversation in view, only a message above the screen would go unnoticed.
+      const missed = this.looking(c.id) ? new Set(c.reading.missed.map(idOf)) : null;
+      const due = this.latest.get(c).filter((e) => this.#isDue(c, e) && (!missed || missed.has(idOf(e))));
       this.latest.delete(c);
-      if (this.#isDue(c, last)) once(`parley.alert.${c.id}`, () => this.#alert(c, last));
+      const shown = due.findLast((e) => calls(e, me)) ?? due.at(-1);
+      if (shown) once(`parley.alert.${c.id}`, () => this.#alert(c, shown));
     }, WAIT);
   }
 
   #isDue(c, event) {
     const level = this.client.notify.level(c, settings.get('alerts'));
-    return c.member && !Cursor.has(c.read, event) && !this.looking(c.id) && !this.client.notify.isQuiet(new Date()) && (level === 'all' || (level === 'mentions' && c.isCalled));
+    return c.member && !c.reading.has(event) && !this.client.notify.isQuiet(new Date())
+      && (level === 'all' || (level === 'mentions' && c.isCalled));
   }
 
   #alert(c, event) {

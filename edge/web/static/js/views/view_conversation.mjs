@@ -6,10 +6,12 @@ import { h, icon, iconButton, mark, Rows, setText } from '../shared/dom.mjs';
 import { count, day, when, writing } from '../shared/format.mjs';
 import { Keys } from './keys.mjs';
 import { arrange, itemsOf, listed, unsentEvent } from '../state/items.mjs';
+import { idOf } from '../state/log.mjs';
 import { VirtualList } from './virtual_list.mjs';
 import { Actions } from './view_actions.mjs';
 import { ComposerView } from './view_composer.mjs';
 import { draw, face } from './view_message.mjs';
+import { MissedView } from './view_missed.mjs';
 import { chooseLevel } from './view_notify.mjs';
 import { pinned } from './view_pins.mjs';
 import { roomSettings } from './view_room_settings.mjs';
@@ -17,6 +19,7 @@ import { ThreadView } from './view_thread.mjs';
 
 const NEAR = 2000; // px from the oldest message held where older ones are fetched
 const AT_END = 48; // px from the end that count as being there
+const LEGIBLE = 80; // px of a message that must be in view for it to be seen, unless most of it is
 const FIRST_NEW = 1000; // events that are loaded at most to show the first new message
 const HELD = 1600; // events held at most while the user scrolls back; beyond, the newest are let go but for
 const NEARBY = 1200; // so many
@@ -55,6 +58,7 @@ export class ConversationView {
     this.scroller = h('div', { class: 'scroller', role: 'log', 'aria-live': 'off', 'aria-label': 'Messages', tabindex: 0, onscroll: () => this.#scrolled() },
       this.edge, this.list, this.typing);
     this.jump = h('button', { class: 'jump', type: 'button', hidden: true, onclick: () => this.toEnd() }, icon('down'), h('span', {}));
+    this.missed = new MissedView({ jump: () => this.#toMissed(), dismiss: () => this.#dismissMissed() });
     this.date = h('p', { class: 'date', 'aria-hidden': 'true', hidden: true }); // of the first message in view, while the user scrolls
     this.composer = new ComposerView(client, store, { id: 'message', label: 'Message', sent: () => this.toEnd(), editLast: () => this.actions.editLast(), leave: onBack });
     this.openThread = (id) => onThread(this.items.find((item) => item.id === id)?.root ?? id);
@@ -64,7 +68,8 @@ export class ConversationView {
       'Select a conversation, ', link('start a new one', onNew), ', or ', link('find a room to join', onBrowse), '.');
     this.body = h('div', { class: 'conversation-body' },
       h('header', {}, iconButton('back', 'Back to conversations', onBack, { class: 'back' }), h('div', { class: 'conversation-title', onclick: () => { if (!this.people.hidden) onMembers(); } }, this.title, this.subtitle), this.pins, this.find, this.mute, this.people, this.settings),
-      h('div', { class: 'scroll-area' }, this.scroller, this.date, this.jump, this.announcer.el),
+      h('div', { class: 'scroll-area' },
+        this.missed.bar, this.scroller, this.date, this.jump, this.announcer.el, this.missed.status),
       this.outage,
       this.composer.el);
     const on = {
@@ -176,7 +181,6 @@ export class ConversationView {
     this.#arrive(c);
     this.announcer.announce(this.items, (user) => this.client.profiles.name(user));
     this.#seen(c);
-    this.#jump(c);
     this.#older(c);
     this.thread.update(this.context);
   }
@@ -185,17 +189,45 @@ export class ConversationView {
     return document.visibilityState === 'visible' && document.hasFocus() && getComputedStyle(this.body).visibility === 'visible'; // a thread may cover it
   }
 
-  // seen tells how far the user has read: to the end, or to the last message in view.
+  // seen tells what is on screen, and shows what remains above and below it.
   #seen(c) {
-    if (!this.#looking || this.wanted) return;
-    if (this.stick) {
-      this.client.seen(c);
-      return;
+    if (this.#looking && !this.wanted) {
+      const events = Cursor.covers(c.read, c.log.cursor) ? [] : this.#onScreen();
+      this.client.seen(c, events.at(-1) ?? null, events[0] ?? null);
+      if (!c.newAfter && c.reading.missed.length > 0) {
+        c.newAfter = c.read;
+        this.client.on.changed();
+      }
     }
-    const { bottom } = this.scroller.getBoundingClientRect();
-    const id = [...this.list.querySelectorAll('[data-id]')].findLast((row) => row.getBoundingClientRect().bottom <= bottom + AT_END)?.dataset.id;
-    const item = id && this.items.find((i) => i.id === id);
-    if (item && !Cursor.has(c.read, item.event)) this.client.seen(c, item.event);
+    this.missed.update(c, this.client.me);
+    this.#jump(c);
+  }
+
+  /** Returns the events whose rows are on screen. */
+  #onScreen() {
+    const view = this.scroller.getBoundingClientRect();
+    const { items, from } = this.virtualList;
+    return [...this.list.children].flatMap((row, i) => {
+      const { event } = items[from + i];
+      const { top, bottom, height } = row.getBoundingClientRect();
+      const isShown = Math.min(bottom, view.bottom) - Math.max(top, view.top) >= Math.min(height * 0.7, LEGIBLE);
+      return event && !event.unsent && isShown ? [event] : [];
+    });
+  }
+
+  /** Shows the first unseen message above the screen, below the line for new messages. */
+  #toMissed() {
+    const c = this.conversation;
+    const [first] = c.reading.missed;
+    if (!first) return;
+    c.newAfter = c.read;
+    this.update();
+    this.jumpTo(idOf(first));
+  }
+
+  #dismissMissed() {
+    this.client.marks.dismiss(this.conversation);
+    this.scroller.focus({ preventScroll: true }); // the button disappears
   }
 
   #head(c) {
@@ -270,7 +302,9 @@ export class ConversationView {
   #jump(c) {
     this.jump.hidden = this.stick;
     if (this.stick) return;
-    const news = this.items.filter(({ type, event }) => type === 'message' && event.from !== this.client.me && !Cursor.has(c.read, event)).length;
+    const missed = new Set(c.reading.missed.map(idOf));
+    const news = this.items.filter(({ type, id, event }) => (
+      type === 'message' && event.from !== this.client.me && !c.reading.has(event) && !missed.has(id))).length;
     setText(this.jump.lastChild, news > 0 ? count(news, 'new message') : 'Jump to latest');
   }
 
@@ -391,5 +425,6 @@ export class ConversationView {
     const row = this.#place(found());
     row.classList.add('flash');
     mark(row.querySelector('.bubble'), this.client.search.wordsOf(id));
+    this.#seen(c);
   }
 }

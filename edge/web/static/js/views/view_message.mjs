@@ -29,7 +29,7 @@ export function face(item, { me, room, users, seenId, online, thread, profiles }
     author: authorOf(item),
     replies: item.id === thread ? 0 : item.replies,
     reactions: item.deleted ? [] : [...item.reactions].map(([text, users]) => [text, clip(text, REACTION), [...users.keys()].map(nameOf), users.has(me)]),
-    at: time(item.ts), edited: item.edited && !item.deleted, changing: item.changing, seen: item.id === seenId,
+    at: time(item.ts), edited: item.edited && !item.deleted, changing: item.changing, seen: item.id === seenId, delayed: event.delayed,
     region: event.unsent ? '' : regionOf(event.origin), took: event.took === undefined ? '' : duration(event.took), own: event.own,
     unsent: event.unsent ? { state: event.unsent.state, online, ...failed(event) } : null,
   };
@@ -77,7 +77,7 @@ export function draw(f, on) {
         type: 'button', class: 'chip', tabindex: -1, title: users.join(', '), 'aria-pressed': String(own),
         'aria-label': `${shown} ${count(users.length, 'reaction')} from ${users.join(', ')}`, onclick: () => on.react(f.id, text),
       }, h('span', { class: 'reaction', dir: 'auto' }, shown), ' ', h('span', {}, users.length)))),
-      h('div', { class: `meta${unsent || f.edited || f.seen || f.replies > 0 ? '' : ' quiet'}` }, unsent ? sending(f, on) : facts(f),
+      h('div', { class: `meta${unsent || f.edited || f.seen || f.delayed || f.replies > 0 ? '' : ' quiet'}` }, unsent ? sending(f, on) : facts(f),
         f.replies > 0 && h('button', { type: 'button', class: 'link replies', tabindex: -1, onclick: () => on.thread(f.id) }, count(f.replies, 'reply', 'replies')))));
 }
 
@@ -96,6 +96,7 @@ function quote({ id, from, text }, on) {
 function facts(f) {
   const took = f.own ? 'Time to send' : 'Delivery time';
   return [h('time', {}, f.at), h('span', { class: 'net' }, region(f.region), f.took && h('span', { class: 'took', title: took }, f.took)),
+    f.delayed && h('span', { class: 'delayed', title: 'Arrived late, and appears where it was sent' }, 'Delayed'),
     f.edited && h('span', {}, 'Edited'), f.seen && h('span', {}, 'Seen')];
 }
 

@@ -1,0 +1,162 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Ranges } from '../static/js/state/ranges.mjs';
+import { CONV, conversation, EU, event, settle, Tab, US } from './fake.mjs';
+
+const local = (seq, more) => event(US, seq, seq * 10_000, more);
+const remote = (seq, ts, more) => event(EU, seq, ts, more);
+const locals = (first, last) => Array.from({ length: last - first + 1 }, (_, i) => local(first + i));
+
+/** Opens a conversation whose latest page has some events. about is what the server says of it. */
+async function open(events, about = {}, { more = false, store } = {}) {
+  const frame = conversation({ head: `${US}:9`, read: `${US}:9`, ...about });
+  const t = await Tab.start({ conversations: [frame] }, { store });
+  t.client.select(CONV);
+  await settle();
+  await t.socket.answer('info', frame);
+  await t.socket.answer('history', { t: 'page', conv: CONV, events, more });
+  return t;
+}
+
+/** Has the events from first to last on screen. */
+async function look(t, first, last) {
+  t.client.seen(t.conv, last, first);
+  await settle();
+}
+
+/** Returns the last mark that the client sends, if any. */
+async function mark(t) {
+  await t.time.pass(1000);
+  return t.socket.take('mark').at(-1)?.upto;
+}
+
+const missed = (t) => t.conv.reading.missed.map(({ text, delayed }) => `${text}${delayed ? ' delayed' : ''}`);
+const unread = (t) => t.conv.counter.total.messages;
+
+test('a late message holds back the mark of its origin alone, until it is on screen', async () => {
+  const t = await open(locals(1, 9));
+  const [first, second, third] = [remote(1, 15_000), remote(2, 45_000), remote(3, 110_000)];
+  for (const e of [first, second, local(10), third]) await t.socket.frame(e);
+  await look(t, local(7), third);
+  assert.deepEqual(missed(t), [`${EU}/1 delayed`, `${EU}/2 delayed`]);
+  assert.deepEqual([await mark(t), unread(t)], [`${US}:10`, 2]);
+  await look(t, local(1), local(3));
+  assert.deepEqual([await mark(t), unread(t), missed(t)], [`${EU}:1,${US}:10`, 1, []]);
+  await look(t, local(7), third);
+  assert.deepEqual([await mark(t), missed(t)], [undefined, [`${EU}/2 delayed`]], 'jumping past it does not read it');
+  await look(t, local(4), local(6));
+  assert.deepEqual([await mark(t), unread(t)], [`${EU}:3,${US}:10`, 0]);
+});
+
+test('a message that overtakes another by a moment is no delay', async () => {
+  const t = await open(locals(1, 9));
+  await t.socket.frame(remote(1, 89_900));
+  await look(t, local(7), local(9));
+  assert.deepEqual([await mark(t), t.conv.log.events.some(({ delayed }) => delayed)], [`${EU}:1,${US}:9`, false]);
+});
+
+test('a replay after a reconnect is no delay, but is not read above the screen', async () => {
+  const t = await open(locals(1, 9));
+  const head = `${EU}:1,${US}:14`;
+  await t.again({ conversations: [conversation({ head, read: `${US}:9`, last: local(14), unread: { messages: 6 } })] });
+  for (const e of [...locals(10, 13), remote(1, 135_000), local(14)]) await t.socket.frame(e);
+  await look(t, local(12), local(14));
+  assert.deepEqual([missed(t), unread(t)], [[`${US}/10`, `${US}/11`], 2]);
+  assert.equal(await mark(t), undefined, 'a mark for the other origin would make them look late on other devices');
+  await look(t, local(9), local(11));
+  assert.equal(await mark(t), head);
+});
+
+test('messages that were below the screen are read by jumping past them', async () => {
+  const t = await open(locals(1, 9), { read: `${US}:1`, unread: { messages: 8 } });
+  await look(t, local(1), local(3));
+  assert.deepEqual([await mark(t), missed(t)], [`${US}:3`, []]);
+  await look(t, local(8), local(9));
+  assert.equal(await mark(t), `${US}:9`);
+});
+
+test('late messages above the loaded ones are looked up, and can be dismissed', async () => {
+  const about = { head: `${EU}:4,${US}:9`, read: `${US}:8`, unread: { messages: 3, mentions: 1 } };
+  const t = await open(locals(6, 9), about, { more: true });
+  assert.deepEqual([unread(t), t.conv.isCalled], [3, true], 'the first page does not reset the count');
+  await look(t, local(7), local(9));
+  assert.equal(await mark(t), `${US}:9`);
+  const events = [remote(1, 1, { kind: 'reaction' }), remote(2, 2, { text: '@alice' }), remote(4, 4)];
+  const { after } = await t.socket.answer('history', { t: 'page', conv: CONV, events, more: false });
+  await look(t, local(7), local(9));
+  assert.deepEqual([after.includes(`${US}:9`), missed(t)], [true, ['@alice delayed', `${EU}/4 delayed`]]);
+  assert.deepEqual([await mark(t), unread(t), t.socket.take('history')], [`${EU}:1,${US}:9`, 2, []]);
+  t.client.marks.dismiss(t.conv);
+  assert.deepEqual([await mark(t), unread(t), missed(t)], [`${EU}:4,${US}:9`, 0, []]);
+});
+
+test('after a gap, the mark waits until the skipped events are known', async () => {
+  const t = await open(locals(1, 9));
+  await t.socket.frame({ t: 'gap', conv: CONV, head: `${EU}:1,${US}:12` });
+  await t.socket.answer('history', { t: 'page', conv: CONV, events: locals(10, 12), more: true });
+  await look(t, local(10), local(12));
+  await t.socket.answer('history', { t: 'error', code: 'unavailable', message: 'try again' });
+  await look(t, local(10), local(12));
+  assert.deepEqual([await mark(t), t.socket.take('history')], [undefined, []]);
+  await t.time.pass(5000);
+  await look(t, local(10), local(12));
+  await t.socket.answer('history', { t: 'page', conv: CONV, events: [remote(1, 1, { kind: 'lost' })], more: false });
+  await look(t, local(10), local(12));
+  assert.equal(await mark(t), `${EU}:1,${US}:12`);
+});
+
+test('events that the history leaves out are not looked up again', async () => {
+  const t = await open(locals(6, 9), { read: `${US}:3`, unread: { messages: 4 } }, { more: true });
+  await look(t, local(6), local(9));
+  await t.socket.answer('history', { t: 'page', conv: CONV, events: locals(6, 7), more: true });
+  await look(t, local(6), local(9));
+  assert.deepEqual([await mark(t), t.socket.take('history')], [`${US}:9`, []]);
+});
+
+test('a late message above the loaded ones is not passed over while the user reads the past', async () => {
+  const t = await open(locals(4, 9), {}, { more: true });
+  t.conv.log.drop(3);
+  for (const e of [remote(1, 15_000), remote(2, 45_000)]) await t.socket.frame(e);
+  await look(t, local(4), local(6));
+  assert.deepEqual([await mark(t), missed(t)], [undefined, [`${EU}/1 delayed`]]);
+});
+
+test('deleted messages, copies and own messages hold nothing back', async () => {
+  const t = await open(locals(1, 9));
+  const events = [
+    remote(1, 11_000), remote(2, 12_000, { from: 'alice' }), remote(3, 13_000, { key: `${US}-1` }),
+    remote(4, 14_000, { kind: 'delete', ref: `${EU}/1` }),
+  ];
+  for (const e of events) await t.socket.frame(e);
+  await look(t, local(7), local(9));
+  assert.deepEqual([await mark(t), missed(t), unread(t)], [`${EU}:4,${US}:9`, [], 0]);
+});
+
+test('the mark does not cover a message that is still on its way before an own one', async () => {
+  const t = await open(locals(1, 9));
+  t.client.send(CONV, { text: 'mine' });
+  await t.socket.answer('send', { t: 'sent', conv: CONV, origin: US, seq: 11, ts: 110_000, n: 0 });
+  await look(t, local(7), local(11));
+  assert.equal(await mark(t), undefined);
+});
+
+test('what was seen behind a late message stays seen after a reload, until another device reads it', async () => {
+  const events = [local(1), remote(1, 15_000), ...locals(2, 8), remote(2, 85_000), local(9)];
+  const about = { head: `${EU}:2,${US}:9`, unread: { messages: 2 } };
+  const before = await open(events, about);
+  await look(before, local(7), local(9));
+  const t = await open(events, about, { store: before.store });
+  await look(t, local(9), local(9));
+  assert.deepEqual([missed(t), unread(t)], [[`${EU}/1 delayed`], 1]);
+  await t.socket.frame({ t: 'mark', conv: CONV, from: 'alice', upto: `${EU}:1,${US}:9` });
+  await look(t, local(9), local(9));
+  assert.deepEqual([await mark(t), missed(t), t.store.names('seen.')], [about.head, [], []]);
+});
+
+test('ranges merge where they touch', () => {
+  const ranges = new Ranges();
+  for (const [first, last] of [[7, 8], [1, 2], [4, 4], [12, 11], [3, 3]]) ranges.add('a', first, last);
+  assert.deepEqual(ranges.beyond(new Map()), [['a', 1, 4], ['a', 7, 8]]);
+  assert.deepEqual([0, 4, 5, 6].map((seq) => ranges.endFrom('a', seq)), [4, 4, 5, 8]);
+  assert.deepEqual(ranges.beyond(new Map([['a', 4]])), [['a', 7, 8]]);
+});
