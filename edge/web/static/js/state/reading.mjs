@@ -19,6 +19,10 @@ import { isMessage } from './unread.mjs';
  * @property {number} ts
  * @property {string} kind
  * @property {string} from
+ * @property {string | undefined} text
+ * @property {string | undefined} data
+ * @property {object[] | undefined} files
+ * @property {string[] | undefined} mentions
  * @property {string} [key]
  * @property {string} [ref]
  * @property {number} [took] the delivery time in ms, if it arrived live
