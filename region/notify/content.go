@@ -36,7 +36,7 @@ type content struct {
 func (w *worker) contentOf(n *notification, names map[string]string) content {
 	latest := n.latest()
 	id := latest.ID().String()
-	c := content{Conv: n.chat.ID.String(), Event: id, Count: len(n.unread), subject: id}
+	c := content{Conv: n.chat.ID.String(), Event: id, Count: min(len(n.unread), MaxCount), subject: id}
 	if w.hidesContentOf(n.chat) {
 		return c
 	}

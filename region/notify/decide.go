@@ -32,12 +32,25 @@ type question struct {
 type notification struct {
 	settings *logpb.NotificationSettings
 	chat     *state.View
-	unread   []*event.Event // at most MaxCount, the oldest first
+	unread   []*event.Event // the oldest first
 	notice   *logpb.Notice  // what the user was notified of before; may be nil
 	isHeld   bool           // another region may have notified the user
 }
 
-func (n *notification) latest() *event.Event { return n.unread[len(n.unread)-1] }
+// latest returns the message to show: the last one that is news to the user, which after a partition may sort before
+// others. Without one, the notification is a repetition, and shows the same message again.
+func (n *notification) latest() *event.Event {
+	shown := n.unread[len(n.unread)-1]
+	for _, e := range slices.Backward(n.unread) {
+		if !n.wasNotifiedOf(e) {
+			return e
+		}
+		if e.ID() == logpb.ToID(n.notice.GetLatest()) {
+			shown = e
+		}
+	}
+	return shown
+}
 
 // decide answers questions. It asks for the settings of all members at once.
 func (w *worker) decide(ctx context.Context, questions []*question) error {
@@ -130,7 +143,7 @@ func (w *worker) findUnread(l commitlog.LeaderView, q *question, members []strin
 	if err != nil || chat == nil {
 		return nil, err
 	}
-	messages, err := latestMessages(l, q.conv, w.cfg.Now(), q.since)
+	messages, err := latestMessages(pageReader(l, q.conv), chat.Head, nil, w.cfg.Now(), q.since)
 	if err != nil {
 		return nil, err
 	}

@@ -188,12 +188,16 @@ func (w *worker) fillDigest(ctx context.Context, d *digest, x *logpb.Notificatio
 			if chat == nil {
 				continue
 			}
-			page, err := w.region.History.Page(ctx, conv, history.Query{Limit: MaxCount, LocalOnly: true, Member: d.user})
+			done, now := chat.Read.Max(logpb.ToCursor(n.GetMailed())), w.cfg.Now()
+			messages, err := latestMessages(func(upto event.Cursor) ([]*event.Event, bool, error) {
+				q := history.Query{Upto: upto, Limit: MaxCount, LocalOnly: true, Member: d.user}
+				page, err := w.region.History.Page(ctx, conv, q)
+				return page.Events, page.More && len(page.Events) > 0, err
+			}, chat.Head, done, now, time.Time{})
 			if err != nil {
 				return nil, err
 			}
-			done, now := chat.Read.Max(logpb.ToCursor(n.GetMailed())), w.cfg.Now()
-			messages, err := withLatest(notifyingMessages(page.Events, now), n, done, now, func(id event.ID) ([]*event.Event, error) {
+			messages, err = withLatest(messages, n, done, now, func(id event.ID) ([]*event.Event, error) {
 				page, err := w.region.History.Page(ctx, conv, history.Query{Messages: []event.ID{id}, LocalOnly: true})
 				return page.Events, err
 			})
@@ -204,7 +208,7 @@ func (w *worker) fillDigest(ctx context.Context, d *digest, x *logpb.Notificatio
 			if len(unread) == 0 {
 				continue
 			}
-			if err := w.addToDigest(ctx, d, chat, unread); err != nil {
+			if err := w.addToDigest(ctx, d, chat, unread[max(0, len(unread)-MaxCount):]); err != nil {
 				return nil, err
 			}
 			mailed[i] = append(mailed[i], &logpb.Notice{User: d.user, Conv: conv[:], Mailed: logpb.FromCursor(chat.Head)})

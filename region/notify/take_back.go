@@ -100,11 +100,11 @@ func (w *worker) withoutUnread(ctx context.Context, notices []*logpb.Notice, set
 				read = append(read, n)
 				continue
 			}
-			messages, err := latestMessages(l, conv, w.cfg.Now(), time.Time{})
+			upto, err := l.ReadUpTo(conv, n.GetUser())
 			if err != nil {
 				return err
 			}
-			upto, err := l.ReadUpTo(conv, n.GetUser())
+			messages, err := latestMessages(pageReader(l, conv), chat.Head, upto, w.cfg.Now(), time.Time{})
 			if err != nil {
 				return err
 			}

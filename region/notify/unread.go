@@ -11,23 +11,58 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// maxEvents bounds the events that are read of a conversation to find messages that have just arrived.
+// maxEvents bounds the events that are read of an origin to find messages that have just arrived.
 const maxEvents = 2000
 
-// latestMessages returns the messages among the latest MaxCount events that can notify a user, the oldest first. If
-// since is not zero, it adds earlier messages back to that time, within maxEvents.
-func latestMessages(l commitlog.LeaderView, conv event.Conv, now, since time.Time) ([]*event.Event, error) {
-	var events []*event.Event
-	for q := (state.Query{Limit: MaxCount}); ; q.Before = events[0].Place() {
-		page, more, err := l.Page(conv, q)
-		if err != nil {
-			return nil, err
-		}
-		events = append(page, events...)
-		if !more || since.IsZero() || len(events) >= maxEvents || time.UnixMilli(events[0].Stamp.TS).Before(since) {
-			return notifyingMessages(events, now), nil
-		}
+// readPage returns the latest MaxCount events that upto covers, the oldest first, and whether there are more. A nil
+// upto covers all.
+type readPage func(upto event.Cursor) (events []*event.Event, more bool, err error)
+
+func pageReader(l commitlog.LeaderView, conv event.Conv) readPage {
+	return func(upto event.Cursor) ([]*event.Event, bool, error) {
+		return l.Page(conv, state.Query{Upto: upto, Limit: MaxCount})
 	}
+}
+
+// latestMessages returns the messages that can notify a user among the latest MaxCount events of each origin, the
+// oldest first. Messages that arrive late may sort behind any number of events of other origins. If since is not zero,
+// it adds earlier messages back to that time, within maxEvents of each origin. It may leave out what read covers.
+func latestMessages(get readPage, head, read event.Cursor, now, since time.Time) ([]*event.Event, error) {
+	latest, more, err := get(nil)
+	if err != nil || !more {
+		return notifyingMessages(latest, now), err
+	}
+	var events []*event.Event
+	for _, h := range head {
+		own := slices.DeleteFunc(slices.Clone(latest), func(e *event.Event) bool { return e.Origin != h.Origin })
+		for more := true; more && needsEarlier(own, since); {
+			seq := h.Seq
+			if len(own) > 0 {
+				seq = own[0].Seq - 1
+			}
+			if seq <= read.Get(h.Origin) {
+				break
+			}
+			var page []*event.Event
+			if page, more, err = get(event.Cursor{{Origin: h.Origin, Seq: seq}}); err != nil {
+				return nil, err
+			}
+			own = append(page, own...)
+		}
+		events = append(events, own...)
+	}
+	slices.SortFunc(events, func(a, b *event.Event) int {
+		return cmp.Or(a.Stamp.Compare(b.Stamp), cmp.Compare(a.Origin, b.Origin))
+	})
+	return notifyingMessages(events, now), nil
+}
+
+// needsEarlier reports whether latestMessages needs events of an origin before those that it has.
+func needsEarlier(events []*event.Event, since time.Time) bool {
+	if len(events) < MaxCount {
+		return true
+	}
+	return !since.IsZero() && len(events) < maxEvents && !time.UnixMilli(events[0].Stamp.TS).Before(since)
 }
 
 // readMessage returns a message with its latest text, or followed by its latest edit. It returns nothing for an unknown one.
@@ -88,5 +123,5 @@ func unreadBy(x *logpb.NotificationSettings, chat *state.View, messages []*event
 			unread = append(unread, e)
 		}
 	}
-	return unread[max(0, len(unread)-MaxCount):]
+	return unread
 }
