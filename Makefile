@@ -147,6 +147,7 @@ $(RELEASED:%=$(TOOLS)/parley-%): $(TOOLS)/parley-%:
 check-web: ## test the web client's accessibility, speed, offline use and three-region scenario
 	@.ci/deps
 	go test -count=1 -timeout 10m -run TestScreens -v ./edge/web/browser/screens
+	go test -count=1 -timeout 10m ./edge/web/browser/late
 	go test -count=1 -timeout 10m ./edge/web/browser/rooms
 	go test -count=1 -timeout 10m ./edge/web/browser/admin
 	go test -count=1 -timeout 10m ./edge/web/browser/regions
