@@ -37,6 +37,9 @@ func (m *model) key(k tea.KeyPressMsg) tea.Cmd {
 	case "f1":
 		m.panel = help()
 		return nil
+	case "ctrl+o":
+		m.jumpToUnseen()
+		return nil
 	case "alt+up":
 		return m.openAdjacent(-1)
 	case "alt+down":
@@ -88,7 +91,7 @@ func (m *model) scrollKey(name string) bool {
 		m.scrollBy(-1 << 30)
 	case "end", "ctrl+end":
 		if t := m.thread(); t != nil {
-			t.scroll = scroll{follow: true}
+			m.jumpToLatest(t)
 		}
 	default:
 		return false
@@ -96,16 +99,16 @@ func (m *model) scrollKey(name string) bool {
 	return true
 }
 
-// escape cancels the most recent of these: the choice of a message, the reference of the input, or the position in
-// the thread.
+// escape cancels the most recent of these: the choice of a message, the reference of the input, the bar of missed
+// messages, or the position in the thread.
 func (m *model) escape() tea.Cmd {
 	switch {
 	case !m.chosen.IsZero():
 	case m.restoreDraft():
 	case m.target.kind != "": // the text of an answer becomes a message of its own
 		m.setTarget(target{})
-	case m.thread() != nil:
-		m.thread().scroll = scroll{follow: true}
+	case m.thread() != nil && !m.dismissMissed(m.thread()):
+		m.jumpToLatest(m.thread())
 	}
 	return m.focusInput()
 }

@@ -89,6 +89,9 @@ func (m *model) lines(t *thread) []line {
 			above(m.styles.mark.Render(m.cells.rule("New messages", width)))
 		}
 		from := m.look(r)
+		if t.delayed[id] && from.author != "" {
+			from.end, from.hasEndLine = strings.TrimSuffix("delayed · "+from.end, " · "), true
+		}
 		d := old[id]
 		if d.look != from {
 			d = drawnRow{from, m.draw(from)}

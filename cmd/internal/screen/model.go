@@ -58,6 +58,7 @@ type model struct {
 	cells         cells
 	hasLostFocus  bool      // the terminal has reported that it has lost the focus
 	lastKeyAt     time.Time // time of the latest key
+	isSettling    bool      // a timer runs for messages that have just arrived
 
 	connection
 	presence presence
@@ -154,8 +155,7 @@ func (m *model) thread() *thread { return m.threads[m.open] }
 
 // Update implements tea.Model.
 func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
-	cmd := m.handle(msg)
-	m.markInView()
+	cmd := tea.Batch(m.handle(msg), m.markInView(), m.fetchUnread())
 	return m, tea.Batch(cmd, m.tick(), m.fetchNearby(), m.fetchMemberCount())
 }
 
@@ -250,6 +250,7 @@ func (m *model) handleClientMsg(msg tea.Msg) tea.Cmd {
 func (m *model) handleEvent(e *event.Event) {
 	t := m.threadOf(e.Conv)
 	t.addDelivered(e, m.user)
+	m.noteArrival(t, e)
 	m.moveInOrder(e.Conv)
 	if e.ServerMade() {
 		t.hasMemberChanges = true
@@ -294,6 +295,7 @@ func (m *model) threadOf(conv event.Conv) *thread {
 	t := m.threads[conv]
 	if t == nil {
 		t = newThread(conv)
+		t.me = m.user
 		m.threads[conv] = t
 		m.order = append(m.order, conv)
 	}

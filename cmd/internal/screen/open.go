@@ -15,12 +15,14 @@ type draft struct {
 	previous *draft
 }
 
-// openConversation opens a conversation at its end. Unsent text stays with the previous one.
+// openConversation opens a conversation at its first unread message, or else at its end. Unsent text stays with the
+// previous one.
 func (m *model) openConversation(conv event.Conv) tea.Cmd {
 	m.panel = nil
 	if t := m.thread(); t != nil {
 		t.draft = draft{m.input.Value(), m.target, m.savedDraft}
 		t.unreadFrom = nil
+		t.leaveView()
 		if t.window.isCut { // the latest events are not loaded
 			t.clear()
 		}
@@ -32,8 +34,10 @@ func (m *model) openConversation(conv event.Conv) tea.Cmd {
 	}
 	m.open, m.chosen, m.hasOpenedFirst = conv, event.ID{}, true
 	t.scroll, t.unreadFrom = scroll{follow: true}, nil
+	t.reading.isListing = false
 	if t.unread(m.user) > 0 {
 		t.unreadFrom = append(event.Cursor{}, t.read...)
+		t.scroll.seek = t.read.Count(t.head) < maxUnread // more would take long to load
 	}
 	t.version++
 	m.recall.offset = 0

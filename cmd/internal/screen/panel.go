@@ -48,6 +48,7 @@ func help() *panel {
 		{"Up, Down", "Browse your input history"},
 		{"PgUp, PgDn", "Scroll"},
 		{"Home, End", "Jump to oldest or newest messages"},
+		{"Ctrl-O", "Jump to the first unread message"},
 		{"Tab", "Select messages with Up and Down"},
 		{"  r e d +", "Reply, edit, delete or react"},
 		{"Esc", "Cancel or go back"},

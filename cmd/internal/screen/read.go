@@ -1,32 +1,125 @@
 package screen
 
-// markInView marks the visible events as read while the terminal has the focus.
-func (m *model) markInView() {
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// settleTime is how long after its arrival a message must still be on the screen to count as seen. In a burst, each
+// message is there for an instant.
+const settleTime = 300 * time.Millisecond
+
+// isWatching reports whether the user can see a thread.
+func (m *model) isWatching(t *thread) bool {
+	return t == m.thread() && t.hasNewestPage && !t.scroll.seek && !m.hasLostFocus && m.panel == nil &&
+		m.width >= leastWidth && m.height >= leastHeight
+}
+
+// noteArrival makes a message that arrives before the user's eyes wait for settleTime.
+func (m *model) noteArrival(t *thread, e *event.Event) {
+	if u := t.reading.find(e.ID()); u != nil && m.isWatching(t) {
+		u.settlesAt = time.Now().Add(settleTime)
+	}
+}
+
+// markInView records which messages are on the screen, and moves the read mark as far as that allows.
+func (m *model) markInView() tea.Cmd {
 	t := m.thread()
-	if t == nil || !t.hasNewestPage || m.hasLostFocus || m.panel != nil || !m.online {
-		return
+	if t == nil {
+		return nil
 	}
-	upto := t.delivered
-	if !t.scroll.follow {
-		lines := m.lines(t)
-		bottom := min(t.scroll.top(lines, m.threadHeight())+m.threadHeight(), len(lines)) - 1
-		for bottom >= 0 && lines[bottom].id.IsZero() {
-			bottom--
-		}
-		if bottom < 0 {
-			return
-		}
-		r := t.row(lines[bottom].id)
-		if r == nil {
-			return
-		}
-		upto = t.cursorAt(r.Event)
+	t.leaveView()
+	if t.scroll.seek {
+		m.seekUnseen(t)
 	}
-	if t.read.Covers(upto) {
-		return
+	if !m.isWatching(t) || len(t.reading.unread) == 0 {
+		return nil
 	}
-	t.readUpTo(upto)
-	m.sendReadMark(t)
+	covered := 0
+	if above, _ := m.missed(t); len(above) > 0 {
+		covered = 1 // by the bar
+	}
+	first, last := m.visible(t, covered)
+	var wait time.Duration
+	for _, u := range t.reading.unseen() {
+		t.noteDelay(u.id(), u.Stamp, t.reading.latest.Stamp)
+		if t.known[u.id()] && !u.Before(first) && !last.Before(u.Place) {
+			left := time.Until(u.settlesAt)
+			u.isUnseen, u.isInView, wait = left > 0, left > 0, max(wait, left)
+		}
+	}
+	m.setReadMark(t, t.nextMark())
+	if wait == 0 || m.isSettling {
+		return nil
+	}
+	m.isSettling = true
+	return tea.Tick(wait, func(time.Time) tea.Msg {
+		return answerMsg(func(m *model) tea.Cmd {
+			m.isSettling = false // Update looks again
+			return nil
+		})
+	})
+}
+
+// leaveView records that none of a thread's messages are on the screen.
+func (t *thread) leaveView() {
+	for i := range t.reading.unread {
+		t.reading.unread[i].isInView = false
+	}
+}
+
+// visible returns the places of the first and the last row on the screen, below a number of covered lines. Both are
+// zero if there is none.
+func (m *model) visible(t *thread, covered int) (first, last event.Place) {
+	lines, height := m.lines(t), m.threadHeight()
+	top := t.scroll.top(lines, height)
+	shown := slices.Clone(lines[top:min(top+height, len(lines))])
+	if len(shown) == height {
+		shown = shown[covered:]
+	}
+	shown = slices.DeleteFunc(shown, func(l line) bool { return l.rule || l.id.IsZero() })
+	if len(shown) == 0 {
+		return first, last
+	}
+	return t.row(shown[0].id).Place(), t.row(shown[len(shown)-1].id).Place()
+}
+
+// fetchUnread lists the unread events of the open thread that its pages don't have.
+func (m *model) fetchUnread() tea.Cmd {
+	t := m.thread()
+	if t == nil || t.hasLeft || !t.hasNewestPage || !m.online || t.isListed() || t.reading.isListing ||
+		len(t.reading.unread) >= maxUnread {
+		return nil
+	}
+	t.reading.isListing = true
+	f, head := wire.History{Conv: t.conv, After: t.reading.listed, Onward: true, Limit: wire.MaxPage}, t.head
+	return m.request(func(ctx context.Context) answerMsg {
+		page, err := m.client.History(ctx, f)
+		return func(*model) tea.Cmd {
+			if err == nil {
+				t.reading.isListing = false
+				t.addUnreadPage(page.Events, page.More, head)
+				return nil
+			}
+			t.scroll.seek = false
+			if refusal, ok := errors.AsType[*wire.Error](err); ok && !refusal.Retryable() {
+				return nil // until the thread is opened again
+			}
+			return tea.Tick(retryPage, func(time.Time) tea.Msg {
+				return answerMsg(func(*model) tea.Cmd {
+					t.reading.isListing = false // Update fetches again
+					return nil
+				})
+			})
+		}
+	})
 }
 
 // unread returns the number of unread messages in all conversations.
@@ -38,8 +131,12 @@ func (m *model) unread() int {
 	return n
 }
 
-// sendReadMark sends the read mark of a conversation.
-func (m *model) sendReadMark(t *thread) {
+// setReadMark raises the read mark of a conversation, and sends it.
+func (m *model) setReadMark(t *thread, upto event.Cursor) {
+	if t.read.Covers(upto) {
+		return
+	}
+	t.readUpTo(upto)
 	if !t.hasLeft {
 		_ = m.client.Mark(t.conv, t.read) // the next mark includes this one
 	}

@@ -35,6 +35,7 @@ func TestThreadMatchesGoldenScreens(t *testing.T) {
 			by(bob(room.ID, 10, "👍"), "alice", event.KindReaction, first.ID()),
 			by(bob(room.ID, 11, "dan eve"), "bob", event.KindJoin, event.ID{}),
 			bob(dm.ID, 1, "psst"), bob(dm.ID, 2, "hey"))
+		settle()
 		p.in.put(&wire.TypingNotice{Conv: room.ID, From: "carol"})
 		p.in.put(&wire.Presence{User: "bob", Status: wire.Away})
 		p.golden("thread")
@@ -248,7 +249,7 @@ func TestScrollingBackLoadsEarlierPages(t *testing.T) {
 		for i := range 120 {
 			p.logs[room.ID] = append(p.logs[room.ID], bob(room.ID, uint64(i+1), fmt.Sprintf("message %d.", i+1)))
 		}
-		p.join(room)
+		p.joinAt(cursor(0, 120), cursor(0, 120))
 		p.keys("pgup")
 		before := strings.Split(p.screen(), "\n")[2:20]
 		require.Contains(t, before[0], "message 83.")

@@ -6,6 +6,7 @@ import "github.com/parley-chat/parley/region/event"
 // which stays in place.
 type scroll struct {
 	follow bool
+	seek   bool // the position moves to the first unseen message, once that is loaded
 	id     event.ID
 	offset int // lines below the first line of id, or above it
 }

@@ -22,8 +22,10 @@ const typingTime = 6 * time.Second
 // thread is the state of a conversation.
 type thread struct {
 	conv             event.Conv
+	me               string             // this user
 	info             *wire.Conversation // nil if the server has not described it
 	last             event.Stamp        // stamp of the latest event
+	lastArrived      event.Stamp        // the highest stamp of a delivered event
 	hasLeft          bool               // this user is no longer a member
 	hasMemberChanges bool               // members have changed since the server sent their number
 	lastOwnChange    *event.Event       // the last join or leave that names this user, in order
@@ -35,6 +37,8 @@ type thread struct {
 	head, delivered event.Cursor
 	read            event.Cursor // this user's read mark
 	unreadFrom      event.Cursor // the read mark when the thread was opened; nil if everything was read
+	reading         reading
+	delayed         map[event.ID]bool // loaded messages that arrived well after later ones
 
 	// hasNewestPage: the newest page is loaded. oldest is where the previous page ends, and hasFirstPage means that
 	// there is none. loading: a page was requested. counting: the number of members was requested.
@@ -72,7 +76,7 @@ const (
 func newThread(conv event.Conv) *thread {
 	return &thread{
 		conv: conv, known: make(map[event.ID]bool), typing: make(map[string]time.Time), scroll: scroll{follow: true},
-		counted: struct{ version, unread int }{version: -1},
+		counted: struct{ version, unread int }{version: -1}, delayed: make(map[event.ID]bool),
 	}
 }
 
@@ -83,7 +87,7 @@ func (t *thread) describe(about *wire.Conversation) {
 	}
 	t.info, t.hasLeft = about, false
 	t.head = t.head.Max(about.Head)
-	t.read = t.read.Max(about.Read)
+	t.readUpTo(about.Read)
 	if about.Last != nil {
 		t.last = t.last.Max(about.Last.Stamp)
 	}
@@ -94,6 +98,7 @@ func (t *thread) describe(about *wire.Conversation) {
 func (t *thread) addEvent(e *event.Event) {
 	id := e.ID()
 	t.last = t.last.Max(e.Stamp)
+	t.noteReading(e)
 	if t.known[id] {
 		// The event may have become a duplicate since.
 		if i := slices.IndexFunc(t.events, func(x *event.Event) bool { return x.ID() == id }); t.events[i].Kind != e.Kind {
@@ -116,6 +121,8 @@ func (t *thread) addEvent(e *event.Event) {
 // addDelivered adds an event that was delivered. me is this user.
 func (t *thread) addDelivered(e *event.Event, me string) {
 	t.addEvent(e)
+	t.noteDelay(e.ID(), e.Stamp, t.lastArrived)
+	t.lastArrived = t.lastArrived.Max(e.Stamp)
 	t.removeOutgoing(e, me)
 	delete(t.typing, e.From)
 	// Of joins and leaves that name this user, the last one in order applies: an old leave may arrive over a slow
@@ -163,20 +170,26 @@ func (t *thread) trim(limit int) {
 	}
 	t.forget(t.events[:n])
 	t.events = slices.Clone(t.events[n:])
-	if t.hasNewestPage {
-		t.oldest, t.hasFirstPage = t.events[0].ID(), false
+	// Late events may precede the loaded pages, with a hole after them.
+	if t.hasNewestPage && (t.hasFirstPage || !t.known[t.oldest]) {
+		t.oldest = t.events[0].ID()
 	}
+	t.hasFirstPage = false
 	t.version++
 }
 
 func (t *thread) forget(events []*event.Event) {
 	for _, e := range events {
 		delete(t.known, e.ID())
+		delete(t.delayed, e.ID())
 	}
 }
 
 // unread returns the number of unread messages from others.
 func (t *thread) unread(me string) int {
+	if t.isListed() {
+		return len(t.reading.unseen())
+	}
 	if t.counted.version == t.version {
 		return t.counted.unread
 	}
@@ -207,30 +220,6 @@ func (t *thread) unreadSinceInfo(me string) int {
 		}
 	}
 	return n
-}
-
-// readUpTo raises the read mark, which another device may have set.
-func (t *thread) readUpTo(c event.Cursor) {
-	if !t.read.Covers(c) {
-		t.read = t.read.Max(c)
-		t.version++
-	}
-}
-
-// cursorAt returns the cursor of a user who has read all events up to e.
-func (t *thread) cursorAt(e *event.Event) event.Cursor {
-	top := make(map[string]uint64)
-	for _, x := range t.events {
-		if event.Order(x, e) > 0 {
-			break
-		}
-		top[x.Origin] = max(top[x.Origin], x.Seq)
-	}
-	var c event.Cursor
-	for origin, seq := range top {
-		c = c.With(origin, seq)
-	}
-	return c
 }
 
 // row returns the row of an event.

@@ -161,6 +161,9 @@ func (m *model) threadView(width, height int) []string {
 			}
 			out = slices.Concat(make([]string, above-1), []string{m.styles.dim.Render(text)}, out)
 		}
+		if bar := m.missedBar(t, width); bar != "" {
+			out[0] = bar
+		}
 	} else if m.user != "" && (len(m.order) > 0 || !m.outage.Incomplete) {
 		text := "No conversations yet. Press Ctrl-K to start one, or F1 for help. Enter /rooms to find a room."
 		if len(m.order) > 0 {
@@ -227,7 +230,7 @@ func (m *model) hint(width int) string {
 	case t == nil:
 	default:
 		who := t.typingUsers(time.Now())
-		switch n := t.unread(m.user); {
+		switch n := m.unreadBelow(t); {
 		case len(who) > 3:
 			text = "Several people are typing…"
 		case len(who) == 1:

@@ -1,0 +1,159 @@
+package screen
+
+import (
+	"slices"
+	"time"
+
+	"github.com/parley-chat/parley/region/event"
+)
+
+// maxUnread is how many unread events of a conversation are listed. The read mark never passes the listed ones.
+const maxUnread = 1000
+
+// reading lists the events that a thread's read mark doesn't cover, loaded or not. The mark has one position per
+// origin, so it can't pass a message that the user has yet to see.
+type reading struct {
+	unread    []unreadEvent // in order
+	listed    event.Cursor  // covers the read events and the listed ones
+	latest    event.Place   // of the latest known event that the mark covers
+	isListing bool          // unread events were requested
+}
+
+// unreadEvent is an event that the read mark doesn't cover.
+type unreadEvent struct {
+	event.Place
+	seq       uint64
+	isUnseen  bool      // a message from someone else that the user hasn't seen, skipped or dismissed
+	isMention bool      // it mentions this user or the room
+	isInView  bool      // it is on the screen, but has only just arrived
+	settlesAt time.Time // from when being on the screen counts as seen
+}
+
+func (u *unreadEvent) id() event.ID { return event.ID{Origin: u.Origin, Seq: u.seq} }
+
+// isLate reports whether u sorts before an event that was read. That happens when a link between regions is restored.
+func (r *reading) isLate(u *unreadEvent) bool { return u.Before(r.latest) }
+
+// find returns the listed event with an ID, or nil.
+func (r *reading) find(id event.ID) *unreadEvent {
+	if i := slices.IndexFunc(r.unread, func(u unreadEvent) bool { return u.id() == id }); i >= 0 {
+		return &r.unread[i]
+	}
+	return nil
+}
+
+// unseen returns the messages that wait to be seen and aren't on the screen.
+func (r *reading) unseen() (out []*unreadEvent) {
+	for i := range r.unread {
+		if u := &r.unread[i]; u.isUnseen && !u.isInView {
+			out = append(out, u)
+		}
+	}
+	return out
+}
+
+// passed records that the read mark covers the event at a place.
+func (r *reading) passed(at event.Place) {
+	if r.latest.Before(at) {
+		r.latest = at
+	}
+}
+
+// isListed reports whether all unread events are listed.
+func (t *thread) isListed() bool { return t.reading.listed.Covers(t.head) }
+
+// noteReading updates the list with a received event. One that follows unlisted events is left to fetchUnread.
+func (t *thread) noteReading(e *event.Event) {
+	r := &t.reading
+	switch {
+	case e.Seq <= t.read.Get(e.Origin):
+		r.passed(e.Place())
+	case e.Seq == r.listed.Get(e.Origin)+1 && len(r.unread) < maxUnread:
+		t.listUnread(e)
+	}
+	t.noteRemoval(e)
+}
+
+// noteRemoval stops waiting for a message that e deletes, or that has turned out to be a duplicate.
+func (t *thread) noteRemoval(e *event.Event) {
+	id := e.ID()
+	if e.Kind == event.KindDelete {
+		id = e.Ref
+	} else if e.Kind != event.KindDup {
+		return
+	}
+	if u := t.reading.find(id); u != nil {
+		u.isUnseen = false
+	}
+}
+
+// listUnread lists the next unread event of an origin.
+func (t *thread) listUnread(e *event.Event) {
+	r := &t.reading
+	isCopy := func(x *event.Event) bool { // two regions have accepted the message
+		return x.Key == e.Key && x.From == e.From && x.Origin != e.Origin && x.Seq <= r.listed.Get(x.Origin)
+	}
+	isNews := e.Kind == event.KindMessage && e.From != t.me && e.HasContent() && !t.hasExpired(e)
+	u := unreadEvent{Place: e.Place(), seq: e.Seq, isUnseen: isNews && !slices.ContainsFunc(t.events, isCopy)}
+	u.isMention = slices.Contains(e.Mentions, t.me) || slices.Contains(e.Mentions, event.MentionRoom)
+	at := len(r.unread)
+	for at > 0 && u.Before(r.unread[at-1].Place) {
+		at--
+	}
+	r.unread, r.listed = slices.Insert(r.unread, at, u), r.listed.With(e.Origin, e.Seq)
+}
+
+// addUnreadPage lists a page of the events after the listed ones. head is the head from before the request.
+func (t *thread) addUnreadPage(events []*event.Event, more bool, head event.Cursor) {
+	for _, e := range events {
+		if e.Seq > t.reading.listed.Get(e.Origin) {
+			t.listUnread(e)
+		}
+		t.noteRemoval(e)
+	}
+	if !more {
+		t.reading.listed = t.reading.listed.Max(head)
+	}
+}
+
+// readUpTo raises the read mark, which another device may have set.
+func (t *thread) readUpTo(c event.Cursor) {
+	if t.read.Covers(c) {
+		return
+	}
+	r := &t.reading
+	t.read, r.listed = t.read.Max(c), r.listed.Max(c)
+	t.version++
+	r.unread = slices.DeleteFunc(r.unread, func(u unreadEvent) bool {
+		isRead := u.seq <= t.read.Get(u.Origin)
+		if isRead {
+			r.passed(u.Place)
+		}
+		return isRead
+	})
+	for _, e := range slices.Backward(t.events) {
+		if e.Seq <= t.read.Get(e.Origin) {
+			r.passed(e.Place())
+			break
+		}
+	}
+}
+
+// nextMark returns how far the read mark may move. An unseen message holds back everything after it, or only its own
+// origin if it is late.
+func (t *thread) nextMark() event.Cursor {
+	r, mark := &t.reading, t.read
+	var held []string
+	for i := range r.unread {
+		switch u := &r.unread[i]; {
+		case u.isUnseen && !r.isLate(u):
+			return mark
+		case slices.Contains(held, u.Origin):
+		case u.isUnseen:
+			held = append(held, u.Origin)
+		default:
+			mark = mark.With(u.Origin, u.seq)
+		}
+	}
+	return mark
+}
