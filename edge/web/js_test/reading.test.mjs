@@ -90,6 +90,16 @@ test('late messages above the loaded ones are looked up, and can be dismissed', 
   assert.deepEqual([await mark(t), unread(t), missed(t)], [`${EU}:4,${US}:9`, 0, []]);
 });
 
+test('a mention above a long backlog stays in the count', async () => {
+  const about = { head: `${US}:300`, read: `${US}:1`, unread: { messages: 100, more: true } };
+  const t = await open(locals(51, 300), about, { more: true });
+  await look(t, local(299), local(300));
+  const events = [local(2, { text: '@alice', mentions: ['alice'] }), ...locals(3, 50)];
+  t.conv.reading.onLookedUp({ after: t.conv.read, upto: t.conv.log.start }, { events, more: false }, 'alice');
+  await look(t, local(299), local(300));
+  assert.deepEqual([unread(t), t.conv.isCalled], [297, true]);
+});
+
 test('after a gap, the mark waits until the skipped events are known', async () => {
   const t = await open(locals(1, 9));
   await t.socket.frame({ t: 'gap', conv: CONV, head: `${EU}:1,${US}:12` });

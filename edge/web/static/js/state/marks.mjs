@@ -1,6 +1,7 @@
 // Marks moves the read marks over what the user has seen, and tells the server.
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
+import { compare } from './log.mjs';
 
 /** @import { Conversation } from './conversation.mjs' */
 /** @import { ChatEvent } from './reading.mjs' */
@@ -57,7 +58,7 @@ export class Marks {
     const { unseen, hasUnknown } = c.reading;
     const { messages, more } = c.counter.total;
     if (hasUnknown || c.log.ahead || (messages === unseen.length && !more)) return;
-    c.counter.replace(unseen, c.log.cursor, c.read, me);
+    c.counter.replace(unseen.sort(compare), c.log.cursor, c.read, me);
     if (more || c.counter.total.messages !== messages) on.changed();
   }
 

@@ -34,7 +34,14 @@ export class Ranges {
    * @param {number} seq
    */
   endFrom(origin, seq) {
-    return this.#ranges.get(origin)?.find(([from, to]) => from <= seq + 1 && to > seq)?.[1] ?? seq;
+    const all = this.#ranges.get(origin) ?? [];
+    let low = 0; // becomes the first range that ends after seq
+    for (let high = all.length; low < high;) {
+      const middle = (low + high) >>> 1;
+      if (all[middle][1] <= seq) low = middle + 1;
+      else high = middle;
+    }
+    return low < all.length && all[low][0] <= seq + 1 ? all[low][1] : seq;
   }
 
   /**
