@@ -56,6 +56,22 @@ func TestLateMessageNotifiesWithItsOwnText(t *testing.T) {
 	}
 }
 
+func TestMessageOnTimeTakesOneRead(t *testing.T) {
+	t.Parallel()
+	now, page := time.UnixMilli(MaxCount), make([]*event.Event, MaxCount)
+	for i := range uint64(MaxCount) {
+		page[i] = &event.Event{Origin: "aa.1", Seq: i + 1, Kind: event.KindMessage, Text: "hello"}
+	}
+	page[MaxCount-1].Stamp.TS = now.UnixMilli()
+	head := event.Cursor{{Origin: "aa.1", Seq: MaxCount}, {Origin: "bb.1", Seq: 500}}
+	messages, err := latestMessages(func(upto event.Cursor) ([]*event.Event, bool, error) {
+		require.Nil(t, upto, "the latest page has all that has just arrived")
+		return page, true, nil
+	}, head, nil, now, now)
+	require.NoError(t, err)
+	require.Len(t, messages, MaxCount)
+}
+
 func TestDigestHasAllLateMessagesBehindManyThatWereRead(t *testing.T) {
 	t.Parallel()
 	r, server := newTestRegion(t), mailtest.New(t)

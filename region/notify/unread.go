@@ -26,10 +26,11 @@ func pageReader(l commitlog.LeaderView, conv event.Conv) readPage {
 
 // latestMessages returns the messages that can notify a user among the latest MaxCount events of each origin, the
 // oldest first. Messages that arrive late may sort behind any number of events of other origins. If since is not zero,
-// it adds earlier messages back to that time, within maxEvents of each origin. It may leave out what read covers.
+// it adds earlier messages back to that time, within maxEvents of each origin. It may leave out what read covers, and
+// what precedes both since and the latest MaxCount events.
 func latestMessages(get readPage, head, read event.Cursor, now, since time.Time) ([]*event.Event, error) {
 	latest, more, err := get(nil)
-	if err != nil || !more {
+	if err != nil || !more || time.UnixMilli(latest[0].Stamp.TS).Before(since) {
 		return notifyingMessages(latest, now), err
 	}
 	var events []*event.Event
