@@ -88,7 +88,7 @@ func (m *model) seekUnseen(t *thread) {
 	unseen := t.reading.unseen()
 	switch {
 	case t.hasLeft:
-	case !t.hasNewestPage || !t.isListed() && len(t.reading.unread) < maxUnread && len(unseen) == 0:
+	case !t.hasNewestPage || t.hasMoreToList() && m.online && !t.reading.hasFailed:
 		return
 	case len(unseen) == 0:
 	case !t.isLoadedFrom(unseen[0].Place):

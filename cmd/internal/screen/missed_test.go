@@ -110,6 +110,20 @@ func TestLateMessagesSurviveARestartAndEnd(t *testing.T) {
 	})
 }
 
+func TestBacklogOfTwoRegionsIsNotLate(t *testing.T) {
+	for backlog, want := range map[int]string{150: "us-east says 1.", 1500: "1000+ new messages"} {
+		t.Run(fmt.Sprint(backlog), func(t *testing.T) {
+			perform(t, Config{}, func(t *testing.T, p *play) {
+				p.store(slices.Concat(written("us-east", 1, backlog, 0), written("eu-west", 1, 1, backlog))...)
+				p.joinAt(nil, cursor(uint64(backlog), 1))
+				require.Contains(t, p.screen(), want)
+				require.NotRegexp(t, "earlier|delayed", p.screen())
+				require.Zero(t, p.mark().Get("eu-west.a"))
+			})
+		})
+	}
+}
+
 func TestMessagesThatRushPastStayUnread(t *testing.T) {
 	for name, away := range map[string]tea.Msg{"in a burst": tea.FocusMsg{}, "without the focus": tea.BlurMsg{}} {
 		t.Run(name, func(t *testing.T) {

@@ -34,7 +34,7 @@ func (m *model) openConversation(conv event.Conv) tea.Cmd {
 	}
 	m.open, m.chosen, m.hasOpenedFirst = conv, event.ID{}, true
 	t.scroll, t.unreadFrom = scroll{follow: true}, nil
-	t.reading.isListing = false
+	t.reading.isListing, t.reading.hasFailed = false, false
 	if t.unread(m.user) > 0 {
 		t.unreadFrom = append(event.Cursor{}, t.read...)
 		t.scroll.seek = t.read.Count(t.head) < maxUnread // more would take long to load

@@ -94,8 +94,7 @@ func (m *model) visible(t *thread, covered int) (first, last event.Place) {
 // fetchUnread lists the unread events of the open thread that its pages don't have.
 func (m *model) fetchUnread() tea.Cmd {
 	t := m.thread()
-	if t == nil || t.hasLeft || !t.hasNewestPage || !m.online || t.isListed() || t.reading.isListing ||
-		len(t.reading.unread) >= maxUnread {
+	if t == nil || t.hasLeft || !t.hasNewestPage || !m.online || !t.hasMoreToList() || t.reading.isListing {
 		return nil
 	}
 	t.reading.isListing = true
@@ -103,12 +102,12 @@ func (m *model) fetchUnread() tea.Cmd {
 	return m.request(func(ctx context.Context) answerMsg {
 		page, err := m.client.History(ctx, f)
 		return func(*model) tea.Cmd {
+			t.reading.hasFailed = err != nil
 			if err == nil {
 				t.reading.isListing = false
 				t.addUnreadPage(page.Events, page.More, head)
 				return nil
 			}
-			t.scroll.seek = false
 			if refusal, ok := errors.AsType[*wire.Error](err); ok && !refusal.Retryable() {
 				return nil // until the thread is opened again
 			}

@@ -17,6 +17,7 @@ type reading struct {
 	listed    event.Cursor  // covers the read events and the listed ones
 	latest    event.Place   // of the latest known event that the mark covers
 	isListing bool          // unread events were requested
+	hasFailed bool          // the latest request has failed
 }
 
 // unreadEvent is an event that the read mark doesn't cover.
@@ -61,6 +62,9 @@ func (r *reading) passed(at event.Place) {
 
 // isListed reports whether all unread events are listed.
 func (t *thread) isListed() bool { return t.reading.listed.Covers(t.head) }
+
+// hasMoreToList reports whether there are unlisted events, and room for them. They may sort before the listed ones.
+func (t *thread) hasMoreToList() bool { return !t.isListed() && len(t.reading.unread) < maxUnread }
 
 // noteReading updates the list with a received event. One that follows unlisted events is left to fetchUnread.
 func (t *thread) noteReading(e *event.Event) {
@@ -143,6 +147,9 @@ func (t *thread) readUpTo(c event.Cursor) {
 // origin if it is late.
 func (t *thread) nextMark() event.Cursor {
 	r, mark := &t.reading, t.read
+	if t.hasMoreToList() && !t.hasLeft { // passing unlisted messages would make them look late
+		return mark
+	}
 	var held []string
 	for i := range r.unread {
 		switch u := &r.unread[i]; {
