@@ -69,6 +69,8 @@ channels:
       client.unpush: { $ref: '#/components/messages/client.unpush' }
       client.notify: { $ref: '#/components/messages/client.notify' }
       client.mark: { $ref: '#/components/messages/client.mark' }
+      client.thread: { $ref: '#/components/messages/client.thread' }
+      client.threads: { $ref: '#/components/messages/client.threads' }
       client.typing: { $ref: '#/components/messages/client.typing' }
       client.watch: { $ref: '#/components/messages/client.watch' }
       client.unwatch: { $ref: '#/components/messages/client.unwatch' }
@@ -84,6 +86,9 @@ channels:
       server.page: { $ref: '#/components/messages/server.page' }
       server.gap: { $ref: '#/components/messages/server.gap' }
       server.mark: { $ref: '#/components/messages/server.mark' }
+      server.thread: { $ref: '#/components/messages/server.thread' }
+      server.threads: { $ref: '#/components/messages/server.threads' }
+      server.thread_mark: { $ref: '#/components/messages/server.thread_mark' }
       server.typing: { $ref: '#/components/messages/server.typing' }
       server.presence: { $ref: '#/components/messages/server.presence' }
       server.bot: { $ref: '#/components/messages/server.bot' }
@@ -427,6 +432,22 @@ operations:
     summary: Reports how far the user has read.
     channel: { $ref: '#/channels/socket' }
     messages: [{ $ref: '#/channels/socket/messages/client.mark' }]
+  thread:
+    action: receive
+    summary: Describes a thread, after following, unfollowing or marking it.
+    channel: { $ref: '#/channels/socket' }
+    messages: [{ $ref: '#/channels/socket/messages/client.thread' }]
+    reply:
+      channel: { $ref: '#/channels/socket' }
+      messages: [{ $ref: '#/channels/socket/messages/server.thread' }, { $ref: '#/channels/socket/messages/server.error' }]
+  threads:
+    action: receive
+    summary: Lists the threads that the user follows.
+    channel: { $ref: '#/channels/socket' }
+    messages: [{ $ref: '#/channels/socket/messages/client.threads' }]
+    reply:
+      channel: { $ref: '#/channels/socket' }
+      messages: [{ $ref: '#/channels/socket/messages/server.threads' }, { $ref: '#/channels/socket/messages/server.error' }]
   typing:
     action: receive
     summary: Reports that the user is typing.
@@ -465,6 +486,7 @@ operations:
       - $ref: '#/channels/socket/messages/server.conversation'
       - $ref: '#/channels/socket/messages/server.gap'
       - $ref: '#/channels/socket/messages/server.mark'
+      - $ref: '#/channels/socket/messages/server.thread_mark'
       - $ref: '#/channels/socket/messages/server.typing'
       - $ref: '#/channels/socket/messages/server.presence'
       - $ref: '#/channels/socket/messages/server.profile'
@@ -638,6 +660,14 @@ components:
       name: mark
       summary: Reports how far the user has read.
       payload: { $ref: '#/components/schemas/client.mark' }
+    client.thread:
+      name: thread
+      summary: Describes a thread, after following, unfollowing or marking it.
+      payload: { $ref: '#/components/schemas/client.thread' }
+    client.threads:
+      name: threads
+      summary: Lists the threads that the user follows.
+      payload: { $ref: '#/components/schemas/client.threads' }
     client.typing:
       name: typing
       summary: Reports that the user is typing.
@@ -698,6 +728,18 @@ components:
       name: mark
       summary: A member's read mark.
       payload: { $ref: '#/components/schemas/server.mark' }
+    server.thread:
+      name: thread
+      summary: The response to `thread`.
+      payload: { $ref: '#/components/schemas/server.thread' }
+    server.threads:
+      name: threads
+      summary: The response to `threads`.
+      payload: { $ref: '#/components/schemas/server.threads' }
+    server.thread_mark:
+      name: thread_mark
+      summary: The user has followed, unfollowed or read a thread.
+      payload: { $ref: '#/components/schemas/server.thread_mark' }
     server.typing:
       name: typing
       summary: A member is typing.
@@ -879,6 +921,7 @@ components:
         data: { $ref: '#/components/schemas/data' }
         ref: { $ref: '#/components/schemas/eventId' }
         thread: { $ref: '#/components/schemas/eventId', description: 'The `thread` of the event in `ref`, if it has one.' }
+        in_thread: { $ref: '#/components/schemas/inThread' }
         files: { type: array, maxItems: 10, description: Uploaded files to attach to the message., items: { $ref: '#/components/schemas/uploadedFile' } }
         mentions: { $ref: '#/components/schemas/mentions' }
         forward: { $ref: '#/components/schemas/original' }
@@ -1212,6 +1255,26 @@ components:
         t: { const: mark }
         conv: { $ref: '#/components/schemas/conv' }
         upto: { $ref: '#/components/schemas/cursor' }
+        room_only: { $ref: '#/components/schemas/roomOnly' }
+    client.thread:
+      type: object
+      required: [t, id, conv, root]
+      properties:
+        t: { const: thread }
+        id: { $ref: '#/components/schemas/id' }
+        conv: { $ref: '#/components/schemas/conv' }
+        root: { $ref: '#/components/schemas/eventId', description: Any event in the thread. }
+        follow: { type: boolean }
+        upto: { $ref: '#/components/schemas/cursor', description: How far the user has read the thread. }
+    client.threads:
+      type: object
+      required: [t, id]
+      properties:
+        t: { const: threads }
+        id: { $ref: '#/components/schemas/id' }
+        unread: { type: boolean, description: List only threads with unread replies. }
+        after: { type: string, maxLength: 256, description: The `next` of the previous page. }
+        limit: { $ref: '#/components/schemas/limit' }
     client.typing:
       type: object
       required: [t, conv]
@@ -1300,6 +1363,7 @@ components:
         head: { $ref: '#/components/schemas/cursor' }
         read: { $ref: '#/components/schemas/cursor' }
         last: { $ref: '#/components/schemas/server.event' }
+        last_in_room: { $ref: '#/components/schemas/server.event', description: 'The latest event that the room shows, if `last` stays in its thread.' }
         role: { type: string, description: 'The user''s role in the room, `owner` or `member`.' }
         blocked: { type: boolean, description: The user has blocked the other user in this direct conversation. }
         unread: { $ref: '#/components/schemas/unread' }
@@ -1359,6 +1423,7 @@ components:
         data: { $ref: '#/components/schemas/data' }
         ref: { $ref: '#/components/schemas/eventId' }
         thread: { $ref: '#/components/schemas/eventId', description: The first event in the thread. Omitted if it is the same as `ref`. }
+        in_thread: { $ref: '#/components/schemas/inThread' }
         files: { type: array, items: { $ref: '#/components/schemas/file' } }
         mentions: { $ref: '#/components/schemas/mentions' }
         forwarded: { $ref: '#/components/schemas/user', description: The original author of a forwarded message. }
@@ -1385,6 +1450,50 @@ components:
         conv: { $ref: '#/components/schemas/conv' }
         events: { type: array, items: { $ref: '#/components/schemas/server.event' } }
         more: { type: boolean }
+        threads: { type: array, description: The threads of the events that have replies., items: { $ref: '#/components/schemas/server.thread' } }
+    server.thread:
+      type: object
+      required: [t, conv, root]
+      properties:
+        t: { const: thread }
+        re: { $ref: '#/components/schemas/id' }
+        conv: { $ref: '#/components/schemas/conv' }
+        root: { $ref: '#/components/schemas/eventId' }
+        replies: { $ref: '#/components/schemas/count' }
+        participants: { type: array, description: 'Up to 5 users who replied, the latest first.', items: { $ref: '#/components/schemas/user' } }
+        first: { $ref: '#/components/schemas/preview', description: The root. Omitted in pages. }
+        last_reply: { $ref: '#/components/schemas/preview' }
+        following: { type: boolean }
+        read: { $ref: '#/components/schemas/cursor', description: How far the user has read the thread. }
+        unread: { $ref: '#/components/schemas/count', description: 'The unread replies, if the user follows the thread.' }
+        mentions: { $ref: '#/components/schemas/count', description: The unread replies that name the user. }
+        more: { type: boolean, description: There are more unread replies. At most 100 are counted. }
+    preview:
+      type: object
+      required: [id, from, ts]
+      properties:
+        id: { $ref: '#/components/schemas/eventId' }
+        from: { $ref: '#/components/schemas/user' }
+        ts: { $ref: '#/components/schemas/ms' }
+        text: { type: string, description: Up to 200 bytes of the latest text. }
+    server.threads:
+      type: object
+      required: [t, re, threads]
+      properties:
+        t: { const: threads }
+        re: { $ref: '#/components/schemas/id' }
+        threads: { type: array, items: { $ref: '#/components/schemas/server.thread' } }
+        next: { type: string, description: The `after` of the next page. Absent on the last page. }
+        incomplete: { type: boolean, description: 'Threads may be missing, because a part of the region is unavailable.' }
+    server.thread_mark:
+      type: object
+      required: [t, conv, root]
+      properties:
+        t: { const: thread_mark }
+        conv: { $ref: '#/components/schemas/conv' }
+        root: { $ref: '#/components/schemas/eventId' }
+        following: { type: boolean }
+        read: { $ref: '#/components/schemas/cursor' }
     server.found:
       type: object
       required: [t, re, results, more]
@@ -1565,6 +1674,10 @@ components:
         mentions: { $ref: '#/components/schemas/count', description: The number of unread messages that mention the user or the room. }
         more: { type: boolean, description: There are more unread events. At most 200 are counted. }
         upto: { $ref: '#/components/schemas/cursor', description: The count ends at this cursor instead of at `head`. }
+        in_threads: { $ref: '#/components/schemas/count', description: The part of `messages` that stays in threads. }
+        mentions_in_threads: { $ref: '#/components/schemas/count', description: The part of `mentions` that stays in threads. }
+    inThread: { type: boolean, description: The reply stays in its thread. The room doesn't show it. }
+    roomOnly: { type: boolean, description: Replies that stay in their thread remain unread. }
     favourite: { type: boolean, description: Whether `conv` is a favorite. }
     markedUnread: { type: boolean, description: 'Whether `conv` is marked as unread, regardless of the read mark.' }
     newLevel: { type: string, enum: [all, mentions, none, default, ''], description: Which messages trigger a notification. `default` or an empty string resets the level. }

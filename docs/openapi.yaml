@@ -198,6 +198,7 @@ paths:
                 text: { $ref: '#/components/schemas/text' }
                 data: { $ref: '#/components/schemas/data' }
                 ref: { $ref: '#/components/schemas/eventId', description: The message to reply to }
+                in_thread: { $ref: '#/components/schemas/inThread' }
                 files: { type: array, maxItems: 10, description: Uploaded files to attach, items: { $ref: '#/components/schemas/uploadedFile' } }
                 mentions: { $ref: '#/components/schemas/mentions' }
                 forward: { $ref: '#/components/schemas/original' }
@@ -347,6 +348,47 @@ paths:
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
+  /v1/conversations/{conv}/threads/{origin}/{seq}:
+    parameters:
+      - { $ref: '#/components/parameters/conv' }
+      - { $ref: '#/components/parameters/origin' }
+      - { $ref: '#/components/parameters/seq' }
+    get:
+      operationId: getThread
+      summary: Describe the thread that contains a message
+      tags: [messages]
+      responses:
+        '200': { description: The thread, content: { application/json: { schema: { $ref: '#/components/schemas/server.thread' } } } }
+        default: { $ref: '#/components/responses/problem' }
+    put:
+      operationId: updateThread
+      summary: Follow or unfollow a thread, or mark it as read
+      tags: [messages]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                follow: { type: boolean }
+                upto: { $ref: '#/components/schemas/cursor', description: Mark replies up to this cursor }
+            example: { follow: true }
+      responses:
+        '200': { description: The thread, content: { application/json: { schema: { $ref: '#/components/schemas/server.thread' } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/threads:
+    get:
+      operationId: getThreads
+      summary: List the threads that you follow, by their latest reply
+      tags: [messages]
+      parameters:
+        - { name: unread, in: query, description: List only threads with unread replies, schema: { type: boolean } }
+        - { name: after, in: query, description: The `next` value from the previous page, schema: { type: string, maxLength: 256 } }
+        - { $ref: '#/components/parameters/limit' }
+      responses:
+        '200': { description: A page of threads, content: { application/json: { schema: { $ref: '#/components/schemas/server.threads' } } } }
+        default: { $ref: '#/components/responses/problem' }
   /v1/conversations/{conv}/read:
     parameters:
       - { $ref: '#/components/parameters/conv' }
@@ -357,7 +399,7 @@ paths:
       requestBody:
         content:
           application/json:
-            schema: { type: object, properties: { upto: { $ref: '#/components/schemas/cursor', description: Mark events up to this cursor. Defaults to all events } } }
+            schema: { type: object, properties: { upto: { $ref: '#/components/schemas/cursor', description: Mark events up to this cursor. Defaults to all events }, room_only: { $ref: '#/components/schemas/roomOnly' } } }
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }

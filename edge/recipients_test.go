@@ -95,17 +95,19 @@ func TestServiceWorkerActsWithItsSecretUntilTheTokenIsRevoked(t *testing.T) {
 	}
 
 	room := n.apiUser("ann").must("POST", "/v1/conversations", `{"members":["bob"]}`)["id"].(string)
-	say := func() string {
-		sent := n.apiUser("ann").must("POST", "/v1/conversations/"+room+"/messages", `{"text":"hello"}`)
+	post := func(body string) string {
+		sent := n.apiUser("ann").must("POST", "/v1/conversations/"+room+"/messages", body)
 		return fmt.Sprintf("%s/%v/%v", room, sent["origin"], sent["seq"])
 	}
+	say := func() string { return post(`{"text":"hello"}`) }
 	read := say()
-	n.apiUser("bob").must("PUT", "/v1/conversations/"+room+"/read", "")
+	inThread := post(`{"text":"hidden","in_thread":true,"ref":"` + strings.TrimPrefix(read, room+"/") + `"}`)
+	n.apiUser("bob").must("PUT", "/v1/conversations/"+room+"/read", `{"room_only":true}`)
 	require.Eventually(t, func() bool {
 		_, text := n.asRecipient("GET", "/v1/push/read?user=bob&message="+read, secret, "")
 		return strings.Contains(text, read)
 	}, time.Minute, 10*time.Millisecond)
-	path := "/v1/push/read?user=bob&message=" + read + "&message=" + say()
+	path := "/v1/push/read?user=bob&message=" + read + "&message=" + say() + "&message=" + inThread
 	status, text := n.asRecipient("GET", path, secret, "")
 	require.Equal(t, http.StatusOK, status, text)
 	require.JSONEq(t, `{"read":["`+read+`"]}`, text)

@@ -50,7 +50,9 @@ func TestRequestsBeforeTheUpgradeAreUnsupported(t *testing.T) {
 		cfg.Region = region.New("us-east", []shard.Shard{shard.Local(log.Shards()[0])}, nil)
 	})
 	ann, _ := n.connect("ann")
-	for _, f := range requestsOfVersion3(ann.room()) {
+	room := ann.room()
+	follow := &wire.UpdateThread{ID: 200, Conv: room, Root: ann.post(room, "hello", event.ID{}), Follow: new(true)}
+	for _, f := range append(requestsOfVersion3(room), follow, &wire.ListThreads{ID: 201}) {
 		ann.send(f)
 		require.Equal(t, wire.CodeUnsupported, answer[*wire.Error](ann, f.RequestID()).Code, f.Type())
 	}

@@ -46,10 +46,10 @@ type Client struct {
 	online   chan struct{} // closed when there is a connection
 	queue    queue
 	waits    waits
-	watched  map[string]struct{}         // watched users; restored in the next session
-	marked   map[event.Conv]event.Cursor // read marks that the server has not confirmed yet
-	isAway   bool                        // as in the latest Ping
-	patience time.Duration               // how long a probe may take: see minPatience
+	watched  map[string]struct{}      // watched users; restored in the next session
+	marked   map[event.Conv]wire.Mark // read marks that the server has not confirmed yet
+	isAway   bool                     // as in the latest Ping
+	patience time.Duration            // how long a probe may take: see minPatience
 	// Only the goroutine of run changes convs, and delivered, isStartKnown and hasLeft of each conversation. It holds
 	// mu for that, and reads them without.
 	convs map[event.Conv]*conversation
@@ -70,7 +70,7 @@ func New(cfg Config) (*Client, error) {
 		queue:     newQueue(),
 		convs:     make(map[event.Conv]*conversation),
 		watched:   make(map[string]struct{}),
-		marked:    make(map[event.Conv]event.Cursor),
+		marked:    make(map[event.Conv]wire.Mark),
 
 		patience: minPatience, dialPatience: minPatience,
 	}

@@ -14,15 +14,26 @@ import (
 // repeats it until the server has it. Handlers.Notice receives read marks as *wire.MarkNotice: those of this user from all
 // devices, and those of others in conversations that are not large. The initial ones are in wire.Conversation.
 func (c *Client) Mark(conv event.Conv, upto event.Cursor) error {
+	return c.mark(wire.Mark{Conv: conv, Upto: upto})
+}
+
+// MarkRoom is Mark for an application that hides replies with event.Event.InThread from the room. They remain unread
+// until MarkThread.
+func (c *Client) MarkRoom(conv event.Conv, upto event.Cursor) error {
+	return c.mark(wire.Mark{Conv: conv, Upto: upto, RoomOnly: true})
+}
+
+func (c *Client) mark(f wire.Mark) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.ctx.Err() != nil {
 		return context.Cause(c.ctx)
 	}
-	if previous := c.marked[conv]; !previous.Covers(upto) {
-		c.marked[conv] = previous.Max(upto)
+	if previous := c.marked[f.Conv].Upto; !previous.Covers(f.Upto) {
+		f.Upto = previous.Max(f.Upto)
+		c.marked[f.Conv] = f
 		if c.welcome != nil {
-			c.markLocked(conv)
+			c.markLocked(f.Conv)
 		}
 	}
 	return nil
@@ -30,7 +41,7 @@ func (c *Client) Mark(conv event.Conv, upto event.Cursor) error {
 
 // markLocked queues the read mark of a conversation.
 func (c *Client) markLocked(conv event.Conv) {
-	msg := wire.AppendClient(nil, &wire.Mark{Conv: conv, Upto: c.marked[conv]})
+	msg := wire.AppendClient(nil, new(c.marked[conv]))
 	if i := slices.IndexFunc(c.queue.list, func(r *request) bool { return r.markConv == conv }); i >= 0 {
 		c.queue.list[i].msg = msg // replaces a mark that was not sent yet
 		return
@@ -50,7 +61,7 @@ func (c *Client) requeueMarksLocked() {
 func (c *Client) confirmMark(conv event.Conv, read event.Cursor) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if upto, ok := c.marked[conv]; ok && read.Covers(upto) {
+	if f, ok := c.marked[conv]; ok && read.Covers(f.Upto) {
 		delete(c.marked, conv)
 	}
 }

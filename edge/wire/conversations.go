@@ -118,6 +118,9 @@ type Conversation struct {
 	Blocked     bool         // this user has blocked the other user of a direct conversation
 	Unread      *Unread      // what there is between Read and Head; nil if they are equal, or if not sent
 
+	// LastInRoom is the latest event that the room shows, if Last stays in its thread; nil if it isn't known.
+	LastInRoom *event.Event
+
 	RetentionDays int   // for how long messages are kept; 0 for forever, or if not sent
 	ExpiredBefore int64 // earlier messages have expired, in Unix milliseconds; 0 for none, or if not sent
 
@@ -153,6 +156,9 @@ func (f *Conversation) appendTo(dst []byte) []byte {
 	if f.Last != nil {
 		dst = AppendEvent(appendName(dst, "last"), f.Last)
 	}
+	if f.LastInRoom != nil {
+		dst = AppendEvent(appendName(dst, "last_in_room"), f.LastInRoom)
+	}
 	dst = optStrField(dst, "role", f.Role)
 	dst = optBoolField(dst, "blocked", f.Blocked)
 	if f.Unread != nil {
@@ -178,6 +184,7 @@ func (f *Conversation) decode(r reader) *Error {
 	f.RetentionDays = int(r.number("retention_days"))
 	f.ExpiredBefore = r.number("expired_before")
 	f.Last = object(&r, "last", r.opt("last"), (*reader).event)
+	f.LastInRoom = object(&r, "last_in_room", r.opt("last_in_room"), (*reader).event)
 	f.Role = r.optStr("role", anySize)
 	f.Blocked = r.boolean("blocked")
 	f.Unread = optObject(&r, "unread", (*reader).unread)
@@ -190,6 +197,9 @@ type Unread struct {
 	Mentions int          // the messages among them that mention the user, or the room
 	More     bool         // there are further unread events, which were not counted
 	Upto     event.Cursor // counts the events up to here; nil for those up to Head
+
+	// InThreads and MentionsInThreads are the part of Messages and Mentions that stays in threads.
+	InThreads, MentionsInThreads int
 }
 
 func appendUnread(dst []byte, u *Unread) []byte {
@@ -199,6 +209,8 @@ func appendUnread(dst []byte, u *Unread) []byte {
 	if len(u.Upto) > 0 {
 		dst = cursorField(dst, "upto", u.Upto)
 	}
+	dst = optIntField(dst, "in_threads", u.InThreads)
+	dst = optIntField(dst, "mentions_in_threads", u.MentionsInThreads)
 	return append(dst, '}')
 }
 
@@ -208,6 +220,9 @@ func (r *reader) unread() Unread {
 		Mentions: int(r.number("mentions")),
 		More:     r.boolean("more"),
 		Upto:     r.optCursor("upto"),
+
+		InThreads:         int(r.number("in_threads")),
+		MentionsInThreads: int(r.number("mentions_in_threads")),
 	}
 }
 

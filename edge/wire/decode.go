@@ -240,10 +240,13 @@ func (r *reader) optCursor(name string) event.Cursor { return parsed(r, name, ev
 func (r *reader) optID(name string) event.ID { return parsed(r, name, event.ParseID) }
 
 // ref reads the required field ref, which is the ID of a message.
-func (r *reader) ref() event.ID {
-	id := r.optID("ref")
+func (r *reader) ref() event.ID { return r.messageID("ref") }
+
+// messageID reads a required field with the ID of a message.
+func (r *reader) messageID(name string) event.ID {
+	id := r.optID(name)
 	if id.IsZero() {
-		r.fail("ref", CodeBadRequest, "missing: want a message ID, such as us-east.k3f9ab/17")
+		r.fail(name, CodeBadRequest, "missing: want a message ID, such as us-east.k3f9ab/17")
 	}
 	return id
 }

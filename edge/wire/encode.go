@@ -68,6 +68,13 @@ func cursorField(dst []byte, field string, c event.Cursor) []byte {
 	return appendCursor(appendName(dst, field), c)
 }
 
+func optCursorField(dst []byte, field string, c event.Cursor) []byte {
+	if len(c) == 0 {
+		return dst
+	}
+	return cursorField(dst, field, c)
+}
+
 func idField(dst []byte, field string, id event.ID) []byte {
 	dst = append(appendName(dst, field), '"')
 	dst = append(dst, id.Origin...)

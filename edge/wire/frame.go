@@ -64,6 +64,8 @@ var clientTypes = map[string]func() ClientFrame{
 	TypeRooms:       func() ClientFrame { return new(ListRooms) },
 	TypeSearch:      func() ClientFrame { return new(Search) },
 	TypeSend:        func() ClientFrame { return new(Send) },
+	TypeThread:      func() ClientFrame { return new(UpdateThread) },
+	TypeThreads:     func() ClientFrame { return new(ListThreads) },
 	TypeTopic:       func() ClientFrame { return new(Topic) },
 	TypeTyping:      func() ClientFrame { return new(Typing) },
 	TypeUnban:       func() ClientFrame { return new(Unban) },
@@ -102,6 +104,9 @@ var serverTypes = map[string]func() ServerFrame{
 	TypeProfiles:      func() ServerFrame { return new(Profiles) },
 	TypeRooms:         func() ServerFrame { return new(Rooms) },
 	TypeSent:          func() ServerFrame { return new(Sent) },
+	TypeThread:        func() ServerFrame { return new(Thread) },
+	TypeThreadMark:    func() ServerFrame { return new(ThreadMark) },
+	TypeThreads:       func() ServerFrame { return new(Threads) },
 	TypeTyping:        func() ServerFrame { return new(TypingNotice) },
 	TypeWelcome:       func() ServerFrame { return new(Welcome) },
 }

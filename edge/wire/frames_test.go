@@ -110,6 +110,11 @@ func clientFrames() []ClientFrame {
 		&Notify{ID: 26, EmailCode: "012345"},
 		&Notify{ID: 26, Conv: convB, Favourite: new(true), MarkedUnread: new(false)},
 		&Mark{Conv: convA, Upto: curA},
+		&Mark{Conv: convA, Upto: curA, RoomOnly: true},
+		&Send{ID: 2, Conv: convB, Key: "k", Kind: event.KindMessage, Ref: sampleEvent().ID(), InThread: true},
+		&UpdateThread{ID: 27, Conv: convB, Root: sampleEvent().ID()},
+		&UpdateThread{ID: 27, Conv: convB, Root: sampleEvent().ID(), Follow: new(false), Upto: curA},
+		&ListThreads{ID: 28, Unread: true, After: "next", Limit: 50},
 		&Typing{Conv: convA},
 		&Watch{ID: 10, Users: []string{"bob"}},
 		&Unwatch{ID: 11, Users: []string{"bob"}},
@@ -144,6 +149,14 @@ func serverFrames() []ServerFrame {
 	}
 	forwarded := sampleEvent()
 	forwarded.Forwarded = "carol"
+	hidden := sampleEvent()
+	hidden.Seq, hidden.Ref, hidden.InThread = 19, sampleEvent().ID(), true
+	thread := &Thread{
+		Conv: convA, Root: hidden.Ref, Replies: 120, Participants: []string{"alice", "bob"},
+		First:     &Preview{ID: hidden.Ref, From: "alice", TS: 1_790_000_000_000},
+		LastReply: &Preview{ID: hidden.ID(), From: "alice", TS: 1_790_000_000_123, Text: "hello"},
+		Following: true, Read: curA, Unread: 100, Mentions: 1, More: true,
+	}
 	return []ServerFrame{
 		&Welcome{Re: 1, User: "alice", Session: "s-1", Region: "us-east", Home: "eu-west", Node: "us-east-1", HeartbeatMS: 25000,
 			Conversations: []*Conversation{dm, listed}, More: true,
@@ -202,6 +215,14 @@ func serverFrames() []ServerFrame {
 		&Page{Re: 4, Conv: convA, Events: []*event.Event{sampleEvent(), inThread}, Replies: map[event.ID]int{sampleEvent().ID(): 2}},
 		expiring,
 		&Gap{Conv: convA, Head: curA},
+		&Page{Re: 4, Conv: convA, Events: []*event.Event{hidden}, Threads: []*Thread{thread}},
+		&Conversation{
+			ID: convA, Kind: event.ConvRoom, Last: hidden, LastInRoom: sampleEvent(),
+			Unread: &Unread{Messages: 4, Mentions: 2, InThreads: 3, MentionsInThreads: 1},
+		},
+		&Thread{Re: 27, Conv: convA, Root: hidden.Ref},
+		&Threads{Re: 28, Threads: []*Thread{thread}, Next: "next", Incomplete: true},
+		&ThreadMark{Conv: convA, Root: hidden.Ref, Following: true, Read: curA},
 		&MarkNotice{Conv: convA, From: "alice", Upto: curA},
 		&MarkNotice{Conv: convA, From: "alice", Upto: curA, DMSettings: &DMSettings{Left: true}},
 		&MarkNotice{Conv: convA, From: "alice", Upto: curA, DMSettings: &DMSettings{Blocked: true}},

@@ -65,6 +65,8 @@ type Page struct {
 	More   bool
 	// Replies has the number of replies to the events that have any.
 	Replies map[event.ID]int
+	// Threads describes the threads of those events, or the thread that History.Thread selects.
+	Threads []*Thread
 }
 
 // Type returns "page".
@@ -85,6 +87,9 @@ func (f *Page) appendTo(dst []byte) []byte {
 		return dst
 	})
 	dst = boolField(dst, "more", f.More)
+	if len(f.Threads) > 0 {
+		dst = listField(dst, "threads", f.Threads, appendNested)
+	}
 	return append(dst, '}')
 }
 
@@ -92,6 +97,7 @@ func (f *Page) decode(r reader) *Error {
 	f.Re = r.positive("re")
 	f.Conv = r.conv("conv")
 	f.More = r.boolean("more")
+	f.Threads = objects(&r, "threads", nested[Thread])
 	f.Events = objects(&r, "events", func(r *reader) *event.Event {
 		e := r.event()
 		if n := r.number("replies"); n > 0 {

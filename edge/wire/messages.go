@@ -20,6 +20,8 @@ type Send struct {
 	Ref  event.ID
 	// Thread is the Thread of the event in Ref. It is needed only if this region does not have that event.
 	Thread event.ID
+	// InThread keeps a reply in its thread. Without it, the room shows the reply too.
+	InThread bool
 	// Mentions are users of the conversation, or event.MentionRoom, without duplicates.
 	Mentions []string
 	// Files are the IDs of uploaded files, for a message.
@@ -49,6 +51,7 @@ func (f *Send) appendTo(dst []byte) []byte {
 		dst = optStrField(dst, "kind", f.Kind)
 	}
 	dst = appendContent(dst, f.Text, f.Data, f.Ref, f.Thread, f.Mentions)
+	dst = optBoolField(dst, "in_thread", f.InThread)
 	if len(f.Files) > 0 {
 		dst = listField(dst, "files", f.Files, appendFileID)
 	}
@@ -72,6 +75,9 @@ func (f *Send) decode(r reader) *Error {
 		r.fail("files", CodeBadRequest, "not allowed with kind %s: only messages can have files", f.Kind)
 	}
 	f.Thread = r.optID("thread")
+	if f.InThread = r.boolean("in_thread"); f.InThread && (f.Kind != event.KindMessage || f.Ref.IsZero()) {
+		r.fail("in_thread", CodeBadRequest, "only replies can stay in a thread: want a message with a ref")
+	}
 	if original := r.opt("forward"); original != nil {
 		f.Forward = object(&r, "forward", original, (*reader).original)
 		if f.Kind != event.KindMessage {
@@ -167,8 +173,8 @@ func (f *Event) decode(r reader) *Error {
 }
 
 // AppendEvent appends e as an event frame. The order of the fields is t, conv, origin, seq, ts, n, epoch, from, key,
-// kind, text, data, ref, thread, mentions, files, forwarded. If epoch, or a field from text on, is empty, it is
-// omitted.
+// kind, text, data, ref, thread, mentions, files, forwarded, in_thread. If epoch, or a field from text on, is
+// empty, it is omitted.
 func AppendEvent(dst []byte, e *event.Event) []byte {
 	dst = beginFrame(dst, TypeEvent)
 	dst = convField(dst, "conv", e.Conv)
@@ -183,6 +189,7 @@ func AppendEvent(dst []byte, e *event.Event) []byte {
 		dst = listField(dst, "files", e.Files, appendFile)
 	}
 	dst = optStrField(dst, "forwarded", e.Forwarded)
+	dst = optBoolField(dst, "in_thread", e.InThread)
 	return append(dst, '}')
 }
 
@@ -224,6 +231,7 @@ func (r *reader) event() *event.Event {
 		Data:      r.data("data"),
 		Ref:       r.optID("ref"),
 		Thread:    r.optID("thread"),
+		InThread:  r.boolean("in_thread"),
 		Mentions:  r.strings("mentions"),
 		Files:     objects(r, "files", (*reader).eventFile),
 		Forwarded: r.optStr("forwarded", anySize),

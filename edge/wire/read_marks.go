@@ -9,6 +9,8 @@ const TypeMark = "mark"
 type Mark struct {
 	Conv event.Conv
 	Upto event.Cursor
+	// RoomOnly leaves replies with event.Event.InThread unread. A client that hides them from the room must set it.
+	RoomOnly bool
 }
 
 // Type returns "mark".
@@ -21,12 +23,14 @@ func (f *Mark) appendTo(dst []byte) []byte {
 	dst = beginFrame(dst, TypeMark)
 	dst = convField(dst, "conv", f.Conv)
 	dst = cursorField(dst, "upto", f.Upto)
+	dst = optBoolField(dst, "room_only", f.RoomOnly)
 	return append(dst, '}')
 }
 
 func (f *Mark) decode(r reader) *Error {
 	f.Conv = r.conv("conv")
 	f.Upto = r.cursor("upto")
+	f.RoomOnly = r.boolean("room_only")
 	return r.err
 }
 

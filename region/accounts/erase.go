@@ -185,7 +185,8 @@ func (x *erasure) erasePages(
 				x.addTopic(ctx, sh, erase, e)
 			}
 		}
-		if more = page.More; len(erase.Events) == 0 || x.onlyCount {
+		// Every command also erases the user's thread marks, so the last page has one even without events.
+		if more = page.More; len(erase.Events) == 0 && more || x.onlyCount {
 			continue
 		}
 		if _, err := sh.Execute(ctx, &logpb.Command{EraseEvents: erase}); err != nil {

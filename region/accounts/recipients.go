@@ -128,13 +128,28 @@ func (r *Recipients) selectRead(
 		if err != nil {
 			return nil, err
 		}
-		upto, err := r.accounts.shards.Of(conv).ReadUpTo(ctx, conv, user)
+		isRead, err := r.hasRead(ctx, user, conv, logpb.ToID(m.GetId()))
 		if err != nil {
 			return nil, err
 		}
-		if upto.Get(m.GetId().GetOrigin()) >= m.GetId().GetSeq() {
+		if isRead {
 			read = append(read, m)
 		}
 	}
 	return read, nil
+}
+
+// hasRead reports whether a user has read a message, in the room or in its thread.
+func (r *Recipients) hasRead(ctx context.Context, user string, conv event.Conv, id event.ID) (bool, error) {
+	sh := r.accounts.shards.Of(conv)
+	upto, err := sh.ReadUpTo(ctx, conv, user)
+	if err != nil {
+		return false, err
+	}
+	e, err := sh.Event(ctx, conv, id)
+	if err != nil || e == nil || e.IsDeleted() {
+		return upto.Get(id.Origin) >= id.Seq, err
+	}
+	marks, err := sh.ThreadMarks(ctx, conv, user, []*event.Event{e})
+	return marks.HasRead(e, upto), err
 }

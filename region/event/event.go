@@ -93,6 +93,8 @@ type Event struct {
 	Ref    ID
 	// Thread is the first event of the event's thread. It is zero if Ref is the first event. See Root.
 	Thread ID
+	// InThread marks a reply that stays in its thread: the room doesn't show it. It outlasts a deletion.
+	InThread bool
 	// Mentions are the users to whom the text refers, or MentionRoom. They stay in the log when the text is trimmed.
 	Mentions []string
 	// Forwarded is the author of the original message if this one was forwarded. It stays in the log like Mentions.
@@ -137,6 +139,8 @@ func (e *Event) Check() error {
 	case e.Thread.Seq > MaxSeq || (e.Thread.Origin == "") != (e.Thread.Seq == 0) || e.Thread.Seq > 0 && e.Ref.Seq == 0:
 		return invalid("thread %q/%d: want an origin, a seq and a ref, or no thread",
 			clip(e.Thread.Origin), e.Thread.Seq)
+	case e.InThread && (e.Kind != KindMessage || e.Ref.Seq == 0):
+		return invalid("in_thread with kind %q and ref %q: want a message with a ref", clip(e.Kind), e.Ref)
 	case len(e.Text) > MaxText || !utf8.ValidString(e.Text):
 		return invalid("text of %d bytes: want at most %d bytes of UTF-8", len(e.Text), MaxText)
 	case len(e.Data) > MaxData:
@@ -199,7 +203,7 @@ func (e *Event) IsRoomChange() bool { return e.ChangesRoom() && len(e.Before) > 
 // conversation and key. It has the ID and the stamp of e and no content.
 func (e *Event) AsDup(ref ID) *Event {
 	d := e.Emptied()
-	d.Kind, d.Ref, d.Thread = KindDup, ref, ID{}
+	d.Kind, d.Ref, d.Thread, d.InThread = KindDup, ref, ID{}, false
 	return d
 }
 

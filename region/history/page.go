@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
@@ -24,7 +25,7 @@ type Query struct {
 	Member   string       // the user who asks. The query fails if they are not a member; "" for no check
 
 	Thread       event.ID // selects only the events of the thread to which this event belongs
-	CountReplies bool     // sets Page.Replies
+	CountReplies bool     // sets Page.Replies and Page.Threads
 
 	// Messages selects these messages instead, in this order and with their latest text. Deleted ones are left out. Of
 	// the other fields only Limit (0 means no limit), Bytes, Member, AskedRegions and LocalOnly apply.
@@ -45,6 +46,8 @@ type Page struct {
 	// Replies has the number of replies to each event, by its ID. Events without replies are missing. The region that
 	// counts may not have received the latest replies yet.
 	Replies map[event.ID]int
+	// Threads describes the threads of those events and of Thread, as Query.Member sees them.
+	Threads []*logpb.ThreadView
 	// IsDeleted means that the page is empty because the room was deleted. Only this region's pages say so.
 	IsDeleted bool
 }
@@ -70,11 +73,14 @@ func (h *History) Page(ctx context.Context, conv event.Conv, q Query) (Page, err
 		return h.pageOfMessages(ctx, sh, c, q)
 	}
 	page, err := h.page(ctx, sh, c, q)
+	if err == nil && q.CountReplies {
+		page.Threads, err = threadsOf(ctx, sh, conv, q.Member, page)
+	}
 	if err != nil || !q.Forward || q.LocalOnly || len(q.AskedRegions) > 0 || !q.Thread.IsZero() {
 		return page, err
 	}
 	whole, err := addLostEvents(ctx, sh, c, q, page)
-	whole.Replies = page.Replies
+	whole.Replies, whole.Threads = page.Replies, page.Threads
 	return whole, err
 }
 
@@ -243,7 +249,8 @@ func mergePages(a, b Page, q Query) Page {
 			replies[id] = max(replies[id], n)
 		}
 	}
-	return Page{Events: events, More: more, BeforeAt: b.BeforeAt, Thread: b.Thread, Replies: replies}
+	threads := slices.Concat(a.Threads, b.Threads)
+	return Page{Events: events, More: more, BeforeAt: b.BeforeAt, Thread: b.Thread, Replies: replies, Threads: threads}
 }
 
 // RepliesTo returns a value for Page.Replies. counts[i] is the number of replies to events[i]. counts may be empty.

@@ -447,6 +447,6 @@ func (p *peer) page(ctx context.Context, conv event.Conv, q history.Query) (hist
 		}
 		page.Events = append(page.Events, e)
 	}
-	page.Replies = history.RepliesTo(page.Events, reply.GetReplies())
+	page.Replies, page.Threads = history.RepliesTo(page.Events, reply.GetReplies()), reply.GetThreads()
 	return page, nil
 }

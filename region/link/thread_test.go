@@ -65,6 +65,12 @@ func TestThreadBeginsBeforeTheReplica(t *testing.T) {
 			require.Equal(t, 2, replies, "%s in %s", id, s.Name())
 		}
 	}
+	summary, err := bb.History.Page(t.Context(), room, history.Query{Limit: 100, Member: "b0", CountReplies: true})
+	require.NoError(t, err)
+	require.Len(t, summary.Threads, 2)
+	require.Equal(t, []string{"b0", "a0"}, summary.Threads[0].GetParticipants())
+	require.True(t, summary.Threads[0].GetFollowing())
+
 	page, err := bb.History.Page(t.Context(), room, history.Query{Messages: []event.ID{young, edited}})
 	require.NoError(t, err)
 	require.Equal(t, []string{"young", "edited before"}, []string{page.Events[0].Text, page.Events[1].Text})

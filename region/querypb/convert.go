@@ -22,9 +22,14 @@ func FromViews(views []*state.View) []*View {
 		x.RetentionDays, x.ExpiredBefore = v.RetentionDays, v.ExpiredBefore
 		if u := v.Unread; u != nil {
 			x.Unread = &Unread{Messages: uint32(u.Messages), Mentions: uint32(u.Mentions), More: u.More} //nolint:gosec // counts
+			x.Unread.InThreads = uint32(u.InThreads)                                                     //nolint:gosec // a count
+			x.Unread.MentionsInThreads = uint32(u.MentionsInThreads)                                     //nolint:gosec // a count
 		}
 		if v.Last != nil {
 			x.Last = logpb.FromEvent(v.Last)
+		}
+		if v.LastInRoom != nil {
+			x.LastInRoom = logpb.FromEvent(v.LastInRoom)
 		}
 		out = append(out, x)
 	}
@@ -49,6 +54,13 @@ func ToViews(views []*View) ([]*state.View, error) {
 		out[i].RetentionDays, out[i].ExpiredBefore = x.GetRetentionDays(), x.GetExpiredBefore()
 		if u := x.GetUnread(); u != nil {
 			out[i].Unread = &state.Unread{Messages: int(u.GetMessages()), Mentions: int(u.GetMentions()), More: u.GetMore()}
+			out[i].Unread.InThreads = int(u.GetInThreads())
+			out[i].Unread.MentionsInThreads = int(u.GetMentionsInThreads())
+		}
+		if x.GetLastInRoom() != nil {
+			if out[i].LastInRoom, err = x.GetLastInRoom().Event(); err != nil {
+				return nil, err
+			}
 		}
 		if x.GetLast() != nil {
 			if out[i].Last, err = x.GetLast().Event(); err != nil {

@@ -171,6 +171,8 @@ type AskRequest struct {
 	//	*AskRequest_Pins
 	//	*AskRequest_Rooms
 	//	*AskRequest_Messages
+	//	*AskRequest_Threads
+	//	*AskRequest_ThreadMarks
 	//	*AskRequest_Reported
 	//	*AskRequest_Forwarded
 	//	*AskRequest_Retention
@@ -569,6 +571,24 @@ func (x *AskRequest) GetMessages() *MessagesQuery {
 	return nil
 }
 
+func (x *AskRequest) GetThreads() *logpb.ThreadsQuery {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_Threads); ok {
+			return x.Threads
+		}
+	}
+	return nil
+}
+
+func (x *AskRequest) GetThreadMarks() *MessagesQuery {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_ThreadMarks); ok {
+			return x.ThreadMarks
+		}
+	}
+	return nil
+}
+
 func (x *AskRequest) GetReported() *logpb.Report {
 	if x != nil {
 		if x, ok := x.Of.(*AskRequest_Reported); ok {
@@ -786,6 +806,14 @@ type AskRequest_Messages struct {
 	Messages *MessagesQuery `protobuf:"bytes,831,opt,name=messages,proto3,oneof"`
 }
 
+type AskRequest_Threads struct {
+	Threads *logpb.ThreadsQuery `protobuf:"bytes,1700,opt,name=threads,proto3,oneof"`
+}
+
+type AskRequest_ThreadMarks struct {
+	ThreadMarks *MessagesQuery `protobuf:"bytes,1701,opt,name=thread_marks,json=threadMarks,proto3,oneof"` // of member, in the threads with these roots
+}
+
 type AskRequest_Reported struct {
 	Reported *logpb.Report `protobuf:"bytes,1600,opt,name=reported,proto3,oneof"`
 }
@@ -885,6 +913,10 @@ func (*AskRequest_Pins) isAskRequest_Of() {}
 func (*AskRequest_Rooms) isAskRequest_Of() {}
 
 func (*AskRequest_Messages) isAskRequest_Of() {}
+
+func (*AskRequest_Threads) isAskRequest_Of() {}
+
+func (*AskRequest_ThreadMarks) isAskRequest_Of() {}
 
 func (*AskRequest_Reported) isAskRequest_Of() {}
 
@@ -2401,6 +2433,8 @@ type AskReply struct {
 	Found                *Found                        `protobuf:"bytes,480,opt,name=found,proto3" json:"found,omitempty"`
 	Replies              []uint32                      `protobuf:"varint,380,rep,packed,name=replies,proto3" json:"replies,omitempty"`            // to each of events; none if there are no replies
 	InThread             bool                          `protobuf:"varint,381,opt,name=in_thread,json=inThread,proto3" json:"in_thread,omitempty"` // the events are those of the thread; earlier versions ignore it
+	Threads              []*logpb.ThreadView           `protobuf:"bytes,1700,rep,name=threads,proto3" json:"threads,omitempty"`
+	ThreadMarks          []*logpb.ThreadMark           `protobuf:"bytes,1701,rep,name=thread_marks,json=threadMarks,proto3" json:"thread_marks,omitempty"`
 	Pins                 []*logpb.Pos                  `protobuf:"bytes,830,rep,name=pins,proto3" json:"pins,omitempty"`
 	StoredRow            uint64                        `protobuf:"varint,960,opt,name=stored_row,json=storedRow,proto3" json:"stored_row,omitempty"`
 	UnstoredSince        int64                         `protobuf:"varint,961,opt,name=unstored_since,json=unstoredSince,proto3" json:"unstored_since,omitempty"` // Unix milliseconds
@@ -2704,6 +2738,20 @@ func (x *AskReply) GetInThread() bool {
 		return x.InThread
 	}
 	return false
+}
+
+func (x *AskReply) GetThreads() []*logpb.ThreadView {
+	if x != nil {
+		return x.Threads
+	}
+	return nil
+}
+
+func (x *AskReply) GetThreadMarks() []*logpb.ThreadMark {
+	if x != nil {
+		return x.ThreadMarks
+	}
+	return nil
 }
 
 func (x *AskReply) GetPins() []*logpb.Pos {
@@ -3031,6 +3079,7 @@ type View struct {
 	HistoryStartTs int64                  `protobuf:"varint,9,opt,name=history_start_ts,json=historyStartTs,proto3" json:"history_start_ts,omitempty"`
 	HistoryStartN  uint32                 `protobuf:"varint,10,opt,name=history_start_n,json=historyStartN,proto3" json:"history_start_n,omitempty"`
 	Last           *logpb.Event           `protobuf:"bytes,11,opt,name=last,proto3" json:"last,omitempty"`
+	LastInRoom     *logpb.Event           `protobuf:"bytes,1700,opt,name=last_in_room,json=lastInRoom,proto3" json:"last_in_room,omitempty"`
 	ActiveTs       int64                  `protobuf:"varint,12,opt,name=active_ts,json=activeTs,proto3" json:"active_ts,omitempty"`
 	ActiveN        uint32                 `protobuf:"varint,13,opt,name=active_n,json=activeN,proto3" json:"active_n,omitempty"`
 	Read           []*logpb.Pos           `protobuf:"bytes,14,rep,name=read,proto3" json:"read,omitempty"`
@@ -3169,6 +3218,13 @@ func (x *View) GetLast() *logpb.Event {
 	return nil
 }
 
+func (x *View) GetLastInRoom() *logpb.Event {
+	if x != nil {
+		return x.LastInRoom
+	}
+	return nil
+}
+
 func (x *View) GetActiveTs() int64 {
 	if x != nil {
 		return x.ActiveTs
@@ -3262,12 +3318,14 @@ func (x *View) GetZone() *logpb.Zone {
 
 // Unread is as in package state.
 type Unread struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Messages      uint32                 `protobuf:"varint,1,opt,name=messages,proto3" json:"messages,omitempty"`
-	Mentions      uint32                 `protobuf:"varint,2,opt,name=mentions,proto3" json:"mentions,omitempty"`
-	More          bool                   `protobuf:"varint,3,opt,name=more,proto3" json:"more,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state             protoimpl.MessageState `protogen:"open.v1"`
+	Messages          uint32                 `protobuf:"varint,1,opt,name=messages,proto3" json:"messages,omitempty"`
+	Mentions          uint32                 `protobuf:"varint,2,opt,name=mentions,proto3" json:"mentions,omitempty"`
+	More              bool                   `protobuf:"varint,3,opt,name=more,proto3" json:"more,omitempty"`
+	InThreads         uint32                 `protobuf:"varint,1700,opt,name=in_threads,json=inThreads,proto3" json:"in_threads,omitempty"`
+	MentionsInThreads uint32                 `protobuf:"varint,1701,opt,name=mentions_in_threads,json=mentionsInThreads,proto3" json:"mentions_in_threads,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *Unread) Reset() {
@@ -3321,11 +3379,25 @@ func (x *Unread) GetMore() bool {
 	return false
 }
 
+func (x *Unread) GetInThreads() uint32 {
+	if x != nil {
+		return x.InThreads
+	}
+	return 0
+}
+
+func (x *Unread) GetMentionsInThreads() uint32 {
+	if x != nil {
+		return x.MentionsInThreads
+	}
+	return 0
+}
+
 var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xdd\x11\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xdd\x12\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -3373,7 +3445,9 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x04pins\x18\xbe\x06 \x01(\fH\x00R\x04pins\x122\n" +
 	"\x05rooms\x18\xf8\n" +
 	" \x01(\v2\x19.parley.log.v1.RoomsQueryH\x00R\x05rooms\x12=\n" +
-	"\bmessages\x18\xbf\x06 \x01(\v2\x1e.parley.query.v1.MessagesQueryH\x00R\bmessages\x124\n" +
+	"\bmessages\x18\xbf\x06 \x01(\v2\x1e.parley.query.v1.MessagesQueryH\x00R\bmessages\x128\n" +
+	"\athreads\x18\xa4\r \x01(\v2\x1b.parley.log.v1.ThreadsQueryH\x00R\athreads\x12D\n" +
+	"\fthread_marks\x18\xa5\r \x01(\v2\x1e.parley.query.v1.MessagesQueryH\x00R\vthreadMarks\x124\n" +
 	"\breported\x18\xc0\f \x01(\v2\x15.parley.log.v1.ReportH\x00R\breported\x12@\n" +
 	"\tforwarded\x18\xfa\x06 \x01(\v2\x1f.parley.query.v1.ForwardedQueryH\x00R\tforwarded\x12>\n" +
 	"\tretention\x18\x8e\f \x01(\v2\x1d.parley.log.v1.RetentionQueryH\x00R\tretention\x12(\n" +
@@ -3502,7 +3576,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\rthread_origin\x18\xfc\x02 \x01(\tR\fthreadOrigin\x12\x1e\n" +
 	"\n" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
-	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\xd3\x0f\n" +
+	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\xc8\x10\n" +
 	"\bAskReply\x126\n" +
 	"\tfailovers\x18\x98\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x19\n" +
 	"\blast_row\x18\x01 \x01(\x04R\alastRow\x126\n" +
@@ -3548,7 +3622,9 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\anotices\x18\x89\x04 \x03(\v2\x15.parley.log.v1.NoticeR\anotices\x12-\n" +
 	"\x05found\x18\xe0\x03 \x01(\v2\x16.parley.query.v1.FoundR\x05found\x12\x19\n" +
 	"\areplies\x18\xfc\x02 \x03(\rR\areplies\x12\x1c\n" +
-	"\tin_thread\x18\xfd\x02 \x01(\bR\binThread\x12'\n" +
+	"\tin_thread\x18\xfd\x02 \x01(\bR\binThread\x124\n" +
+	"\athreads\x18\xa4\r \x03(\v2\x19.parley.log.v1.ThreadViewR\athreads\x12=\n" +
+	"\fthread_marks\x18\xa5\r \x03(\v2\x19.parley.log.v1.ThreadMarkR\vthreadMarks\x12'\n" +
 	"\x04pins\x18\xbe\x06 \x03(\v2\x12.parley.log.v1.PosR\x04pins\x12\x1e\n" +
 	"\n" +
 	"stored_row\x18\xc0\a \x01(\x04R\tstoredRow\x12&\n" +
@@ -3576,7 +3652,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
 	"knows_user\x18\x03 \x01(\bR\tknowsUser\x12\x1d\n" +
 	"\n" +
-	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\xaf\a\n" +
+	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\xe8\a\n" +
 	"\x04View\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -3591,7 +3667,9 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x10history_start_ts\x18\t \x01(\x03R\x0ehistoryStartTs\x12&\n" +
 	"\x0fhistory_start_n\x18\n" +
 	" \x01(\rR\rhistoryStartN\x12(\n" +
-	"\x04last\x18\v \x01(\v2\x14.parley.log.v1.EventR\x04last\x12\x1b\n" +
+	"\x04last\x18\v \x01(\v2\x14.parley.log.v1.EventR\x04last\x127\n" +
+	"\flast_in_room\x18\xa4\r \x01(\v2\x14.parley.log.v1.EventR\n" +
+	"lastInRoom\x12\x1b\n" +
 	"\tactive_ts\x18\f \x01(\x03R\bactiveTs\x12\x19\n" +
 	"\bactive_n\x18\r \x01(\rR\aactiveN\x12&\n" +
 	"\x04read\x18\x0e \x03(\v2\x12.parley.log.v1.PosR\x04read\x12%\n" +
@@ -3607,11 +3685,14 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x05topic\x18\xbe\x06 \x01(\tR\x05topic\x128\n" +
 	"\bsettings\x18\xf8\n" +
 	" \x01(\v2\x1b.parley.log.v1.RoomSettingsR\bsettings\x12(\n" +
-	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"T\n" +
+	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\xa5\x01\n" +
 	"\x06Unread\x12\x1a\n" +
 	"\bmessages\x18\x01 \x01(\rR\bmessages\x12\x1a\n" +
 	"\bmentions\x18\x02 \x01(\rR\bmentions\x12\x12\n" +
-	"\x04more\x18\x03 \x01(\bR\x04moreB.Z,github.com/parley-chat/parley/region/querypbb\x06proto3"
+	"\x04more\x18\x03 \x01(\bR\x04more\x12\x1e\n" +
+	"\n" +
+	"in_threads\x18\xa4\r \x01(\rR\tinThreads\x12/\n" +
+	"\x13mentions_in_threads\x18\xa5\r \x01(\rR\x11mentionsInThreadsB.Z,github.com/parley-chat/parley/region/querypbb\x06proto3"
 
 var (
 	file_region_querypb_query_proto_rawDescOnce sync.Once
@@ -3665,33 +3746,36 @@ var file_region_querypb_query_proto_goTypes = []any{
 	(*logpb.BindingsQuery)(nil),        // 34: parley.log.v1.BindingsQuery
 	(*logpb.LoginsQuery)(nil),          // 35: parley.log.v1.LoginsQuery
 	(*logpb.RoomsQuery)(nil),           // 36: parley.log.v1.RoomsQuery
-	(*logpb.Report)(nil),               // 37: parley.log.v1.Report
-	(*logpb.RetentionQuery)(nil),       // 38: parley.log.v1.RetentionQuery
-	(*logpb.Invitation)(nil),           // 39: parley.log.v1.Invitation
-	(*logpb.UserHome)(nil),             // 40: parley.log.v1.UserHome
-	(*logpb.Zone)(nil),                 // 41: parley.log.v1.Zone
-	(*logpb.Pos)(nil),                  // 42: parley.log.v1.Pos
-	(*logpb.Failover)(nil),             // 43: parley.log.v1.Failover
-	(*logpb.Bootstrap)(nil),            // 44: parley.log.v1.Bootstrap
-	(*logpb.LinkPosition)(nil),         // 45: parley.log.v1.LinkPosition
-	(*logpb.Event)(nil),                // 46: parley.log.v1.Event
-	(*logpb.ListedRooms)(nil),          // 47: parley.log.v1.ListedRooms
-	(*logpb.Member)(nil),               // 48: parley.log.v1.Member
-	(*logpb.ConversationSnapshot)(nil), // 49: parley.log.v1.ConversationSnapshot
-	(*logpb.ReplicationItem)(nil),      // 50: parley.log.v1.ReplicationItem
-	(*logpb.Listed)(nil),               // 51: parley.log.v1.Listed
-	(*logpb.RetentionReply)(nil),       // 52: parley.log.v1.RetentionReply
-	(*logpb.Bot)(nil),                  // 53: parley.log.v1.Bot
-	(*logpb.Account)(nil),              // 54: parley.log.v1.Account
-	(*logpb.FileUse)(nil),              // 55: parley.log.v1.FileUse
-	(*logpb.Profile)(nil),              // 56: parley.log.v1.Profile
-	(*logpb.Binding)(nil),              // 57: parley.log.v1.Binding
-	(*logpb.Logins)(nil),               // 58: parley.log.v1.Logins
-	(*logpb.ExportPosition)(nil),       // 59: parley.log.v1.ExportPosition
-	(*logpb.NotificationSettings)(nil), // 60: parley.log.v1.NotificationSettings
-	(*logpb.Notice)(nil),               // 61: parley.log.v1.Notice
-	(*logpb.Placement)(nil),            // 62: parley.log.v1.Placement
-	(*logpb.RoomSettings)(nil),         // 63: parley.log.v1.RoomSettings
+	(*logpb.ThreadsQuery)(nil),         // 37: parley.log.v1.ThreadsQuery
+	(*logpb.Report)(nil),               // 38: parley.log.v1.Report
+	(*logpb.RetentionQuery)(nil),       // 39: parley.log.v1.RetentionQuery
+	(*logpb.Invitation)(nil),           // 40: parley.log.v1.Invitation
+	(*logpb.UserHome)(nil),             // 41: parley.log.v1.UserHome
+	(*logpb.Zone)(nil),                 // 42: parley.log.v1.Zone
+	(*logpb.Pos)(nil),                  // 43: parley.log.v1.Pos
+	(*logpb.Failover)(nil),             // 44: parley.log.v1.Failover
+	(*logpb.Bootstrap)(nil),            // 45: parley.log.v1.Bootstrap
+	(*logpb.LinkPosition)(nil),         // 46: parley.log.v1.LinkPosition
+	(*logpb.Event)(nil),                // 47: parley.log.v1.Event
+	(*logpb.ListedRooms)(nil),          // 48: parley.log.v1.ListedRooms
+	(*logpb.Member)(nil),               // 49: parley.log.v1.Member
+	(*logpb.ConversationSnapshot)(nil), // 50: parley.log.v1.ConversationSnapshot
+	(*logpb.ReplicationItem)(nil),      // 51: parley.log.v1.ReplicationItem
+	(*logpb.Listed)(nil),               // 52: parley.log.v1.Listed
+	(*logpb.RetentionReply)(nil),       // 53: parley.log.v1.RetentionReply
+	(*logpb.Bot)(nil),                  // 54: parley.log.v1.Bot
+	(*logpb.Account)(nil),              // 55: parley.log.v1.Account
+	(*logpb.FileUse)(nil),              // 56: parley.log.v1.FileUse
+	(*logpb.Profile)(nil),              // 57: parley.log.v1.Profile
+	(*logpb.Binding)(nil),              // 58: parley.log.v1.Binding
+	(*logpb.Logins)(nil),               // 59: parley.log.v1.Logins
+	(*logpb.ExportPosition)(nil),       // 60: parley.log.v1.ExportPosition
+	(*logpb.NotificationSettings)(nil), // 61: parley.log.v1.NotificationSettings
+	(*logpb.Notice)(nil),               // 62: parley.log.v1.Notice
+	(*logpb.ThreadView)(nil),           // 63: parley.log.v1.ThreadView
+	(*logpb.ThreadMark)(nil),           // 64: parley.log.v1.ThreadMark
+	(*logpb.Placement)(nil),            // 65: parley.log.v1.Placement
+	(*logpb.RoomSettings)(nil),         // 66: parley.log.v1.RoomSettings
 }
 var file_region_querypb_query_proto_depIdxs = []int32{
 	21, // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
@@ -3715,69 +3799,74 @@ var file_region_querypb_query_proto_depIdxs = []int32{
 	3,  // 18: parley.query.v1.AskRequest.search:type_name -> parley.query.v1.SearchQuery
 	36, // 19: parley.query.v1.AskRequest.rooms:type_name -> parley.log.v1.RoomsQuery
 	20, // 20: parley.query.v1.AskRequest.messages:type_name -> parley.query.v1.MessagesQuery
-	37, // 21: parley.query.v1.AskRequest.reported:type_name -> parley.log.v1.Report
-	10, // 22: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
-	38, // 23: parley.query.v1.AskRequest.retention:type_name -> parley.log.v1.RetentionQuery
-	0,  // 24: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
-	30, // 25: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
-	6,  // 26: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
-	39, // 27: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
-	40, // 28: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
-	7,  // 29: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
-	41, // 30: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
-	1,  // 31: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
-	4,  // 32: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
-	5,  // 33: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
-	42, // 34: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
-	42, // 35: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
-	42, // 36: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
-	43, // 37: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
-	44, // 38: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
-	45, // 39: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
-	46, // 40: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
-	30, // 41: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
-	47, // 42: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
-	48, // 43: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
-	49, // 44: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	50, // 45: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
-	42, // 46: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
-	40, // 47: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
-	33, // 48: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
-	5,  // 49: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
-	51, // 50: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
-	52, // 51: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
-	29, // 52: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
-	53, // 53: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
-	54, // 54: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
-	55, // 55: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
-	56, // 56: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
-	57, // 57: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
-	58, // 58: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
-	39, // 59: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
-	59, // 60: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
-	60, // 61: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
-	61, // 62: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
-	26, // 63: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
-	42, // 64: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
-	41, // 65: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
-	62, // 66: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
-	28, // 67: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
-	27, // 68: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
-	46, // 69: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
-	46, // 70: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
-	48, // 71: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
-	42, // 72: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
-	42, // 73: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
-	46, // 74: parley.query.v1.View.last:type_name -> parley.log.v1.Event
-	42, // 75: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
-	31, // 76: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	63, // 77: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
-	41, // 78: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
-	79, // [79:79] is the sub-list for method output_type
-	79, // [79:79] is the sub-list for method input_type
-	79, // [79:79] is the sub-list for extension type_name
-	79, // [79:79] is the sub-list for extension extendee
-	0,  // [0:79] is the sub-list for field type_name
+	37, // 21: parley.query.v1.AskRequest.threads:type_name -> parley.log.v1.ThreadsQuery
+	20, // 22: parley.query.v1.AskRequest.thread_marks:type_name -> parley.query.v1.MessagesQuery
+	38, // 23: parley.query.v1.AskRequest.reported:type_name -> parley.log.v1.Report
+	10, // 24: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
+	39, // 25: parley.query.v1.AskRequest.retention:type_name -> parley.log.v1.RetentionQuery
+	0,  // 26: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
+	30, // 27: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
+	6,  // 28: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
+	40, // 29: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
+	41, // 30: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
+	7,  // 31: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
+	42, // 32: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
+	1,  // 33: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
+	4,  // 34: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
+	5,  // 35: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
+	43, // 36: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
+	43, // 37: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
+	43, // 38: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
+	44, // 39: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
+	45, // 40: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
+	46, // 41: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
+	47, // 42: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
+	30, // 43: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
+	48, // 44: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
+	49, // 45: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
+	50, // 46: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	51, // 47: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
+	43, // 48: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
+	41, // 49: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
+	33, // 50: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
+	5,  // 51: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
+	52, // 52: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
+	53, // 53: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
+	29, // 54: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
+	54, // 55: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
+	55, // 56: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
+	56, // 57: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
+	57, // 58: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
+	58, // 59: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
+	59, // 60: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
+	40, // 61: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
+	60, // 62: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
+	61, // 63: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
+	62, // 64: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
+	26, // 65: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
+	63, // 66: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
+	64, // 67: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
+	43, // 68: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
+	42, // 69: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
+	65, // 70: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
+	28, // 71: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
+	27, // 72: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
+	47, // 73: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
+	47, // 74: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
+	49, // 75: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
+	43, // 76: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
+	43, // 77: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
+	47, // 78: parley.query.v1.View.last:type_name -> parley.log.v1.Event
+	47, // 79: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
+	43, // 80: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
+	31, // 81: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
+	66, // 82: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
+	42, // 83: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	84, // [84:84] is the sub-list for method output_type
+	84, // [84:84] is the sub-list for method input_type
+	84, // [84:84] is the sub-list for extension type_name
+	84, // [84:84] is the sub-list for extension extendee
+	0,  // [0:84] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }
@@ -3824,6 +3913,8 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_Pins)(nil),
 		(*AskRequest_Rooms)(nil),
 		(*AskRequest_Messages)(nil),
+		(*AskRequest_Threads)(nil),
+		(*AskRequest_ThreadMarks)(nil),
 		(*AskRequest_Reported)(nil),
 		(*AskRequest_Forwarded)(nil),
 		(*AskRequest_Retention)(nil),

@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -44,6 +45,10 @@ func (w *writer) applyInBatches(ctx context.Context, c *changes, at position) er
 				b.Queue(queries["delete_older"], w.s.cfg.Region, c.dropped) // so that no more events are copied there
 				for _, table := range []string{"events", "members", "marks"} {
 					change("delete_"+table+"_batch", c.dropped)
+				}
+				for _, conv := range c.dropped {
+					from, to := state.ThreadRecordsRange(conv)
+					change("delete_records_batch", w.number, from, to)
 				}
 			}
 			if len(withAllMembers) > 0 {

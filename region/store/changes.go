@@ -69,7 +69,9 @@ func (c *changes) add(ctx context.Context, shard shard.Shard, r *state.Row) erro
 		c.addReadMarks(x.Conv(), x.Snapshot.GetReadMarks()...)
 		return c.changeMembers(ctx, shard, x.Conv(), x.Info, nil)
 	case *state.ReadMarksRaised:
-		c.addReadMarks(event.Conv(x.Marks[0].GetConv()), x.Marks...)
+		if x.Marks[0].GetThread() == nil { // thread marks are records
+			c.addReadMarks(event.Conv(x.Marks[0].GetConv()), x.Marks...)
+		}
 	case *state.UserHomeChanged:
 		c.homes[x.UserHome.GetUser()] = x.UserHome
 	case *state.ReplicaDropped:

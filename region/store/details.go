@@ -8,12 +8,14 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// The column members of the table events is a list for an event that changes members, and an object for one with files or
-// the author of a forwarded message.
+// The column members of the table events is a list for an event that changes members, and an object for one with files,
+// the author of a forwarded message, or a place in a thread that its ref doesn't tell.
 
 type details struct {
 	Files     []event.File `json:"files"`
 	Forwarded string       `json:"forwarded,omitempty"`
+	Thread    event.ID     `json:"thread,omitzero"`
+	InThread  bool         `json:"in_thread,omitempty"`
 }
 
 // encodeDetails returns the members or other details of an event as JSON, or nil for none.
@@ -22,8 +24,8 @@ func encodeDetails(e *event.Event) *string {
 	switch {
 	case len(e.Members) > 0:
 		data, _ = json.Marshal(e.Members) // cannot fail: a list of strings
-	case len(e.Files) > 0 || e.Forwarded != "":
-		data, _ = json.Marshal(details{e.Files, e.Forwarded}) // likewise
+	case len(e.Files) > 0 || e.Forwarded != "" || !e.Thread.IsZero() || e.InThread:
+		data, _ = json.Marshal(details{e.Files, e.Forwarded, e.Thread, e.InThread}) // likewise
 	default:
 		return nil
 	}

@@ -285,6 +285,7 @@ func scanEvent(row pgx.CollectableRow) (*event.Event, error) {
 	}
 	members, other, err := decodeDetails(details)
 	e.Members, e.Files, e.Forwarded = members, other.Files, other.Forwarded
+	e.Thread, e.InThread = other.Thread, other.InThread
 	if mentions != nil && err == nil {
 		err = json.Unmarshal(mentions, &e.Mentions)
 	}

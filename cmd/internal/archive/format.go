@@ -119,6 +119,7 @@ type Event struct {
 	Data      []byte    `json:"data,omitempty"`
 	Ref       string    `json:"ref,omitempty"`
 	Thread    string    `json:"thread,omitempty"`
+	InThread  bool      `json:"in_thread,omitempty"`
 	Mentions  []string  `json:"mentions,omitempty"`
 	Forwarded string    `json:"forwarded,omitempty"`
 	Files     []File    `json:"files,omitempty"`
@@ -143,6 +144,7 @@ func NewEvent(e *event.Event) Event {
 		Text:      e.Text,
 		Data:      e.Data,
 		Ref:       e.Ref.String(),
+		InThread:  e.InThread,
 		Mentions:  e.Mentions,
 		Forwarded: e.Forwarded,
 	}

@@ -22,6 +22,10 @@ export interface Event {
   text?: string;
   data?: string;
   ref?: string;
+  /** The root of the event's thread, unless that is `ref`. */
+  thread?: string;
+  /** The reply stays in its thread: the room doesn't show it. */
+  in_thread?: true;
   mentions?: string[];
   /** The author of the original, if the message was forwarded. */
   forwarded?: string;
@@ -32,6 +36,8 @@ export interface Message {
   text?: string;
   kind?: 'message' | 'edit' | 'delete' | 'reaction';
   ref?: string;
+  /** Keeps a reply in its thread. */
+  in_thread?: boolean;
   /** Base64 */
   data?: string;
   mentions?: string[];
@@ -48,6 +54,44 @@ export interface Sent {
   n: number;
   epoch?: number;
   dup?: true;
+}
+
+/** The beginning of a message. */
+export interface Preview {
+  id: string;
+  from: string;
+  ts: number;
+  text?: string;
+}
+
+/** Whether this user follows a thread, and how far they have read it. */
+export interface ThreadMark {
+  conv: string;
+  root: string;
+  following?: true;
+  read?: string;
+}
+
+export interface Thread extends ThreadMark {
+  replies?: number;
+  /** Up to five users who replied, the latest first. */
+  participants?: string[];
+  /** The root. Absent in a page of events. */
+  first?: Preview;
+  last_reply?: Preview;
+  /** The unread replies, if this user follows the thread. */
+  unread?: number;
+  mentions?: number;
+  /** There are more unread replies than were counted. */
+  more?: true;
+}
+
+export interface Threads {
+  threads: Thread[];
+  /** Absent on the last page. */
+  next?: string;
+  /** Threads may be missing, because a part of the region is unavailable. */
+  incomplete?: true;
 }
 
 /** The request that creates a room, or finds a direct conversation. */
@@ -149,6 +193,7 @@ export interface State {
 export class Client {
   constructor(options: Options);
   on(name: 'event', f: (event: Event) => void): this;
+  on(name: 'thread_mark', f: (mark: ThreadMark) => void): this;
   on(name: 'state', f: (state: State) => void): this;
   /** The client will not reconnect: it was closed, or the server rejected its token. */
   on(name: 'ended', f: (reason: RequestError) => void): this;
@@ -168,6 +213,10 @@ export class Client {
   request(frame: { t: 'configure'; conv: string } & Settings): Promise<Frame>;
   /** Irreversibly deletes a room that this user owns. */
   request(frame: { t: 'delete_room'; conv: string }): Promise<Frame>;
+  /** Describes a thread, after following, unfollowing or marking it. */
+  request(frame: { t: 'thread'; conv: string; root: string; follow?: boolean; upto?: string }): Promise<Thread>;
+  /** Lists the threads that this user follows, by their latest reply. */
+  request(frame: { t: 'threads'; unread?: boolean; after?: string; limit?: number }): Promise<Threads>;
   /** Asks the administrators to review a message. */
   request(frame: { t: 'report'; conv: string; ref: string; reason: 'spam' | 'harassment' | 'inappropriate' | 'other' }): Promise<Frame>;
   /** Bans a user from a room that this user owns, or lifts the ban. */

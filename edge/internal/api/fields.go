@@ -16,7 +16,7 @@ import (
 type frameFields map[string]json.RawMessage
 
 func (f frameFields) set(name string, value any) {
-	f[name], _ = json.Marshal(value) // only strings, bytes and lists of strings
+	f[name], _ = json.Marshal(value) // only strings, booleans, bytes and lists of strings
 }
 
 // frame returns a frame. An id of 0 is left out.
@@ -44,7 +44,7 @@ func requestFields(r *http.Request, t *FrameRoute, user string) (frameFields, *w
 	}
 	for name, values := range r.URL.Query() {
 		switch value := values[0]; {
-		case name == "limit" && isNumber(value), name == "partial" && (value == "true" || value == "false"):
+		case name == "limit" && isNumber(value), (name == "partial" || name == "unread") && (value == "true" || value == "false"):
 			fields[name] = json.RawMessage(value)
 		case name == "user":
 			fields.set("users", values)
@@ -103,7 +103,7 @@ func bodyFields(r *http.Request) (frameFields, *wire.Error) {
 }
 
 // pathFields adds the fields from the wildcards of the path: conv, which may be @ and the other user of a direct
-// conversation; origin and seq for ref; user for users; name; token; invitation.
+// conversation; origin and seq for ref and root; user for users; name; token; invitation.
 func pathFields(r *http.Request, fields frameFields, user string) *wire.Error {
 	if conv := r.PathValue("conv"); conv != "" {
 		other, isDirect := strings.CutPrefix(conv, "@")
@@ -117,6 +117,7 @@ func pathFields(r *http.Request, fields frameFields, user string) *wire.Error {
 	}
 	if origin := r.PathValue("origin"); origin != "" {
 		fields.set("ref", origin+"/"+r.PathValue("seq"))
+		fields["root"] = fields["ref"]
 	}
 	for _, name := range []string{"name", "token", "invitation"} {
 		if value := r.PathValue(name); value != "" {

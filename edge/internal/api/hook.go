@@ -27,6 +27,10 @@ func (h *handler) serveHook(w http.ResponseWriter, r *http.Request) {
 	if message.Mentions != nil {
 		fields.set("mentions", message.Mentions)
 	}
+	if !message.Ref.IsZero() {
+		fields.set("ref", message.Ref.String())
+		fields.set("in_thread", message.InThread)
+	}
 	fields.set("kind", "message")
 	fields.set("conv", r.PathValue("conv"))
 	addKey(r, fields)

@@ -116,6 +116,7 @@ func Describe(views []*state.View) []*wire.Conversation {
 			Head:        v.Head,
 			Read:        v.Read,
 			Last:        v.Last,
+			LastInRoom:  v.LastInRoom,
 			Role:        v.Role,
 			Blocked:     v.HasBlocked,
 			Zone:        v.Zone.GetName(),
@@ -124,6 +125,7 @@ func Describe(views []*state.View) []*wire.Conversation {
 		out[i].RetentionDays, out[i].ExpiredBefore = int(v.RetentionDays), v.ExpiredBefore
 		if v.Unread != nil {
 			out[i].Unread = &wire.Unread{Messages: v.Unread.Messages, Mentions: v.Unread.Mentions, More: v.Unread.More}
+			out[i].Unread.InThreads, out[i].Unread.MentionsInThreads = v.Unread.InThreads, v.Unread.MentionsInThreads
 		}
 	}
 	return out

@@ -38,6 +38,10 @@ func (h *Hub) applyReadMarksLocked(marks []*logpb.ReadMark) {
 		return
 	}
 	for _, m := range marks {
+		if m.GetThread() != nil {
+			h.sendThreadMarkLocked(lc, m.GetUser(), m.GetThread())
+			continue
+		}
 		if m.GetDmSettings() != nil {
 			lc.applyBlockLocked(m.GetUser(), m.GetDmSettings().GetBlocks())
 		}
@@ -59,6 +63,25 @@ func (h *Hub) applyReadMarksLocked(marks []*logpb.ReadMark) {
 		if !r.isDue {
 			r.isDue = true
 			h.markedConversations = append(h.markedConversations, lc)
+		}
+	}
+}
+
+// sendThreadMarkLocked sends a user's mark in a thread to their own sessions.
+func (h *Hub) sendThreadMarkLocked(lc *localConversation, name string, m *logpb.ThreadMark) {
+	u := h.users[name]
+	if u == nil || u.conversations[lc.id] == nil {
+		return
+	}
+	f := &wire.ThreadMark{
+		Conv:      lc.id,
+		Root:      logpb.ToID(m.GetRoot()),
+		Following: m.GetFollowing(),
+		Read:      logpb.ToCursor(m.GetUpto()),
+	}
+	for _, s := range u.sessions {
+		if s.welcomed { // otherwise its client requests the threads after the welcome
+			s.queue.PushThreadMark(f)
 		}
 	}
 }

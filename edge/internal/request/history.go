@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 )
 
@@ -29,12 +30,31 @@ func getHistory(ctx context.Context, s *Session, f *wire.History) (wire.ServerFr
 	if err != nil {
 		return nil, err
 	}
-	events := wire.FitPage(page.Events, wire.PageBytes, !f.Onward)
-	return &wire.Page{
+	threads := make(map[event.ID]*wire.Thread, len(page.Threads))
+	for _, v := range page.Threads {
+		thread := describeThread(v)
+		thread.First, threads[thread.Root] = nil, thread
+	}
+	reserved := 0
+	for _, thread := range threads {
+		reserved += len(`,"threads":[]`) + len(wire.AppendServer(nil, thread))
+	}
+	events := wire.FitPage(page.Events, wire.PageBytes-reserved, !f.Onward)
+	response := &wire.Page{
 		Re:      f.ID,
 		Conv:    f.Conv,
 		Events:  events,
 		More:    page.More || len(events) < len(page.Events),
 		Replies: page.Replies,
-	}, nil
+	}
+	if thread := threads[page.Thread]; thread != nil {
+		response.Threads = []*wire.Thread{thread}
+		return response, nil
+	}
+	for _, e := range events {
+		if thread := threads[e.ID()]; thread != nil {
+			response.Threads = append(response.Threads, thread)
+		}
+	}
+	return response, nil
 }

@@ -42,6 +42,7 @@ func send(ctx context.Context, s *Session, f *wire.Send) (wire.ServerFrame, erro
 		Mentions:     f.Mentions,
 		ThreadOrigin: f.Thread.Origin,
 		ThreadSeq:    f.Thread.Seq,
+		InThread:     f.InThread,
 		Files:        attached,
 		Forwarded:    forwarded,
 	}}

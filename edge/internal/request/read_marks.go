@@ -30,15 +30,16 @@ const (
 // markRead handles a read mark from the client.
 func markRead(_ context.Context, s *Session, f *wire.Mark) (wire.ServerFrame, error) {
 	if s.checkKnownMember(f.Conv) == nil { // the log checks it too
-		s.Marks.add(readMarkKey{f.Conv, s.User}, readMark{upto: f.Upto, session: s.Context})
+		s.Marks.add(readMarkKey{f.Conv, s.User, f.RoomOnly}, readMark{upto: f.Upto, session: s.Context})
 	}
 	return nil, nil //nolint:nilnil // a mark has no response
 }
 
 // readMarkKey is a user and a conversation.
 type readMarkKey struct {
-	conv event.Conv
-	user string
+	conv       event.Conv
+	user       string
+	isRoomOnly bool // see wire.Mark
 }
 
 // MarkWriter collects the read marks of a node's users. The marks of half a second go to the log in one command,
@@ -169,18 +170,20 @@ func (w *MarkWriter) appendMarks(keys []readMarkKey, marks map[readMarkKey]readM
 // event, which is then written once.
 func groupMarks(keys []readMarkKey, marks map[readMarkKey]readMark) []*logpb.ReadMark {
 	type position struct {
-		conv event.Conv
-		upto string
+		conv       event.Conv
+		upto       string
+		isRoomOnly bool
 	}
 	var grouped []*logpb.ReadMark
 	equal := make(map[position]*logpb.ReadMark, 1)
 	for _, key := range keys {
-		at := position{key.conv, marks[key].upto.String()}
+		at := position{key.conv, marks[key].upto.String(), key.isRoomOnly}
 		if m := equal[at]; m != nil {
 			m.Others = append(m.Others, key.user)
 			continue
 		}
 		m := &logpb.ReadMark{Conv: key.conv[:], User: key.user, Upto: logpb.FromCursor(marks[key].upto)}
+		m.RoomOnly = key.isRoomOnly
 		equal[at], grouped = m, append(grouped, m)
 	}
 	return grouped

@@ -26,24 +26,24 @@ func TestReadMarksAreBatched(t *testing.T) {
 		}
 		for seq := range uint64(100) {
 			for i := range 100 {
-				w.add(readMarkKey{a, guest(i)}, readMark{upto: event.Cursor{{Origin: "x.1", Seq: seq + 1}}})
+				w.add(readMarkKey{conv: a, user: guest(i)}, readMark{upto: event.Cursor{{Origin: "x.1", Seq: seq + 1}}})
 			}
 		}
-		w.add(readMarkKey{a, guest(1)}, readMark{upto: event.Cursor{{Origin: "w.1", Seq: 2}, {Origin: "x.1", Seq: 50}}})
-		w.add(readMarkKey{b, guest(1)}, readMark{upto: event.Cursor{{Origin: "x.1", Seq: 7}}})
+		w.add(readMarkKey{conv: a, user: guest(1)}, readMark{upto: event.Cursor{{Origin: "w.1", Seq: 2}, {Origin: "x.1", Seq: 50}}})
+		w.add(readMarkKey{conv: b, user: guest(1)}, readMark{upto: event.Cursor{{Origin: "x.1", Seq: 7}}})
 		require.Empty(t, written)
 		pass()
 		require.Len(t, written, 1)
 		first := <-written
 		require.Len(t, first, 101)
-		require.Equal(t, "w.1:2,x.1:100", first[readMarkKey{a, guest(1)}].upto.String())
+		require.Equal(t, "w.1:2,x.1:100", first[readMarkKey{conv: a, user: guest(1)}].upto.String())
 		pass()
 		require.Empty(t, written)
 
-		w.add(readMarkKey{a, guest(0)}, readMark{upto: event.Cursor{{Origin: "x.1", Seq: 101}}})
+		w.add(readMarkKey{conv: a, user: guest(0)}, readMark{upto: event.Cursor{{Origin: "x.1", Seq: 101}}})
 		w.Close()
 		require.Len(t, written, 1)
-		w.add(readMarkKey{a, guest(0)}, readMark{upto: event.Cursor{{Origin: "x.1", Seq: 102}}})
+		w.add(readMarkKey{conv: a, user: guest(0)}, readMark{upto: event.Cursor{{Origin: "x.1", Seq: 102}}})
 		pass()
 		require.Len(t, written, 1)
 	})
@@ -56,7 +56,7 @@ func TestEqualReadMarksAreWrittenOnce(t *testing.T) {
 	marks := make(map[readMarkKey]readMark)
 	var some []readMarkKey
 	add := func(conv event.Conv, user string, seq uint64) {
-		who := readMarkKey{conv, user}
+		who := readMarkKey{conv: conv, user: user}
 		marks[who] = readMark{upto: event.Cursor{{Origin: "x.1", Seq: seq}}}
 		some = append(some, who)
 	}
@@ -65,13 +65,18 @@ func TestEqualReadMarksAreWrittenOnce(t *testing.T) {
 	add(b, "ann", 7)
 	add(a, "cyd", 7)
 	add(a, "dan", 7)
+	roomOnly := readMarkKey{a, "eve", true}
+	marks[roomOnly], some = marks[some[0]], append(some, roomOnly)
 	written := make(map[readMarkKey]uint64)
 	grouped := groupMarks(some, marks)
-	require.Len(t, grouped, 3)
+	require.Len(t, grouped, 4)
 	for _, m := range grouped {
 		for _, user := range append([]string{m.GetUser()}, m.GetOthers()...) {
-			written[readMarkKey{event.Conv(m.GetConv()), user}] = m.GetUpto()[0].GetSeq()
+			written[readMarkKey{event.Conv(m.GetConv()), user, m.GetRoomOnly()}] = m.GetUpto()[0].GetSeq()
 		}
 	}
-	require.Equal(t, map[readMarkKey]uint64{{a, "ann"}: 7, {a, "ben"}: 6, {b, "ann"}: 7, {a, "cyd"}: 7, {a, "dan"}: 7}, written)
+	require.Equal(t, map[readMarkKey]uint64{
+		{a, "ann", false}: 7, {a, "ben", false}: 6, {b, "ann", false}: 7, {a, "cyd", false}: 7, {a, "dan", false}: 7,
+		{a, "eve", true}: 7,
+	}, written)
 }

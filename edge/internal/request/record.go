@@ -33,6 +33,7 @@ var records = newTable(
 	roomDirectoryRecords,
 	roomSettingRecords,
 	searchRecords,
+	threadRecords,
 	typingRecords,
 )
 

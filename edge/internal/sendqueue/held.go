@@ -10,7 +10,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// maxHeldMarks bounds the read marks of others that a full queue holds back. Further ones are dropped.
+// maxHeldMarks bounds the read marks of others that a full queue holds back, and likewise the thread marks. Further
+// ones are dropped.
 const maxHeldMarks = 1000
 
 // held is what a full queue holds back until it is empty: state of which the client needs only the latest value. It is
@@ -21,6 +22,13 @@ type held struct {
 	holdsStatuses bool                       // until ReleasePresence
 	marks         map[markKey]event.Cursor
 	dmSettings    map[event.Conv]*wire.DMSettings // of the queue's own user, whose marks are in marks
+	threadMarks   map[threadKey]*wire.ThreadMark
+}
+
+// threadKey is a thread.
+type threadKey struct {
+	conv event.Conv
+	root event.ID
 }
 
 // markKey is a user and a conversation.
@@ -43,7 +51,28 @@ func (q *Queue) appendHeldLocked() {
 	for _, m := range q.heldReceiptsLocked() {
 		q.appendLocked(m)
 	}
-	q.held.settings, q.held.marks, q.held.dmSettings = nil, nil, nil
+	for _, f := range q.held.threadMarks {
+		q.appendLocked(&Message{Frame: f})
+	}
+	q.held.settings, q.held.marks, q.held.dmSettings, q.held.threadMarks = nil, nil, nil, nil
+}
+
+// PushThreadMark queues a thread mark for the next Group.Flush. If the queue is full, the mark is held back.
+func (q *Queue) PushThreadMark(f *wire.ThreadMark) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	key := threadKey{f.Conv, f.Root}
+	delete(q.held.threadMarks, key)
+	if !q.isFullLocked() {
+		q.deferLocked(&Message{Frame: f})
+		return
+	}
+	if q.held.threadMarks == nil {
+		q.held.threadMarks = make(map[threadKey]*wire.ThreadMark, 1)
+	}
+	if len(q.held.threadMarks) < maxHeldMarks {
+		q.held.threadMarks[key] = f
+	}
 }
 
 // PushSettings queues the user's settings. If the queue is full, the latest ones wait until it is empty.

@@ -152,6 +152,8 @@ func (m *Message) isPermitted(scope *policy.Scope) bool {
 		conv = f.Conv
 	case *wire.MarkNotice:
 		conv = f.Conv
+	case *wire.ThreadMark:
+		conv = f.Conv
 	case *wire.TypingNotice:
 		conv = f.Conv
 	default:

@@ -17,6 +17,8 @@ type Message struct {
 	Text     string   // Markdown, at most event.MaxText bytes
 	Data     []byte   // the layout as JSON, or nil if the text needs none
 	Mentions []string // at most event.MaxMentions
+	Ref      event.ID // the message to which it replies, or zero
+	InThread bool
 }
 
 // converter collects the content of a payload.
@@ -49,7 +51,11 @@ func Convert(body []byte) (Message, error) {
 	case c.added == 0:
 		return Message{}, errors.New("text: missing, and no block or attachment contains text")
 	}
-	return Message{Text: c.text.String(), Data: c.encode(), Mentions: c.mentions}, nil
+	m := Message{Text: c.text.String(), Data: c.encode(), Mentions: c.mentions}
+	if ref, err := event.ParseID(payload.get("thread_ts").optional()); err == nil { // Slack's own IDs mean nothing here
+		m.Ref, m.InThread = ref, !payload.get("reply_broadcast").isOn()
+	}
+	return m, nil
 }
 
 // attachment adds an attachment, in the order in which Slack shows its parts.

@@ -41,6 +41,8 @@ type FromClient struct {
 	//	*FromClient_Add
 	//	*FromClient_Remove
 	//	*FromClient_Mark
+	//	*FromClient_Thread
+	//	*FromClient_Threads
 	//	*FromClient_Typing
 	//	*FromClient_Watch
 	//	*FromClient_Unwatch
@@ -203,6 +205,24 @@ func (x *FromClient) GetMark() *Mark {
 	if x != nil {
 		if x, ok := x.Frame.(*FromClient_Mark); ok {
 			return x.Mark
+		}
+	}
+	return nil
+}
+
+func (x *FromClient) GetThread() *UpdateThread {
+	if x != nil {
+		if x, ok := x.Frame.(*FromClient_Thread); ok {
+			return x.Thread
+		}
+	}
+	return nil
+}
+
+func (x *FromClient) GetThreads() *ListThreads {
+	if x != nil {
+		if x, ok := x.Frame.(*FromClient_Threads); ok {
+			return x.Threads
 		}
 	}
 	return nil
@@ -567,6 +587,14 @@ type FromClient_Mark struct {
 	Mark *Mark `protobuf:"bytes,10,opt,name=mark,proto3,oneof"`
 }
 
+type FromClient_Thread struct {
+	Thread *UpdateThread `protobuf:"bytes,1700,opt,name=thread,proto3,oneof"`
+}
+
+type FromClient_Threads struct {
+	Threads *ListThreads `protobuf:"bytes,1701,opt,name=threads,proto3,oneof"`
+}
+
 type FromClient_Typing struct {
 	Typing *Typing `protobuf:"bytes,11,opt,name=typing,proto3,oneof"`
 }
@@ -727,6 +755,10 @@ func (*FromClient_Remove) isFromClient_Frame() {}
 
 func (*FromClient_Mark) isFromClient_Frame() {}
 
+func (*FromClient_Thread) isFromClient_Frame() {}
+
+func (*FromClient_Threads) isFromClient_Frame() {}
+
 func (*FromClient_Typing) isFromClient_Frame() {}
 
 func (*FromClient_Watch) isFromClient_Frame() {}
@@ -812,6 +844,9 @@ type FromServer struct {
 	//	*FromServer_Page
 	//	*FromServer_Gap
 	//	*FromServer_Mark
+	//	*FromServer_Thread
+	//	*FromServer_Threads
+	//	*FromServer_ThreadMark
 	//	*FromServer_Typing
 	//	*FromServer_Presence
 	//	*FromServer_Pong
@@ -963,6 +998,33 @@ func (x *FromServer) GetMark() *MarkNotice {
 	if x != nil {
 		if x, ok := x.Frame.(*FromServer_Mark); ok {
 			return x.Mark
+		}
+	}
+	return nil
+}
+
+func (x *FromServer) GetThread() *Thread {
+	if x != nil {
+		if x, ok := x.Frame.(*FromServer_Thread); ok {
+			return x.Thread
+		}
+	}
+	return nil
+}
+
+func (x *FromServer) GetThreads() *Threads {
+	if x != nil {
+		if x, ok := x.Frame.(*FromServer_Threads); ok {
+			return x.Threads
+		}
+	}
+	return nil
+}
+
+func (x *FromServer) GetThreadMark() *ThreadMark {
+	if x != nil {
+		if x, ok := x.Frame.(*FromServer_ThreadMark); ok {
+			return x.ThreadMark
 		}
 	}
 	return nil
@@ -1151,6 +1213,18 @@ type FromServer_Mark struct {
 	Mark *MarkNotice `protobuf:"bytes,9,opt,name=mark,proto3,oneof"`
 }
 
+type FromServer_Thread struct {
+	Thread *Thread `protobuf:"bytes,1700,opt,name=thread,proto3,oneof"`
+}
+
+type FromServer_Threads struct {
+	Threads *Threads `protobuf:"bytes,1701,opt,name=threads,proto3,oneof"`
+}
+
+type FromServer_ThreadMark struct {
+	ThreadMark *ThreadMark `protobuf:"bytes,1702,opt,name=thread_mark,json=threadMark,proto3,oneof"`
+}
+
 type FromServer_Typing struct {
 	Typing *TypingNotice `protobuf:"bytes,10,opt,name=typing,proto3,oneof"`
 }
@@ -1232,6 +1306,12 @@ func (*FromServer_Page) isFromServer_Frame() {}
 func (*FromServer_Gap) isFromServer_Frame() {}
 
 func (*FromServer_Mark) isFromServer_Frame() {}
+
+func (*FromServer_Thread) isFromServer_Frame() {}
+
+func (*FromServer_Threads) isFromServer_Frame() {}
+
+func (*FromServer_ThreadMark) isFromServer_Frame() {}
 
 func (*FromServer_Typing) isFromServer_Frame() {}
 
@@ -1429,6 +1509,7 @@ type Send struct {
 	Mentions      []string               `protobuf:"bytes,380,rep,name=mentions,proto3" json:"mentions,omitempty"`
 	Thread        *string                `protobuf:"bytes,381,opt,name=thread,proto3,oneof" json:"thread,omitempty"`
 	Forward       *Original              `protobuf:"bytes,830,opt,name=forward,proto3,oneof" json:"forward,omitempty"`
+	InThread      *bool                  `protobuf:"varint,1700,opt,name=in_thread,json=inThread,proto3,oneof" json:"in_thread,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1538,6 +1619,13 @@ func (x *Send) GetForward() *Original {
 		return x.Forward
 	}
 	return nil
+}
+
+func (x *Send) GetInThread() bool {
+	if x != nil && x.InThread != nil {
+		return *x.InThread
+	}
+	return false
 }
 
 type Original struct {
@@ -2796,6 +2884,7 @@ type Mark struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Conv          string                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
 	Upto          string                 `protobuf:"bytes,2,opt,name=upto,proto3" json:"upto,omitempty"`
+	RoomOnly      *bool                  `protobuf:"varint,1700,opt,name=room_only,json=roomOnly,proto3,oneof" json:"room_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2844,6 +2933,157 @@ func (x *Mark) GetUpto() string {
 	return ""
 }
 
+func (x *Mark) GetRoomOnly() bool {
+	if x != nil && x.RoomOnly != nil {
+		return *x.RoomOnly
+	}
+	return false
+}
+
+type UpdateThread struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Conv          string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
+	Root          string                 `protobuf:"bytes,3,opt,name=root,proto3" json:"root,omitempty"`
+	Follow        *bool                  `protobuf:"varint,4,opt,name=follow,proto3,oneof" json:"follow,omitempty"`
+	Upto          *string                `protobuf:"bytes,5,opt,name=upto,proto3,oneof" json:"upto,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UpdateThread) Reset() {
+	*x = UpdateThread{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UpdateThread) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UpdateThread) ProtoMessage() {}
+
+func (x *UpdateThread) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UpdateThread.ProtoReflect.Descriptor instead.
+func (*UpdateThread) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{25}
+}
+
+func (x *UpdateThread) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *UpdateThread) GetConv() string {
+	if x != nil {
+		return x.Conv
+	}
+	return ""
+}
+
+func (x *UpdateThread) GetRoot() string {
+	if x != nil {
+		return x.Root
+	}
+	return ""
+}
+
+func (x *UpdateThread) GetFollow() bool {
+	if x != nil && x.Follow != nil {
+		return *x.Follow
+	}
+	return false
+}
+
+func (x *UpdateThread) GetUpto() string {
+	if x != nil && x.Upto != nil {
+		return *x.Upto
+	}
+	return ""
+}
+
+type ListThreads struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Unread        *bool                  `protobuf:"varint,2,opt,name=unread,proto3,oneof" json:"unread,omitempty"`
+	After         *string                `protobuf:"bytes,3,opt,name=after,proto3,oneof" json:"after,omitempty"`
+	Limit         *uint64                `protobuf:"varint,4,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListThreads) Reset() {
+	*x = ListThreads{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListThreads) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListThreads) ProtoMessage() {}
+
+func (x *ListThreads) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListThreads.ProtoReflect.Descriptor instead.
+func (*ListThreads) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{26}
+}
+
+func (x *ListThreads) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *ListThreads) GetUnread() bool {
+	if x != nil && x.Unread != nil {
+		return *x.Unread
+	}
+	return false
+}
+
+func (x *ListThreads) GetAfter() string {
+	if x != nil && x.After != nil {
+		return *x.After
+	}
+	return ""
+}
+
+func (x *ListThreads) GetLimit() uint64 {
+	if x != nil && x.Limit != nil {
+		return *x.Limit
+	}
+	return 0
+}
+
 type Typing struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Conv          string                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
@@ -2853,7 +3093,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2865,7 +3105,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2878,7 +3118,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{25}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Typing) GetConv() string {
@@ -2898,7 +3138,7 @@ type Watch struct {
 
 func (x *Watch) Reset() {
 	*x = Watch{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2910,7 +3150,7 @@ func (x *Watch) String() string {
 func (*Watch) ProtoMessage() {}
 
 func (x *Watch) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2923,7 +3163,7 @@ func (x *Watch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Watch.ProtoReflect.Descriptor instead.
 func (*Watch) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{26}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Watch) GetId() uint64 {
@@ -2952,7 +3192,7 @@ type Ping struct {
 
 func (x *Ping) Reset() {
 	*x = Ping{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2964,7 +3204,7 @@ func (x *Ping) String() string {
 func (*Ping) ProtoMessage() {}
 
 func (x *Ping) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2977,7 +3217,7 @@ func (x *Ping) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ping.ProtoReflect.Descriptor instead.
 func (*Ping) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{27}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Ping) GetId() uint64 {
@@ -3018,7 +3258,7 @@ type Wait struct {
 
 func (x *Wait) Reset() {
 	*x = Wait{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3030,7 +3270,7 @@ func (x *Wait) String() string {
 func (*Wait) ProtoMessage() {}
 
 func (x *Wait) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3043,7 +3283,7 @@ func (x *Wait) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Wait.ProtoReflect.Descriptor instead.
 func (*Wait) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{28}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Wait) GetMs() uint64 {
@@ -3071,7 +3311,7 @@ type RegionRTT struct {
 
 func (x *RegionRTT) Reset() {
 	*x = RegionRTT{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3083,7 +3323,7 @@ func (x *RegionRTT) String() string {
 func (*RegionRTT) ProtoMessage() {}
 
 func (x *RegionRTT) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3096,7 +3336,7 @@ func (x *RegionRTT) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionRTT.ProtoReflect.Descriptor instead.
 func (*RegionRTT) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{29}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *RegionRTT) GetRegion() string {
@@ -3126,7 +3366,7 @@ type AddBot struct {
 
 func (x *AddBot) Reset() {
 	*x = AddBot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3138,7 +3378,7 @@ func (x *AddBot) String() string {
 func (*AddBot) ProtoMessage() {}
 
 func (x *AddBot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3151,7 +3391,7 @@ func (x *AddBot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddBot.ProtoReflect.Descriptor instead.
 func (*AddBot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{30}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *AddBot) GetId() uint64 {
@@ -3198,7 +3438,7 @@ type ListBots struct {
 
 func (x *ListBots) Reset() {
 	*x = ListBots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3210,7 +3450,7 @@ func (x *ListBots) String() string {
 func (*ListBots) ProtoMessage() {}
 
 func (x *ListBots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3223,7 +3463,7 @@ func (x *ListBots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListBots.ProtoReflect.Descriptor instead.
 func (*ListBots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{31}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *ListBots) GetId() uint64 {
@@ -3243,7 +3483,7 @@ type RemoveBot struct {
 
 func (x *RemoveBot) Reset() {
 	*x = RemoveBot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3255,7 +3495,7 @@ func (x *RemoveBot) String() string {
 func (*RemoveBot) ProtoMessage() {}
 
 func (x *RemoveBot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3268,7 +3508,7 @@ func (x *RemoveBot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveBot.ProtoReflect.Descriptor instead.
 func (*RemoveBot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{32}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *RemoveBot) GetId() uint64 {
@@ -3296,7 +3536,7 @@ type SetProfile struct {
 
 func (x *SetProfile) Reset() {
 	*x = SetProfile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3308,7 +3548,7 @@ func (x *SetProfile) String() string {
 func (*SetProfile) ProtoMessage() {}
 
 func (x *SetProfile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3321,7 +3561,7 @@ func (x *SetProfile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetProfile.ProtoReflect.Descriptor instead.
 func (*SetProfile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{33}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *SetProfile) GetId() uint64 {
@@ -3356,7 +3596,7 @@ type Find struct {
 
 func (x *Find) Reset() {
 	*x = Find{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3368,7 +3608,7 @@ func (x *Find) String() string {
 func (*Find) ProtoMessage() {}
 
 func (x *Find) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3381,7 +3621,7 @@ func (x *Find) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Find.ProtoReflect.Descriptor instead.
 func (*Find) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{34}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Find) GetId() uint64 {
@@ -3417,7 +3657,7 @@ type Invite struct {
 
 func (x *Invite) Reset() {
 	*x = Invite{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3429,7 +3669,7 @@ func (x *Invite) String() string {
 func (*Invite) ProtoMessage() {}
 
 func (x *Invite) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3442,7 +3682,7 @@ func (x *Invite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invite.ProtoReflect.Descriptor instead.
 func (*Invite) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{35}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Invite) GetId() uint64 {
@@ -3484,7 +3724,7 @@ type Uninvite struct {
 
 func (x *Uninvite) Reset() {
 	*x = Uninvite{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3496,7 +3736,7 @@ func (x *Uninvite) String() string {
 func (*Uninvite) ProtoMessage() {}
 
 func (x *Uninvite) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3509,7 +3749,7 @@ func (x *Uninvite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Uninvite.ProtoReflect.Descriptor instead.
 func (*Uninvite) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{36}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Uninvite) GetId() uint64 {
@@ -3543,7 +3783,7 @@ type Join struct {
 
 func (x *Join) Reset() {
 	*x = Join{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3555,7 +3795,7 @@ func (x *Join) String() string {
 func (*Join) ProtoMessage() {}
 
 func (x *Join) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3568,7 +3808,7 @@ func (x *Join) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Join.ProtoReflect.Descriptor instead.
 func (*Join) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{37}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Join) GetId() uint64 {
@@ -3600,7 +3840,7 @@ type Search struct {
 
 func (x *Search) Reset() {
 	*x = Search{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3612,7 +3852,7 @@ func (x *Search) String() string {
 func (*Search) ProtoMessage() {}
 
 func (x *Search) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3625,7 +3865,7 @@ func (x *Search) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Search.ProtoReflect.Descriptor instead.
 func (*Search) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{38}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Search) GetId() uint64 {
@@ -3688,7 +3928,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3700,7 +3940,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3713,7 +3953,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{39}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Push) GetId() uint64 {
@@ -3747,7 +3987,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3759,7 +3999,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3772,7 +4012,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{40}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -3799,7 +4039,7 @@ type PushKeys struct {
 
 func (x *PushKeys) Reset() {
 	*x = PushKeys{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3811,7 +4051,7 @@ func (x *PushKeys) String() string {
 func (*PushKeys) ProtoMessage() {}
 
 func (x *PushKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3824,7 +4064,7 @@ func (x *PushKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushKeys.ProtoReflect.Descriptor instead.
 func (*PushKeys) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{41}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *PushKeys) GetP256Dh() string {
@@ -3851,7 +4091,7 @@ type Unpush struct {
 
 func (x *Unpush) Reset() {
 	*x = Unpush{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3863,7 +4103,7 @@ func (x *Unpush) String() string {
 func (*Unpush) ProtoMessage() {}
 
 func (x *Unpush) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3876,7 +4116,7 @@ func (x *Unpush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unpush.ProtoReflect.Descriptor instead.
 func (*Unpush) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{42}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Unpush) GetId() uint64 {
@@ -3909,7 +4149,7 @@ type Notify struct {
 
 func (x *Notify) Reset() {
 	*x = Notify{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3921,7 +4161,7 @@ func (x *Notify) String() string {
 func (*Notify) ProtoMessage() {}
 
 func (x *Notify) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3934,7 +4174,7 @@ func (x *Notify) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notify.ProtoReflect.Descriptor instead.
 func (*Notify) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{43}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Notify) GetId() uint64 {
@@ -4004,7 +4244,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4016,7 +4256,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4029,7 +4269,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{44}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *QuietHours) GetFrom() string {
@@ -4066,7 +4306,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4078,7 +4318,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4091,7 +4331,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{45}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Found) GetRe() uint64 {
@@ -4139,7 +4379,7 @@ type FoundMessage struct {
 
 func (x *FoundMessage) Reset() {
 	*x = FoundMessage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4151,7 +4391,7 @@ func (x *FoundMessage) String() string {
 func (*FoundMessage) ProtoMessage() {}
 
 func (x *FoundMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4164,7 +4404,7 @@ func (x *FoundMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundMessage.ProtoReflect.Descriptor instead.
 func (*FoundMessage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{46}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *FoundMessage) GetEvent() *Event {
@@ -4192,7 +4432,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4204,7 +4444,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4217,7 +4457,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Span) GetStart() uint64 {
@@ -4251,7 +4491,7 @@ type Notifications struct {
 
 func (x *Notifications) Reset() {
 	*x = Notifications{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4263,7 +4503,7 @@ func (x *Notifications) String() string {
 func (*Notifications) ProtoMessage() {}
 
 func (x *Notifications) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4276,7 +4516,7 @@ func (x *Notifications) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notifications.ProtoReflect.Descriptor instead.
 func (*Notifications) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Notifications) GetRe() uint64 {
@@ -4353,7 +4593,7 @@ type LevelOfConv struct {
 
 func (x *LevelOfConv) Reset() {
 	*x = LevelOfConv{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4365,7 +4605,7 @@ func (x *LevelOfConv) String() string {
 func (*LevelOfConv) ProtoMessage() {}
 
 func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4378,7 +4618,7 @@ func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LevelOfConv.ProtoReflect.Descriptor instead.
 func (*LevelOfConv) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *LevelOfConv) GetConv() string {
@@ -4407,7 +4647,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4419,7 +4659,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4432,7 +4672,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Profile) GetUser() string {
@@ -4473,7 +4713,7 @@ type Profiles struct {
 
 func (x *Profiles) Reset() {
 	*x = Profiles{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4485,7 +4725,7 @@ func (x *Profiles) String() string {
 func (*Profiles) ProtoMessage() {}
 
 func (x *Profiles) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4498,7 +4738,7 @@ func (x *Profiles) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profiles.ProtoReflect.Descriptor instead.
 func (*Profiles) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Profiles) GetRe() uint64 {
@@ -4531,7 +4771,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4543,7 +4783,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4556,7 +4796,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Invitation) GetRe() uint64 {
@@ -4626,7 +4866,7 @@ type Invitations struct {
 
 func (x *Invitations) Reset() {
 	*x = Invitations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4638,7 +4878,7 @@ func (x *Invitations) String() string {
 func (*Invitations) ProtoMessage() {}
 
 func (x *Invitations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4651,7 +4891,7 @@ func (x *Invitations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitations.ProtoReflect.Descriptor instead.
 func (*Invitations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Invitations) GetRe() uint64 {
@@ -4690,7 +4930,7 @@ type Bot struct {
 
 func (x *Bot) Reset() {
 	*x = Bot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4702,7 +4942,7 @@ func (x *Bot) String() string {
 func (*Bot) ProtoMessage() {}
 
 func (x *Bot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4715,7 +4955,7 @@ func (x *Bot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bot.ProtoReflect.Descriptor instead.
 func (*Bot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Bot) GetRe() uint64 {
@@ -4777,7 +5017,7 @@ type Bots struct {
 
 func (x *Bots) Reset() {
 	*x = Bots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4789,7 +5029,7 @@ func (x *Bots) String() string {
 func (*Bots) ProtoMessage() {}
 
 func (x *Bots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4802,7 +5042,7 @@ func (x *Bots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bots.ProtoReflect.Descriptor instead.
 func (*Bots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Bots) GetRe() uint64 {
@@ -4842,7 +5082,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4854,7 +5094,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4867,7 +5107,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Welcome) GetRe() uint64 {
@@ -4989,7 +5229,7 @@ type Limits struct {
 
 func (x *Limits) Reset() {
 	*x = Limits{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5001,7 +5241,7 @@ func (x *Limits) String() string {
 func (*Limits) ProtoMessage() {}
 
 func (x *Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5014,7 +5254,7 @@ func (x *Limits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limits.ProtoReflect.Descriptor instead.
 func (*Limits) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Limits) GetFrameBytes() uint64 {
@@ -5069,7 +5309,7 @@ type Place struct {
 
 func (x *Place) Reset() {
 	*x = Place{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5081,7 +5321,7 @@ func (x *Place) String() string {
 func (*Place) ProtoMessage() {}
 
 func (x *Place) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5094,7 +5334,7 @@ func (x *Place) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Place.ProtoReflect.Descriptor instead.
 func (*Place) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Place) GetName() string {
@@ -5123,7 +5363,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5135,7 +5375,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5148,7 +5388,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Conversations) GetRe() uint64 {
@@ -5192,6 +5432,7 @@ type Conversation struct {
 	RetentionDays *uint64                `protobuf:"varint,1550,opt,name=retention_days,json=retentionDays,proto3,oneof" json:"retention_days,omitempty"`
 	ExpiredBefore *uint64                `protobuf:"varint,1551,opt,name=expired_before,json=expiredBefore,proto3,oneof" json:"expired_before,omitempty"`
 	Last          *Event                 `protobuf:"bytes,9,opt,name=last,proto3,oneof" json:"last,omitempty"`
+	LastInRoom    *Event                 `protobuf:"bytes,1700,opt,name=last_in_room,json=lastInRoom,proto3,oneof" json:"last_in_room,omitempty"`
 	Role          *string                `protobuf:"bytes,60,opt,name=role,proto3,oneof" json:"role,omitempty"`
 	Blocked       *bool                  `protobuf:"varint,61,opt,name=blocked,proto3,oneof" json:"blocked,omitempty"`
 	Unread        *Unread                `protobuf:"bytes,800,opt,name=unread,proto3,oneof" json:"unread,omitempty"`
@@ -5206,7 +5447,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5218,7 +5459,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5231,7 +5472,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Conversation) GetRe() uint64 {
@@ -5311,6 +5552,13 @@ func (x *Conversation) GetLast() *Event {
 	return nil
 }
 
+func (x *Conversation) GetLastInRoom() *Event {
+	if x != nil {
+		return x.LastInRoom
+	}
+	return nil
+}
+
 func (x *Conversation) GetRole() string {
 	if x != nil && x.Role != nil {
 		return *x.Role
@@ -5379,7 +5627,7 @@ type Bans struct {
 
 func (x *Bans) Reset() {
 	*x = Bans{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5391,7 +5639,7 @@ func (x *Bans) String() string {
 func (*Bans) ProtoMessage() {}
 
 func (x *Bans) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5404,7 +5652,7 @@ func (x *Bans) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bans.ProtoReflect.Descriptor instead.
 func (*Bans) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Bans) GetRe() uint64 {
@@ -5446,7 +5694,7 @@ type BannedUser struct {
 
 func (x *BannedUser) Reset() {
 	*x = BannedUser{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5458,7 +5706,7 @@ func (x *BannedUser) String() string {
 func (*BannedUser) ProtoMessage() {}
 
 func (x *BannedUser) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5471,7 +5719,7 @@ func (x *BannedUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BannedUser.ProtoReflect.Descriptor instead.
 func (*BannedUser) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *BannedUser) GetUser() string {
@@ -5507,7 +5755,7 @@ type Rooms struct {
 
 func (x *Rooms) Reset() {
 	*x = Rooms{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5519,7 +5767,7 @@ func (x *Rooms) String() string {
 func (*Rooms) ProtoMessage() {}
 
 func (x *Rooms) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5532,7 +5780,7 @@ func (x *Rooms) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rooms.ProtoReflect.Descriptor instead.
 func (*Rooms) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Rooms) GetRe() uint64 {
@@ -5578,7 +5826,7 @@ type Room struct {
 
 func (x *Room) Reset() {
 	*x = Room{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5590,7 +5838,7 @@ func (x *Room) String() string {
 func (*Room) ProtoMessage() {}
 
 func (x *Room) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5603,7 +5851,7 @@ func (x *Room) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Room.ProtoReflect.Descriptor instead.
 func (*Room) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Room) GetId() string {
@@ -5656,18 +5904,20 @@ func (x *Room) GetJoined() bool {
 }
 
 type Unread struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Messages      uint64                 `protobuf:"varint,1,opt,name=messages,proto3" json:"messages,omitempty"`
-	Mentions      *uint64                `protobuf:"varint,2,opt,name=mentions,proto3,oneof" json:"mentions,omitempty"`
-	More          *bool                  `protobuf:"varint,3,opt,name=more,proto3,oneof" json:"more,omitempty"`
-	Upto          *string                `protobuf:"bytes,4,opt,name=upto,proto3,oneof" json:"upto,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state             protoimpl.MessageState `protogen:"open.v1"`
+	Messages          uint64                 `protobuf:"varint,1,opt,name=messages,proto3" json:"messages,omitempty"`
+	Mentions          *uint64                `protobuf:"varint,2,opt,name=mentions,proto3,oneof" json:"mentions,omitempty"`
+	More              *bool                  `protobuf:"varint,3,opt,name=more,proto3,oneof" json:"more,omitempty"`
+	Upto              *string                `protobuf:"bytes,4,opt,name=upto,proto3,oneof" json:"upto,omitempty"`
+	InThreads         *uint64                `protobuf:"varint,1700,opt,name=in_threads,json=inThreads,proto3,oneof" json:"in_threads,omitempty"`
+	MentionsInThreads *uint64                `protobuf:"varint,1701,opt,name=mentions_in_threads,json=mentionsInThreads,proto3,oneof" json:"mentions_in_threads,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *Unread) Reset() {
 	*x = Unread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5679,7 +5929,7 @@ func (x *Unread) String() string {
 func (*Unread) ProtoMessage() {}
 
 func (x *Unread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5692,7 +5942,7 @@ func (x *Unread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unread.ProtoReflect.Descriptor instead.
 func (*Unread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Unread) GetMessages() uint64 {
@@ -5723,6 +5973,20 @@ func (x *Unread) GetUpto() string {
 	return ""
 }
 
+func (x *Unread) GetInThreads() uint64 {
+	if x != nil && x.InThreads != nil {
+		return *x.InThreads
+	}
+	return 0
+}
+
+func (x *Unread) GetMentionsInThreads() uint64 {
+	if x != nil && x.MentionsInThreads != nil {
+		return *x.MentionsInThreads
+	}
+	return 0
+}
+
 type Member struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
@@ -5734,7 +5998,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5746,7 +6010,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5759,7 +6023,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Member) GetUser() string {
@@ -5795,7 +6059,7 @@ type Members struct {
 
 func (x *Members) Reset() {
 	*x = Members{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5807,7 +6071,7 @@ func (x *Members) String() string {
 func (*Members) ProtoMessage() {}
 
 func (x *Members) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5820,7 +6084,7 @@ func (x *Members) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Members.ProtoReflect.Descriptor instead.
 func (*Members) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Members) GetRe() uint64 {
@@ -5870,13 +6134,14 @@ type Event struct {
 	Epoch         *uint64                `protobuf:"varint,70,opt,name=epoch,proto3,oneof" json:"epoch,omitempty"`
 	Files         []*File                `protobuf:"bytes,370,rep,name=files,proto3" json:"files,omitempty"`
 	Forwarded     *string                `protobuf:"bytes,830,opt,name=forwarded,proto3,oneof" json:"forwarded,omitempty"`
+	InThread      *bool                  `protobuf:"varint,1700,opt,name=in_thread,json=inThread,proto3,oneof" json:"in_thread,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5888,7 +6153,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5901,7 +6166,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Event) GetConv() string {
@@ -6023,6 +6288,13 @@ func (x *Event) GetForwarded() string {
 	return ""
 }
 
+func (x *Event) GetInThread() bool {
+	if x != nil && x.InThread != nil {
+		return *x.InThread
+	}
+	return false
+}
+
 type File struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -6038,7 +6310,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6050,7 +6322,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6063,7 +6335,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *File) GetId() string {
@@ -6131,7 +6403,7 @@ type Sent struct {
 
 func (x *Sent) Reset() {
 	*x = Sent{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6143,7 +6415,7 @@ func (x *Sent) String() string {
 func (*Sent) ProtoMessage() {}
 
 func (x *Sent) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6156,7 +6428,7 @@ func (x *Sent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sent.ProtoReflect.Descriptor instead.
 func (*Sent) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Sent) GetRe() uint64 {
@@ -6221,13 +6493,14 @@ type Page struct {
 	Conv          string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
 	Events        []*Event               `protobuf:"bytes,3,rep,name=events,proto3" json:"events,omitempty"`
 	More          bool                   `protobuf:"varint,4,opt,name=more,proto3" json:"more,omitempty"`
+	Threads       []*Thread              `protobuf:"bytes,1700,rep,name=threads,proto3" json:"threads,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Page) Reset() {
 	*x = Page{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6239,7 +6512,7 @@ func (x *Page) String() string {
 func (*Page) ProtoMessage() {}
 
 func (x *Page) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6252,7 +6525,7 @@ func (x *Page) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Page.ProtoReflect.Descriptor instead.
 func (*Page) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Page) GetRe() uint64 {
@@ -6283,6 +6556,349 @@ func (x *Page) GetMore() bool {
 	return false
 }
 
+func (x *Page) GetThreads() []*Thread {
+	if x != nil {
+		return x.Threads
+	}
+	return nil
+}
+
+type Thread struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Re            *uint64                `protobuf:"varint,1,opt,name=re,proto3,oneof" json:"re,omitempty"`
+	Conv          string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
+	Root          string                 `protobuf:"bytes,3,opt,name=root,proto3" json:"root,omitempty"`
+	Replies       *uint64                `protobuf:"varint,4,opt,name=replies,proto3,oneof" json:"replies,omitempty"`
+	Participants  []string               `protobuf:"bytes,5,rep,name=participants,proto3" json:"participants,omitempty"`
+	First         *Preview               `protobuf:"bytes,6,opt,name=first,proto3,oneof" json:"first,omitempty"`
+	LastReply     *Preview               `protobuf:"bytes,7,opt,name=last_reply,json=lastReply,proto3,oneof" json:"last_reply,omitempty"`
+	Following     *bool                  `protobuf:"varint,8,opt,name=following,proto3,oneof" json:"following,omitempty"`
+	Read          *string                `protobuf:"bytes,9,opt,name=read,proto3,oneof" json:"read,omitempty"`
+	Unread        *uint64                `protobuf:"varint,10,opt,name=unread,proto3,oneof" json:"unread,omitempty"`
+	Mentions      *uint64                `protobuf:"varint,11,opt,name=mentions,proto3,oneof" json:"mentions,omitempty"`
+	More          *bool                  `protobuf:"varint,12,opt,name=more,proto3,oneof" json:"more,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Thread) Reset() {
+	*x = Thread{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Thread) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Thread) ProtoMessage() {}
+
+func (x *Thread) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Thread.ProtoReflect.Descriptor instead.
+func (*Thread) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{74}
+}
+
+func (x *Thread) GetRe() uint64 {
+	if x != nil && x.Re != nil {
+		return *x.Re
+	}
+	return 0
+}
+
+func (x *Thread) GetConv() string {
+	if x != nil {
+		return x.Conv
+	}
+	return ""
+}
+
+func (x *Thread) GetRoot() string {
+	if x != nil {
+		return x.Root
+	}
+	return ""
+}
+
+func (x *Thread) GetReplies() uint64 {
+	if x != nil && x.Replies != nil {
+		return *x.Replies
+	}
+	return 0
+}
+
+func (x *Thread) GetParticipants() []string {
+	if x != nil {
+		return x.Participants
+	}
+	return nil
+}
+
+func (x *Thread) GetFirst() *Preview {
+	if x != nil {
+		return x.First
+	}
+	return nil
+}
+
+func (x *Thread) GetLastReply() *Preview {
+	if x != nil {
+		return x.LastReply
+	}
+	return nil
+}
+
+func (x *Thread) GetFollowing() bool {
+	if x != nil && x.Following != nil {
+		return *x.Following
+	}
+	return false
+}
+
+func (x *Thread) GetRead() string {
+	if x != nil && x.Read != nil {
+		return *x.Read
+	}
+	return ""
+}
+
+func (x *Thread) GetUnread() uint64 {
+	if x != nil && x.Unread != nil {
+		return *x.Unread
+	}
+	return 0
+}
+
+func (x *Thread) GetMentions() uint64 {
+	if x != nil && x.Mentions != nil {
+		return *x.Mentions
+	}
+	return 0
+}
+
+func (x *Thread) GetMore() bool {
+	if x != nil && x.More != nil {
+		return *x.More
+	}
+	return false
+}
+
+type Preview struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	From          string                 `protobuf:"bytes,2,opt,name=from,proto3" json:"from,omitempty"`
+	Ts            uint64                 `protobuf:"varint,3,opt,name=ts,proto3" json:"ts,omitempty"`
+	Text          *string                `protobuf:"bytes,4,opt,name=text,proto3,oneof" json:"text,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Preview) Reset() {
+	*x = Preview{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Preview) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Preview) ProtoMessage() {}
+
+func (x *Preview) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Preview.ProtoReflect.Descriptor instead.
+func (*Preview) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{75}
+}
+
+func (x *Preview) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *Preview) GetFrom() string {
+	if x != nil {
+		return x.From
+	}
+	return ""
+}
+
+func (x *Preview) GetTs() uint64 {
+	if x != nil {
+		return x.Ts
+	}
+	return 0
+}
+
+func (x *Preview) GetText() string {
+	if x != nil && x.Text != nil {
+		return *x.Text
+	}
+	return ""
+}
+
+type Threads struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Re            uint64                 `protobuf:"varint,1,opt,name=re,proto3" json:"re,omitempty"`
+	Threads       []*Thread              `protobuf:"bytes,2,rep,name=threads,proto3" json:"threads,omitempty"`
+	Next          *string                `protobuf:"bytes,3,opt,name=next,proto3,oneof" json:"next,omitempty"`
+	Incomplete    *bool                  `protobuf:"varint,4,opt,name=incomplete,proto3,oneof" json:"incomplete,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Threads) Reset() {
+	*x = Threads{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Threads) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Threads) ProtoMessage() {}
+
+func (x *Threads) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Threads.ProtoReflect.Descriptor instead.
+func (*Threads) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{76}
+}
+
+func (x *Threads) GetRe() uint64 {
+	if x != nil {
+		return x.Re
+	}
+	return 0
+}
+
+func (x *Threads) GetThreads() []*Thread {
+	if x != nil {
+		return x.Threads
+	}
+	return nil
+}
+
+func (x *Threads) GetNext() string {
+	if x != nil && x.Next != nil {
+		return *x.Next
+	}
+	return ""
+}
+
+func (x *Threads) GetIncomplete() bool {
+	if x != nil && x.Incomplete != nil {
+		return *x.Incomplete
+	}
+	return false
+}
+
+type ThreadMark struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Conv          string                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
+	Root          string                 `protobuf:"bytes,2,opt,name=root,proto3" json:"root,omitempty"`
+	Following     *bool                  `protobuf:"varint,3,opt,name=following,proto3,oneof" json:"following,omitempty"`
+	Read          *string                `protobuf:"bytes,4,opt,name=read,proto3,oneof" json:"read,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ThreadMark) Reset() {
+	*x = ThreadMark{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ThreadMark) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ThreadMark) ProtoMessage() {}
+
+func (x *ThreadMark) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ThreadMark.ProtoReflect.Descriptor instead.
+func (*ThreadMark) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{77}
+}
+
+func (x *ThreadMark) GetConv() string {
+	if x != nil {
+		return x.Conv
+	}
+	return ""
+}
+
+func (x *ThreadMark) GetRoot() string {
+	if x != nil {
+		return x.Root
+	}
+	return ""
+}
+
+func (x *ThreadMark) GetFollowing() bool {
+	if x != nil && x.Following != nil {
+		return *x.Following
+	}
+	return false
+}
+
+func (x *ThreadMark) GetRead() string {
+	if x != nil && x.Read != nil {
+		return *x.Read
+	}
+	return ""
+}
+
 type Gap struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Conv          string                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
@@ -6293,7 +6909,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6305,7 +6921,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6318,7 +6934,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Gap) GetConv() string {
@@ -6348,7 +6964,7 @@ type MarkNotice struct {
 
 func (x *MarkNotice) Reset() {
 	*x = MarkNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6360,7 +6976,7 @@ func (x *MarkNotice) String() string {
 func (*MarkNotice) ProtoMessage() {}
 
 func (x *MarkNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6373,7 +6989,7 @@ func (x *MarkNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MarkNotice.ProtoReflect.Descriptor instead.
 func (*MarkNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *MarkNotice) GetConv() string {
@@ -6421,7 +7037,7 @@ type DmSettings struct {
 
 func (x *DmSettings) Reset() {
 	*x = DmSettings{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6433,7 +7049,7 @@ func (x *DmSettings) String() string {
 func (*DmSettings) ProtoMessage() {}
 
 func (x *DmSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6446,7 +7062,7 @@ func (x *DmSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DmSettings.ProtoReflect.Descriptor instead.
 func (*DmSettings) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{74}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *DmSettings) GetLeft() bool {
@@ -6473,7 +7089,7 @@ type MemberMark struct {
 
 func (x *MemberMark) Reset() {
 	*x = MemberMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6485,7 +7101,7 @@ func (x *MemberMark) String() string {
 func (*MemberMark) ProtoMessage() {}
 
 func (x *MemberMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6498,7 +7114,7 @@ func (x *MemberMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberMark.ProtoReflect.Descriptor instead.
 func (*MemberMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{75}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *MemberMark) GetFrom() string {
@@ -6525,7 +7141,7 @@ type TypingNotice struct {
 
 func (x *TypingNotice) Reset() {
 	*x = TypingNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6537,7 +7153,7 @@ func (x *TypingNotice) String() string {
 func (*TypingNotice) ProtoMessage() {}
 
 func (x *TypingNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6550,7 +7166,7 @@ func (x *TypingNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingNotice.ProtoReflect.Descriptor instead.
 func (*TypingNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{76}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *TypingNotice) GetConv() string {
@@ -6579,7 +7195,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6591,7 +7207,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6604,7 +7220,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{77}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Presence) GetUser() string {
@@ -6645,7 +7261,7 @@ type OK struct {
 
 func (x *OK) Reset() {
 	*x = OK{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6657,7 +7273,7 @@ func (x *OK) String() string {
 func (*OK) ProtoMessage() {}
 
 func (x *OK) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6670,7 +7286,7 @@ func (x *OK) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OK.ProtoReflect.Descriptor instead.
 func (*OK) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{78}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *OK) GetRe() uint64 {
@@ -6700,7 +7316,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6712,7 +7328,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6725,7 +7341,7 @@ func (x *Error) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Error.ProtoReflect.Descriptor instead.
 func (*Error) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{79}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Error) GetRe() uint64 {
@@ -6774,7 +7390,7 @@ type Goaway struct {
 
 func (x *Goaway) Reset() {
 	*x = Goaway{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6786,7 +7402,7 @@ func (x *Goaway) String() string {
 func (*Goaway) ProtoMessage() {}
 
 func (x *Goaway) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6799,7 +7415,7 @@ func (x *Goaway) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goaway.ProtoReflect.Descriptor instead.
 func (*Goaway) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{80}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Goaway) GetReason() string {
@@ -6832,7 +7448,7 @@ type Outage struct {
 
 func (x *Outage) Reset() {
 	*x = Outage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6844,7 +7460,7 @@ func (x *Outage) String() string {
 func (*Outage) ProtoMessage() {}
 
 func (x *Outage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6857,7 +7473,7 @@ func (x *Outage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outage.ProtoReflect.Descriptor instead.
 func (*Outage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{81}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Outage) GetConvs() []string {
@@ -6871,7 +7487,7 @@ var File_edge_wire_wirepb_wire_proto protoreflect.FileDescriptor
 
 const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
-	"\x1bedge/wire/wirepb/wire.proto\x12\x10parley.client.v1\"\xac\x12\n" +
+	"\x1bedge/wire/wirepb/wire.proto\x12\x10parley.client.v1\"\xa3\x13\n" +
 	"\n" +
 	"FromClient\x12/\n" +
 	"\x05hello\x18\x01 \x01(\v2\x17.parley.client.v1.HelloH\x00R\x05hello\x12,\n" +
@@ -6884,7 +7500,9 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x03add\x18\b \x01(\v2\x15.parley.client.v1.AddH\x00R\x03add\x121\n" +
 	"\x06remove\x18\t \x01(\v2\x17.parley.client.v1.UsersH\x00R\x06remove\x12,\n" +
 	"\x04mark\x18\n" +
-	" \x01(\v2\x16.parley.client.v1.MarkH\x00R\x04mark\x122\n" +
+	" \x01(\v2\x16.parley.client.v1.MarkH\x00R\x04mark\x129\n" +
+	"\x06thread\x18\xa4\r \x01(\v2\x1e.parley.client.v1.UpdateThreadH\x00R\x06thread\x12:\n" +
+	"\athreads\x18\xa5\r \x01(\v2\x1d.parley.client.v1.ListThreadsH\x00R\athreads\x122\n" +
 	"\x06typing\x18\v \x01(\v2\x18.parley.client.v1.TypingH\x00R\x06typing\x12/\n" +
 	"\x05watch\x18\f \x01(\v2\x17.parley.client.v1.WatchH\x00R\x05watch\x123\n" +
 	"\aunwatch\x18\r \x01(\v2\x17.parley.client.v1.WatchH\x00R\aunwatch\x12,\n" +
@@ -6926,7 +7544,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x03pin\x18\xbf\x06 \x01(\v2\x15.parley.client.v1.PinH\x00R\x03pin\x12.\n" +
 	"\x05unpin\x18\xc0\x06 \x01(\v2\x15.parley.client.v1.PinH\x00R\x05unpin\x12-\n" +
 	"\x04pins\x18\xc1\x06 \x01(\v2\x16.parley.client.v1.PinsH\x00R\x04pinsB\a\n" +
-	"\x05frame\"\x82\v\n" +
+	"\x05frame\"\xb1\f\n" +
 	"\n" +
 	"FromServer\x125\n" +
 	"\awelcome\x18\x01 \x01(\v2\x19.parley.client.v1.WelcomeH\x00R\awelcome\x12G\n" +
@@ -6940,7 +7558,11 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x04sent\x18\x06 \x01(\v2\x16.parley.client.v1.SentH\x00R\x04sent\x12,\n" +
 	"\x04page\x18\a \x01(\v2\x16.parley.client.v1.PageH\x00R\x04page\x12)\n" +
 	"\x03gap\x18\b \x01(\v2\x15.parley.client.v1.GapH\x00R\x03gap\x122\n" +
-	"\x04mark\x18\t \x01(\v2\x1c.parley.client.v1.MarkNoticeH\x00R\x04mark\x128\n" +
+	"\x04mark\x18\t \x01(\v2\x1c.parley.client.v1.MarkNoticeH\x00R\x04mark\x123\n" +
+	"\x06thread\x18\xa4\r \x01(\v2\x18.parley.client.v1.ThreadH\x00R\x06thread\x126\n" +
+	"\athreads\x18\xa5\r \x01(\v2\x19.parley.client.v1.ThreadsH\x00R\athreads\x12@\n" +
+	"\vthread_mark\x18\xa6\r \x01(\v2\x1c.parley.client.v1.ThreadMarkH\x00R\n" +
+	"threadMark\x128\n" +
 	"\x06typing\x18\n" +
 	" \x01(\v2\x1e.parley.client.v1.TypingNoticeH\x00R\x06typing\x128\n" +
 	"\bpresence\x18\v \x01(\v2\x1a.parley.client.v1.PresenceH\x00R\bpresence\x12*\n" +
@@ -6979,7 +7601,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
 	"ConvCursor\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\tR\x04conv\x12\x16\n" +
-	"\x06cursor\x18\x02 \x01(\tR\x06cursor\"\x80\x03\n" +
+	"\x06cursor\x18\x02 \x01(\tR\x06cursor\"\xb1\x03\n" +
 	"\x04Send\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x10\n" +
@@ -6991,14 +7613,17 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x05files\x18\xf2\x02 \x03(\v2\x18.parley.client.v1.FileIDR\x05files\x12\x1b\n" +
 	"\bmentions\x18\xfc\x02 \x03(\tR\bmentions\x12\x1c\n" +
 	"\x06thread\x18\xfd\x02 \x01(\tH\x04R\x06thread\x88\x01\x01\x12:\n" +
-	"\aforward\x18\xbe\x06 \x01(\v2\x1a.parley.client.v1.OriginalH\x05R\aforward\x88\x01\x01B\a\n" +
+	"\aforward\x18\xbe\x06 \x01(\v2\x1a.parley.client.v1.OriginalH\x05R\aforward\x88\x01\x01\x12!\n" +
+	"\tin_thread\x18\xa4\r \x01(\bH\x06R\binThread\x88\x01\x01B\a\n" +
 	"\x05_kindB\a\n" +
 	"\x05_textB\a\n" +
 	"\x05_dataB\x06\n" +
 	"\x04_refB\t\n" +
 	"\a_threadB\n" +
 	"\n" +
-	"\b_forward\"0\n" +
+	"\b_forwardB\f\n" +
+	"\n" +
+	"_in_thread\"0\n" +
 	"\bOriginal\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\tR\x04conv\x12\x10\n" +
 	"\x03ref\x18\x02 \x01(\tR\x03ref\"\x18\n" +
@@ -7115,10 +7740,29 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x14\n" +
 	"\x05users\x18\x03 \x03(\tR\x05users\x12\x12\n" +
-	"\x04role\x18\x04 \x01(\tR\x04role\".\n" +
+	"\x04role\x18\x04 \x01(\tR\x04role\"_\n" +
 	"\x04Mark\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\tR\x04conv\x12\x12\n" +
-	"\x04upto\x18\x02 \x01(\tR\x04upto\"\x1c\n" +
+	"\x04upto\x18\x02 \x01(\tR\x04upto\x12!\n" +
+	"\troom_only\x18\xa4\r \x01(\bH\x00R\broomOnly\x88\x01\x01B\f\n" +
+	"\n" +
+	"_room_only\"\x90\x01\n" +
+	"\fUpdateThread\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
+	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x12\n" +
+	"\x04root\x18\x03 \x01(\tR\x04root\x12\x1b\n" +
+	"\x06follow\x18\x04 \x01(\bH\x00R\x06follow\x88\x01\x01\x12\x17\n" +
+	"\x04upto\x18\x05 \x01(\tH\x01R\x04upto\x88\x01\x01B\t\n" +
+	"\a_followB\a\n" +
+	"\x05_upto\"\x8f\x01\n" +
+	"\vListThreads\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x1b\n" +
+	"\x06unread\x18\x02 \x01(\bH\x00R\x06unread\x88\x01\x01\x12\x19\n" +
+	"\x05after\x18\x03 \x01(\tH\x01R\x05after\x88\x01\x01\x12\x19\n" +
+	"\x05limit\x18\x04 \x01(\x04H\x02R\x05limit\x88\x01\x01B\t\n" +
+	"\a_unreadB\b\n" +
+	"\x06_afterB\b\n" +
+	"\x06_limit\"\x1c\n" +
 	"\x06Typing\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\tR\x04conv\"-\n" +
 	"\x05Watch\x12\x0e\n" +
@@ -7358,7 +8002,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
 	"incomplete\x18\xcc\b \x01(\bH\x00R\n" +
 	"incomplete\x88\x01\x01B\r\n" +
-	"\v_incomplete\"\x88\x06\n" +
+	"\v_incomplete\"\xda\x06\n" +
 	"\fConversation\x12\x13\n" +
 	"\x02re\x18\x01 \x01(\x04H\x00R\x02re\x88\x01\x01\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x12\n" +
@@ -7370,23 +8014,26 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x04read\x18\b \x01(\tR\x04read\x12+\n" +
 	"\x0eretention_days\x18\x8e\f \x01(\x04H\x01R\rretentionDays\x88\x01\x01\x12+\n" +
 	"\x0eexpired_before\x18\x8f\f \x01(\x04H\x02R\rexpiredBefore\x88\x01\x01\x120\n" +
-	"\x04last\x18\t \x01(\v2\x17.parley.client.v1.EventH\x03R\x04last\x88\x01\x01\x12\x17\n" +
-	"\x04role\x18< \x01(\tH\x04R\x04role\x88\x01\x01\x12\x1d\n" +
-	"\ablocked\x18= \x01(\bH\x05R\ablocked\x88\x01\x01\x126\n" +
-	"\x06unread\x18\xa0\x06 \x01(\v2\x18.parley.client.v1.UnreadH\x06R\x06unread\x88\x01\x01\x12\x1a\n" +
-	"\x05topic\x18\xbe\x06 \x01(\tH\aR\x05topic\x88\x01\x01\x12\x18\n" +
-	"\x04zone\x18\xe8\a \x01(\tH\bR\x04zone\x88\x01\x01\x12\x1c\n" +
+	"\x04last\x18\t \x01(\v2\x17.parley.client.v1.EventH\x03R\x04last\x88\x01\x01\x12?\n" +
+	"\flast_in_room\x18\xa4\r \x01(\v2\x17.parley.client.v1.EventH\x04R\n" +
+	"lastInRoom\x88\x01\x01\x12\x17\n" +
+	"\x04role\x18< \x01(\tH\x05R\x04role\x88\x01\x01\x12\x1d\n" +
+	"\ablocked\x18= \x01(\bH\x06R\ablocked\x88\x01\x01\x126\n" +
+	"\x06unread\x18\xa0\x06 \x01(\v2\x18.parley.client.v1.UnreadH\aR\x06unread\x88\x01\x01\x12\x1a\n" +
+	"\x05topic\x18\xbe\x06 \x01(\tH\bR\x05topic\x88\x01\x01\x12\x18\n" +
+	"\x04zone\x18\xe8\a \x01(\tH\tR\x04zone\x88\x01\x01\x12\x1c\n" +
 	"\x06public\x18\xf8\n" +
-	" \x01(\bH\tR\x06public\x88\x01\x01\x12(\n" +
-	"\fannouncement\x18\xf9\n" +
 	" \x01(\bH\n" +
-	"R\fannouncement\x88\x01\x01\x12 \n" +
+	"R\x06public\x88\x01\x01\x12(\n" +
+	"\fannouncement\x18\xf9\n" +
+	" \x01(\bH\vR\fannouncement\x88\x01\x01\x12 \n" +
 	"\barchived\x18\xfa\n" +
-	" \x01(\bH\vR\barchived\x88\x01\x01B\x05\n" +
+	" \x01(\bH\fR\barchived\x88\x01\x01B\x05\n" +
 	"\x03_reB\x11\n" +
 	"\x0f_retention_daysB\x11\n" +
 	"\x0f_expired_beforeB\a\n" +
-	"\x05_lastB\a\n" +
+	"\x05_lastB\x0f\n" +
+	"\r_last_in_roomB\a\n" +
 	"\x05_roleB\n" +
 	"\n" +
 	"\b_blockedB\t\n" +
@@ -7423,15 +8070,20 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x06_topicB\a\n" +
 	"\x05_zoneB\x0f\n" +
 	"\r_announcementB\t\n" +
-	"\a_joined\"\x96\x01\n" +
+	"\a_joined\"\x98\x02\n" +
 	"\x06Unread\x12\x1a\n" +
 	"\bmessages\x18\x01 \x01(\x04R\bmessages\x12\x1f\n" +
 	"\bmentions\x18\x02 \x01(\x04H\x00R\bmentions\x88\x01\x01\x12\x17\n" +
 	"\x04more\x18\x03 \x01(\bH\x01R\x04more\x88\x01\x01\x12\x17\n" +
-	"\x04upto\x18\x04 \x01(\tH\x02R\x04upto\x88\x01\x01B\v\n" +
+	"\x04upto\x18\x04 \x01(\tH\x02R\x04upto\x88\x01\x01\x12#\n" +
+	"\n" +
+	"in_threads\x18\xa4\r \x01(\x04H\x03R\tinThreads\x88\x01\x01\x124\n" +
+	"\x13mentions_in_threads\x18\xa5\r \x01(\x04H\x04R\x11mentionsInThreads\x88\x01\x01B\v\n" +
 	"\t_mentionsB\a\n" +
 	"\x05_moreB\a\n" +
-	"\x05_upto\"R\n" +
+	"\x05_uptoB\r\n" +
+	"\v_in_threadsB\x16\n" +
+	"\x14_mentions_in_threads\"R\n" +
 	"\x06Member\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x12\x17\n" +
@@ -7441,7 +8093,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x122\n" +
 	"\amembers\x18\x03 \x03(\v2\x18.parley.client.v1.MemberR\amembers\x12\x12\n" +
-	"\x04more\x18\x04 \x01(\bR\x04more\"\xf8\x03\n" +
+	"\x04more\x18\x04 \x01(\bR\x04more\"\xa9\x04\n" +
 	"\x05Event\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\tR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -7460,7 +8112,8 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\areplies\x18\xfe\x02 \x01(\x04H\x04R\areplies\x88\x01\x01\x12\x19\n" +
 	"\x05epoch\x18F \x01(\x04H\x05R\x05epoch\x88\x01\x01\x12-\n" +
 	"\x05files\x18\xf2\x02 \x03(\v2\x16.parley.client.v1.FileR\x05files\x12\"\n" +
-	"\tforwarded\x18\xbe\x06 \x01(\tH\x06R\tforwarded\x88\x01\x01B\a\n" +
+	"\tforwarded\x18\xbe\x06 \x01(\tH\x06R\tforwarded\x88\x01\x01\x12!\n" +
+	"\tin_thread\x18\xa4\r \x01(\bH\aR\binThread\x88\x01\x01B\a\n" +
 	"\x05_textB\a\n" +
 	"\x05_dataB\x06\n" +
 	"\x04_refB\t\n" +
@@ -7469,7 +8122,9 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\b_repliesB\b\n" +
 	"\x06_epochB\f\n" +
 	"\n" +
-	"_forwarded\"\xca\x01\n" +
+	"_forwardedB\f\n" +
+	"\n" +
+	"_in_thread\"\xca\x01\n" +
 	"\x04File\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -7492,12 +8147,63 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x03dup\x18\a \x01(\bH\x00R\x03dup\x88\x01\x01\x12\x19\n" +
 	"\x05epoch\x18F \x01(\x04H\x01R\x05epoch\x88\x01\x01B\x06\n" +
 	"\x04_dupB\b\n" +
-	"\x06_epoch\"o\n" +
+	"\x06_epoch\"\xa4\x01\n" +
 	"\x04Page\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12/\n" +
 	"\x06events\x18\x03 \x03(\v2\x17.parley.client.v1.EventR\x06events\x12\x12\n" +
-	"\x04more\x18\x04 \x01(\bR\x04more\"-\n" +
+	"\x04more\x18\x04 \x01(\bR\x04more\x123\n" +
+	"\athreads\x18\xa4\r \x03(\v2\x18.parley.client.v1.ThreadR\athreads\"\xf4\x03\n" +
+	"\x06Thread\x12\x13\n" +
+	"\x02re\x18\x01 \x01(\x04H\x00R\x02re\x88\x01\x01\x12\x12\n" +
+	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x12\n" +
+	"\x04root\x18\x03 \x01(\tR\x04root\x12\x1d\n" +
+	"\areplies\x18\x04 \x01(\x04H\x01R\areplies\x88\x01\x01\x12\"\n" +
+	"\fparticipants\x18\x05 \x03(\tR\fparticipants\x124\n" +
+	"\x05first\x18\x06 \x01(\v2\x19.parley.client.v1.PreviewH\x02R\x05first\x88\x01\x01\x12=\n" +
+	"\n" +
+	"last_reply\x18\a \x01(\v2\x19.parley.client.v1.PreviewH\x03R\tlastReply\x88\x01\x01\x12!\n" +
+	"\tfollowing\x18\b \x01(\bH\x04R\tfollowing\x88\x01\x01\x12\x17\n" +
+	"\x04read\x18\t \x01(\tH\x05R\x04read\x88\x01\x01\x12\x1b\n" +
+	"\x06unread\x18\n" +
+	" \x01(\x04H\x06R\x06unread\x88\x01\x01\x12\x1f\n" +
+	"\bmentions\x18\v \x01(\x04H\aR\bmentions\x88\x01\x01\x12\x17\n" +
+	"\x04more\x18\f \x01(\bH\bR\x04more\x88\x01\x01B\x05\n" +
+	"\x03_reB\n" +
+	"\n" +
+	"\b_repliesB\b\n" +
+	"\x06_firstB\r\n" +
+	"\v_last_replyB\f\n" +
+	"\n" +
+	"_followingB\a\n" +
+	"\x05_readB\t\n" +
+	"\a_unreadB\v\n" +
+	"\t_mentionsB\a\n" +
+	"\x05_more\"_\n" +
+	"\aPreview\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
+	"\x04from\x18\x02 \x01(\tR\x04from\x12\x0e\n" +
+	"\x02ts\x18\x03 \x01(\x04R\x02ts\x12\x17\n" +
+	"\x04text\x18\x04 \x01(\tH\x00R\x04text\x88\x01\x01B\a\n" +
+	"\x05_text\"\xa3\x01\n" +
+	"\aThreads\x12\x0e\n" +
+	"\x02re\x18\x01 \x01(\x04R\x02re\x122\n" +
+	"\athreads\x18\x02 \x03(\v2\x18.parley.client.v1.ThreadR\athreads\x12\x17\n" +
+	"\x04next\x18\x03 \x01(\tH\x00R\x04next\x88\x01\x01\x12#\n" +
+	"\n" +
+	"incomplete\x18\x04 \x01(\bH\x01R\n" +
+	"incomplete\x88\x01\x01B\a\n" +
+	"\x05_nextB\r\n" +
+	"\v_incomplete\"\x87\x01\n" +
+	"\n" +
+	"ThreadMark\x12\x12\n" +
+	"\x04conv\x18\x01 \x01(\tR\x04conv\x12\x12\n" +
+	"\x04root\x18\x02 \x01(\tR\x04root\x12!\n" +
+	"\tfollowing\x18\x03 \x01(\bH\x00R\tfollowing\x88\x01\x01\x12\x17\n" +
+	"\x04read\x18\x04 \x01(\tH\x01R\x04read\x88\x01\x01B\f\n" +
+	"\n" +
+	"_followingB\a\n" +
+	"\x05_read\"-\n" +
 	"\x03Gap\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\tR\x04conv\x12\x12\n" +
 	"\x04head\x18\x02 \x01(\tR\x04head\"\xd3\x01\n" +
@@ -7559,7 +8265,7 @@ func file_edge_wire_wirepb_wire_proto_rawDescGZIP() []byte {
 	return file_edge_wire_wirepb_wire_proto_rawDescData
 }
 
-var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 82)
+var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 88)
 var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*FromClient)(nil),       // 0: parley.client.v1.FromClient
 	(*FromServer)(nil),       // 1: parley.client.v1.FromServer
@@ -7586,63 +8292,69 @@ var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*Pins)(nil),             // 22: parley.client.v1.Pins
 	(*Role)(nil),             // 23: parley.client.v1.Role
 	(*Mark)(nil),             // 24: parley.client.v1.Mark
-	(*Typing)(nil),           // 25: parley.client.v1.Typing
-	(*Watch)(nil),            // 26: parley.client.v1.Watch
-	(*Ping)(nil),             // 27: parley.client.v1.Ping
-	(*Wait)(nil),             // 28: parley.client.v1.Wait
-	(*RegionRTT)(nil),        // 29: parley.client.v1.RegionRTT
-	(*AddBot)(nil),           // 30: parley.client.v1.AddBot
-	(*ListBots)(nil),         // 31: parley.client.v1.ListBots
-	(*RemoveBot)(nil),        // 32: parley.client.v1.RemoveBot
-	(*SetProfile)(nil),       // 33: parley.client.v1.SetProfile
-	(*Find)(nil),             // 34: parley.client.v1.Find
-	(*Invite)(nil),           // 35: parley.client.v1.Invite
-	(*Uninvite)(nil),         // 36: parley.client.v1.Uninvite
-	(*Join)(nil),             // 37: parley.client.v1.Join
-	(*Search)(nil),           // 38: parley.client.v1.Search
-	(*Push)(nil),             // 39: parley.client.v1.Push
-	(*PushSubscription)(nil), // 40: parley.client.v1.PushSubscription
-	(*PushKeys)(nil),         // 41: parley.client.v1.PushKeys
-	(*Unpush)(nil),           // 42: parley.client.v1.Unpush
-	(*Notify)(nil),           // 43: parley.client.v1.Notify
-	(*QuietHours)(nil),       // 44: parley.client.v1.QuietHours
-	(*Found)(nil),            // 45: parley.client.v1.Found
-	(*FoundMessage)(nil),     // 46: parley.client.v1.FoundMessage
-	(*Span)(nil),             // 47: parley.client.v1.Span
-	(*Notifications)(nil),    // 48: parley.client.v1.Notifications
-	(*LevelOfConv)(nil),      // 49: parley.client.v1.LevelOfConv
-	(*Profile)(nil),          // 50: parley.client.v1.Profile
-	(*Profiles)(nil),         // 51: parley.client.v1.Profiles
-	(*Invitation)(nil),       // 52: parley.client.v1.Invitation
-	(*Invitations)(nil),      // 53: parley.client.v1.Invitations
-	(*Bot)(nil),              // 54: parley.client.v1.Bot
-	(*Bots)(nil),             // 55: parley.client.v1.Bots
-	(*Welcome)(nil),          // 56: parley.client.v1.Welcome
-	(*Limits)(nil),           // 57: parley.client.v1.Limits
-	(*Place)(nil),            // 58: parley.client.v1.Place
-	(*Conversations)(nil),    // 59: parley.client.v1.Conversations
-	(*Conversation)(nil),     // 60: parley.client.v1.Conversation
-	(*Bans)(nil),             // 61: parley.client.v1.Bans
-	(*BannedUser)(nil),       // 62: parley.client.v1.BannedUser
-	(*Rooms)(nil),            // 63: parley.client.v1.Rooms
-	(*Room)(nil),             // 64: parley.client.v1.Room
-	(*Unread)(nil),           // 65: parley.client.v1.Unread
-	(*Member)(nil),           // 66: parley.client.v1.Member
-	(*Members)(nil),          // 67: parley.client.v1.Members
-	(*Event)(nil),            // 68: parley.client.v1.Event
-	(*File)(nil),             // 69: parley.client.v1.File
-	(*Sent)(nil),             // 70: parley.client.v1.Sent
-	(*Page)(nil),             // 71: parley.client.v1.Page
-	(*Gap)(nil),              // 72: parley.client.v1.Gap
-	(*MarkNotice)(nil),       // 73: parley.client.v1.MarkNotice
-	(*DmSettings)(nil),       // 74: parley.client.v1.DmSettings
-	(*MemberMark)(nil),       // 75: parley.client.v1.MemberMark
-	(*TypingNotice)(nil),     // 76: parley.client.v1.TypingNotice
-	(*Presence)(nil),         // 77: parley.client.v1.Presence
-	(*OK)(nil),               // 78: parley.client.v1.OK
-	(*Error)(nil),            // 79: parley.client.v1.Error
-	(*Goaway)(nil),           // 80: parley.client.v1.Goaway
-	(*Outage)(nil),           // 81: parley.client.v1.Outage
+	(*UpdateThread)(nil),     // 25: parley.client.v1.UpdateThread
+	(*ListThreads)(nil),      // 26: parley.client.v1.ListThreads
+	(*Typing)(nil),           // 27: parley.client.v1.Typing
+	(*Watch)(nil),            // 28: parley.client.v1.Watch
+	(*Ping)(nil),             // 29: parley.client.v1.Ping
+	(*Wait)(nil),             // 30: parley.client.v1.Wait
+	(*RegionRTT)(nil),        // 31: parley.client.v1.RegionRTT
+	(*AddBot)(nil),           // 32: parley.client.v1.AddBot
+	(*ListBots)(nil),         // 33: parley.client.v1.ListBots
+	(*RemoveBot)(nil),        // 34: parley.client.v1.RemoveBot
+	(*SetProfile)(nil),       // 35: parley.client.v1.SetProfile
+	(*Find)(nil),             // 36: parley.client.v1.Find
+	(*Invite)(nil),           // 37: parley.client.v1.Invite
+	(*Uninvite)(nil),         // 38: parley.client.v1.Uninvite
+	(*Join)(nil),             // 39: parley.client.v1.Join
+	(*Search)(nil),           // 40: parley.client.v1.Search
+	(*Push)(nil),             // 41: parley.client.v1.Push
+	(*PushSubscription)(nil), // 42: parley.client.v1.PushSubscription
+	(*PushKeys)(nil),         // 43: parley.client.v1.PushKeys
+	(*Unpush)(nil),           // 44: parley.client.v1.Unpush
+	(*Notify)(nil),           // 45: parley.client.v1.Notify
+	(*QuietHours)(nil),       // 46: parley.client.v1.QuietHours
+	(*Found)(nil),            // 47: parley.client.v1.Found
+	(*FoundMessage)(nil),     // 48: parley.client.v1.FoundMessage
+	(*Span)(nil),             // 49: parley.client.v1.Span
+	(*Notifications)(nil),    // 50: parley.client.v1.Notifications
+	(*LevelOfConv)(nil),      // 51: parley.client.v1.LevelOfConv
+	(*Profile)(nil),          // 52: parley.client.v1.Profile
+	(*Profiles)(nil),         // 53: parley.client.v1.Profiles
+	(*Invitation)(nil),       // 54: parley.client.v1.Invitation
+	(*Invitations)(nil),      // 55: parley.client.v1.Invitations
+	(*Bot)(nil),              // 56: parley.client.v1.Bot
+	(*Bots)(nil),             // 57: parley.client.v1.Bots
+	(*Welcome)(nil),          // 58: parley.client.v1.Welcome
+	(*Limits)(nil),           // 59: parley.client.v1.Limits
+	(*Place)(nil),            // 60: parley.client.v1.Place
+	(*Conversations)(nil),    // 61: parley.client.v1.Conversations
+	(*Conversation)(nil),     // 62: parley.client.v1.Conversation
+	(*Bans)(nil),             // 63: parley.client.v1.Bans
+	(*BannedUser)(nil),       // 64: parley.client.v1.BannedUser
+	(*Rooms)(nil),            // 65: parley.client.v1.Rooms
+	(*Room)(nil),             // 66: parley.client.v1.Room
+	(*Unread)(nil),           // 67: parley.client.v1.Unread
+	(*Member)(nil),           // 68: parley.client.v1.Member
+	(*Members)(nil),          // 69: parley.client.v1.Members
+	(*Event)(nil),            // 70: parley.client.v1.Event
+	(*File)(nil),             // 71: parley.client.v1.File
+	(*Sent)(nil),             // 72: parley.client.v1.Sent
+	(*Page)(nil),             // 73: parley.client.v1.Page
+	(*Thread)(nil),           // 74: parley.client.v1.Thread
+	(*Preview)(nil),          // 75: parley.client.v1.Preview
+	(*Threads)(nil),          // 76: parley.client.v1.Threads
+	(*ThreadMark)(nil),       // 77: parley.client.v1.ThreadMark
+	(*Gap)(nil),              // 78: parley.client.v1.Gap
+	(*MarkNotice)(nil),       // 79: parley.client.v1.MarkNotice
+	(*DmSettings)(nil),       // 80: parley.client.v1.DmSettings
+	(*MemberMark)(nil),       // 81: parley.client.v1.MemberMark
+	(*TypingNotice)(nil),     // 82: parley.client.v1.TypingNotice
+	(*Presence)(nil),         // 83: parley.client.v1.Presence
+	(*OK)(nil),               // 84: parley.client.v1.OK
+	(*Error)(nil),            // 85: parley.client.v1.Error
+	(*Goaway)(nil),           // 86: parley.client.v1.Goaway
+	(*Outage)(nil),           // 87: parley.client.v1.Outage
 }
 var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	2,   // 0: parley.client.v1.FromClient.hello:type_name -> parley.client.v1.Hello
@@ -7655,103 +8367,113 @@ var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	13,  // 7: parley.client.v1.FromClient.add:type_name -> parley.client.v1.Add
 	14,  // 8: parley.client.v1.FromClient.remove:type_name -> parley.client.v1.Users
 	24,  // 9: parley.client.v1.FromClient.mark:type_name -> parley.client.v1.Mark
-	25,  // 10: parley.client.v1.FromClient.typing:type_name -> parley.client.v1.Typing
-	26,  // 11: parley.client.v1.FromClient.watch:type_name -> parley.client.v1.Watch
-	26,  // 12: parley.client.v1.FromClient.unwatch:type_name -> parley.client.v1.Watch
-	27,  // 13: parley.client.v1.FromClient.ping:type_name -> parley.client.v1.Ping
-	15,  // 14: parley.client.v1.FromClient.rename:type_name -> parley.client.v1.Rename
-	23,  // 15: parley.client.v1.FromClient.role:type_name -> parley.client.v1.Role
-	20,  // 16: parley.client.v1.FromClient.rooms:type_name -> parley.client.v1.ListRooms
-	10,  // 17: parley.client.v1.FromClient.join_room:type_name -> parley.client.v1.Info
-	17,  // 18: parley.client.v1.FromClient.configure:type_name -> parley.client.v1.Configure
-	10,  // 19: parley.client.v1.FromClient.delete_room:type_name -> parley.client.v1.Info
-	18,  // 20: parley.client.v1.FromClient.report:type_name -> parley.client.v1.Report
-	19,  // 21: parley.client.v1.FromClient.ban:type_name -> parley.client.v1.Ban
-	19,  // 22: parley.client.v1.FromClient.unban:type_name -> parley.client.v1.Ban
-	12,  // 23: parley.client.v1.FromClient.bans:type_name -> parley.client.v1.MembersRequest
-	10,  // 24: parley.client.v1.FromClient.block:type_name -> parley.client.v1.Info
-	10,  // 25: parley.client.v1.FromClient.unblock:type_name -> parley.client.v1.Info
-	30,  // 26: parley.client.v1.FromClient.add_bot:type_name -> parley.client.v1.AddBot
-	31,  // 27: parley.client.v1.FromClient.list_bots:type_name -> parley.client.v1.ListBots
-	32,  // 28: parley.client.v1.FromClient.remove_bot:type_name -> parley.client.v1.RemoveBot
-	7,   // 29: parley.client.v1.FromClient.file:type_name -> parley.client.v1.OpenFile
-	33,  // 30: parley.client.v1.FromClient.profile:type_name -> parley.client.v1.SetProfile
-	26,  // 31: parley.client.v1.FromClient.users:type_name -> parley.client.v1.Watch
-	34,  // 32: parley.client.v1.FromClient.find:type_name -> parley.client.v1.Find
-	35,  // 33: parley.client.v1.FromClient.invite:type_name -> parley.client.v1.Invite
-	10,  // 34: parley.client.v1.FromClient.invitations:type_name -> parley.client.v1.Info
-	36,  // 35: parley.client.v1.FromClient.uninvite:type_name -> parley.client.v1.Uninvite
-	37,  // 36: parley.client.v1.FromClient.join:type_name -> parley.client.v1.Join
-	38,  // 37: parley.client.v1.FromClient.search:type_name -> parley.client.v1.Search
-	39,  // 38: parley.client.v1.FromClient.push:type_name -> parley.client.v1.Push
-	42,  // 39: parley.client.v1.FromClient.unpush:type_name -> parley.client.v1.Unpush
-	43,  // 40: parley.client.v1.FromClient.notify:type_name -> parley.client.v1.Notify
-	16,  // 41: parley.client.v1.FromClient.topic:type_name -> parley.client.v1.Topic
-	21,  // 42: parley.client.v1.FromClient.pin:type_name -> parley.client.v1.Pin
-	21,  // 43: parley.client.v1.FromClient.unpin:type_name -> parley.client.v1.Pin
-	22,  // 44: parley.client.v1.FromClient.pins:type_name -> parley.client.v1.Pins
-	56,  // 45: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
-	59,  // 46: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
-	60,  // 47: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
-	67,  // 48: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
-	61,  // 49: parley.client.v1.FromServer.bans:type_name -> parley.client.v1.Bans
-	63,  // 50: parley.client.v1.FromServer.rooms:type_name -> parley.client.v1.Rooms
-	68,  // 51: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
-	70,  // 52: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
-	71,  // 53: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
-	72,  // 54: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
-	73,  // 55: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
-	76,  // 56: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
-	77,  // 57: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
-	78,  // 58: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
-	78,  // 59: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
-	79,  // 60: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
-	80,  // 61: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
-	81,  // 62: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
-	54,  // 63: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
-	55,  // 64: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
-	50,  // 65: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
-	51,  // 66: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
-	52,  // 67: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
-	53,  // 68: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
-	45,  // 69: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
-	48,  // 70: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
-	3,   // 71: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
-	6,   // 72: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
-	5,   // 73: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
-	29,  // 74: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
-	28,  // 75: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
-	40,  // 76: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
-	41,  // 77: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
-	44,  // 78: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
-	46,  // 79: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
-	68,  // 80: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
-	47,  // 81: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
-	49,  // 82: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
-	44,  // 83: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
-	50,  // 84: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
-	52,  // 85: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
-	54,  // 86: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
-	60,  // 87: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
-	57,  // 88: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
-	58,  // 89: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
-	60,  // 90: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
-	66,  // 91: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
-	68,  // 92: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
-	65,  // 93: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
-	62,  // 94: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
-	64,  // 95: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
-	66,  // 96: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
-	69,  // 97: parley.client.v1.Event.files:type_name -> parley.client.v1.File
-	68,  // 98: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
-	75,  // 99: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
-	74,  // 100: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
-	58,  // 101: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
-	102, // [102:102] is the sub-list for method output_type
-	102, // [102:102] is the sub-list for method input_type
-	102, // [102:102] is the sub-list for extension type_name
-	102, // [102:102] is the sub-list for extension extendee
-	0,   // [0:102] is the sub-list for field type_name
+	25,  // 10: parley.client.v1.FromClient.thread:type_name -> parley.client.v1.UpdateThread
+	26,  // 11: parley.client.v1.FromClient.threads:type_name -> parley.client.v1.ListThreads
+	27,  // 12: parley.client.v1.FromClient.typing:type_name -> parley.client.v1.Typing
+	28,  // 13: parley.client.v1.FromClient.watch:type_name -> parley.client.v1.Watch
+	28,  // 14: parley.client.v1.FromClient.unwatch:type_name -> parley.client.v1.Watch
+	29,  // 15: parley.client.v1.FromClient.ping:type_name -> parley.client.v1.Ping
+	15,  // 16: parley.client.v1.FromClient.rename:type_name -> parley.client.v1.Rename
+	23,  // 17: parley.client.v1.FromClient.role:type_name -> parley.client.v1.Role
+	20,  // 18: parley.client.v1.FromClient.rooms:type_name -> parley.client.v1.ListRooms
+	10,  // 19: parley.client.v1.FromClient.join_room:type_name -> parley.client.v1.Info
+	17,  // 20: parley.client.v1.FromClient.configure:type_name -> parley.client.v1.Configure
+	10,  // 21: parley.client.v1.FromClient.delete_room:type_name -> parley.client.v1.Info
+	18,  // 22: parley.client.v1.FromClient.report:type_name -> parley.client.v1.Report
+	19,  // 23: parley.client.v1.FromClient.ban:type_name -> parley.client.v1.Ban
+	19,  // 24: parley.client.v1.FromClient.unban:type_name -> parley.client.v1.Ban
+	12,  // 25: parley.client.v1.FromClient.bans:type_name -> parley.client.v1.MembersRequest
+	10,  // 26: parley.client.v1.FromClient.block:type_name -> parley.client.v1.Info
+	10,  // 27: parley.client.v1.FromClient.unblock:type_name -> parley.client.v1.Info
+	32,  // 28: parley.client.v1.FromClient.add_bot:type_name -> parley.client.v1.AddBot
+	33,  // 29: parley.client.v1.FromClient.list_bots:type_name -> parley.client.v1.ListBots
+	34,  // 30: parley.client.v1.FromClient.remove_bot:type_name -> parley.client.v1.RemoveBot
+	7,   // 31: parley.client.v1.FromClient.file:type_name -> parley.client.v1.OpenFile
+	35,  // 32: parley.client.v1.FromClient.profile:type_name -> parley.client.v1.SetProfile
+	28,  // 33: parley.client.v1.FromClient.users:type_name -> parley.client.v1.Watch
+	36,  // 34: parley.client.v1.FromClient.find:type_name -> parley.client.v1.Find
+	37,  // 35: parley.client.v1.FromClient.invite:type_name -> parley.client.v1.Invite
+	10,  // 36: parley.client.v1.FromClient.invitations:type_name -> parley.client.v1.Info
+	38,  // 37: parley.client.v1.FromClient.uninvite:type_name -> parley.client.v1.Uninvite
+	39,  // 38: parley.client.v1.FromClient.join:type_name -> parley.client.v1.Join
+	40,  // 39: parley.client.v1.FromClient.search:type_name -> parley.client.v1.Search
+	41,  // 40: parley.client.v1.FromClient.push:type_name -> parley.client.v1.Push
+	44,  // 41: parley.client.v1.FromClient.unpush:type_name -> parley.client.v1.Unpush
+	45,  // 42: parley.client.v1.FromClient.notify:type_name -> parley.client.v1.Notify
+	16,  // 43: parley.client.v1.FromClient.topic:type_name -> parley.client.v1.Topic
+	21,  // 44: parley.client.v1.FromClient.pin:type_name -> parley.client.v1.Pin
+	21,  // 45: parley.client.v1.FromClient.unpin:type_name -> parley.client.v1.Pin
+	22,  // 46: parley.client.v1.FromClient.pins:type_name -> parley.client.v1.Pins
+	58,  // 47: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
+	61,  // 48: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
+	62,  // 49: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
+	69,  // 50: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
+	63,  // 51: parley.client.v1.FromServer.bans:type_name -> parley.client.v1.Bans
+	65,  // 52: parley.client.v1.FromServer.rooms:type_name -> parley.client.v1.Rooms
+	70,  // 53: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
+	72,  // 54: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
+	73,  // 55: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
+	78,  // 56: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
+	79,  // 57: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
+	74,  // 58: parley.client.v1.FromServer.thread:type_name -> parley.client.v1.Thread
+	76,  // 59: parley.client.v1.FromServer.threads:type_name -> parley.client.v1.Threads
+	77,  // 60: parley.client.v1.FromServer.thread_mark:type_name -> parley.client.v1.ThreadMark
+	82,  // 61: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
+	83,  // 62: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
+	84,  // 63: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
+	84,  // 64: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
+	85,  // 65: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
+	86,  // 66: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
+	87,  // 67: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
+	56,  // 68: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
+	57,  // 69: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
+	52,  // 70: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
+	53,  // 71: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
+	54,  // 72: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
+	55,  // 73: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
+	47,  // 74: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
+	50,  // 75: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
+	3,   // 76: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
+	6,   // 77: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
+	5,   // 78: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
+	31,  // 79: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
+	30,  // 80: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
+	42,  // 81: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
+	43,  // 82: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
+	46,  // 83: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
+	48,  // 84: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
+	70,  // 85: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
+	49,  // 86: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
+	51,  // 87: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
+	46,  // 88: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
+	52,  // 89: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
+	54,  // 90: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
+	56,  // 91: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
+	62,  // 92: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
+	59,  // 93: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
+	60,  // 94: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
+	62,  // 95: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
+	68,  // 96: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
+	70,  // 97: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
+	70,  // 98: parley.client.v1.Conversation.last_in_room:type_name -> parley.client.v1.Event
+	67,  // 99: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
+	64,  // 100: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
+	66,  // 101: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
+	68,  // 102: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
+	71,  // 103: parley.client.v1.Event.files:type_name -> parley.client.v1.File
+	70,  // 104: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
+	74,  // 105: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
+	75,  // 106: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
+	75,  // 107: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
+	74,  // 108: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
+	81,  // 109: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
+	80,  // 110: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
+	60,  // 111: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
+	112, // [112:112] is the sub-list for method output_type
+	112, // [112:112] is the sub-list for method input_type
+	112, // [112:112] is the sub-list for extension type_name
+	112, // [112:112] is the sub-list for extension extendee
+	0,   // [0:112] is the sub-list for field type_name
 }
 
 func init() { file_edge_wire_wirepb_wire_proto_init() }
@@ -7770,6 +8492,8 @@ func file_edge_wire_wirepb_wire_proto_init() {
 		(*FromClient_Add)(nil),
 		(*FromClient_Remove)(nil),
 		(*FromClient_Mark)(nil),
+		(*FromClient_Thread)(nil),
+		(*FromClient_Threads)(nil),
 		(*FromClient_Typing)(nil),
 		(*FromClient_Watch)(nil),
 		(*FromClient_Unwatch)(nil),
@@ -7818,6 +8542,9 @@ func file_edge_wire_wirepb_wire_proto_init() {
 		(*FromServer_Page)(nil),
 		(*FromServer_Gap)(nil),
 		(*FromServer_Mark)(nil),
+		(*FromServer_Thread)(nil),
+		(*FromServer_Threads)(nil),
+		(*FromServer_ThreadMark)(nil),
 		(*FromServer_Typing)(nil),
 		(*FromServer_Presence)(nil),
 		(*FromServer_Pong)(nil),
@@ -7844,43 +8571,50 @@ func file_edge_wire_wirepb_wire_proto_init() {
 	file_edge_wire_wirepb_wire_proto_msgTypes[17].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[20].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[22].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[27].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[28].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[24].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[25].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[26].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[29].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[30].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[33].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[34].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[32].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[35].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[38].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[39].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[43].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[44].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[36].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[37].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[40].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[41].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[45].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[48].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[46].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[47].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[50].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[52].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[54].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[56].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[57].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[58].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[59].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[60].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[63].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[64].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[61].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[62].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[65].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[66].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[67].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[68].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[69].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[70].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[73].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[71].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[72].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[74].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[75].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[76].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[77].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[78].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[79].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[83].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[84].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[85].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_edge_wire_wirepb_wire_proto_rawDesc), len(file_edge_wire_wirepb_wire_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   82,
+			NumMessages:   88,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

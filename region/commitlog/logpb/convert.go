@@ -11,6 +11,7 @@ func FromEvent(e *event.Event) *Event {
 		From: e.From, Key: e.Key, Kind: e.Kind, Text: e.Text, Data: e.Data, Files: FromFiles(e.Files),
 		RefOrigin: e.Ref.Origin, RefSeq: e.Ref.Seq, Members: FromMembers(e.Members), ContentHash: e.Said, Before: FromCursor(e.Before), Stored: e.Stored,
 		Mentions: e.Mentions, ThreadOrigin: e.Thread.Origin, ThreadSeq: e.Thread.Seq, Forwarded: e.Forwarded,
+		InThread: e.InThread,
 	}
 }
 
@@ -26,6 +27,7 @@ func (x *Event) Event() (*event.Event, error) {
 		From: x.GetFrom(), Key: x.GetKey(), Kind: x.GetKind(), Text: x.GetText(), Data: x.GetData(), Files: ToFiles(x.GetFiles()),
 		Ref: event.ID{Origin: x.GetRefOrigin(), Seq: x.GetRefSeq()}, Members: ToMembers(x.GetMembers()), Said: x.GetContentHash(), Before: ToCursor(x.GetBefore()), Stored: x.GetStored(),
 		Mentions: x.GetMentions(), Thread: event.ID{Origin: x.GetThreadOrigin(), Seq: x.GetThreadSeq()}, Forwarded: x.GetForwarded(),
+		InThread: x.GetInThread(),
 	}, nil
 }
 
@@ -88,6 +90,9 @@ func ToMembers(members []*Member) []event.Member {
 
 // ToID returns the event at a position.
 func ToID(p *Pos) event.ID { return event.ID{Origin: p.GetOrigin(), Seq: p.GetSeq()} }
+
+// FromID is the inverse of ToID.
+func FromID(id event.ID) *Pos { return &Pos{Origin: id.Origin, Seq: id.Seq} }
 
 // FromCursor converts a cursor to its stored form.
 func FromCursor(c event.Cursor) []*Pos {

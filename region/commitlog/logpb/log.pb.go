@@ -40,6 +40,7 @@ type Event struct {
 	Members       []*Member              `protobuf:"bytes,13,rep,name=members,proto3" json:"members,omitempty"`                                // of a join or leave
 	ContentHash   uint64                 `protobuf:"fixed64,14,opt,name=content_hash,json=contentHash,proto3" json:"content_hash,omitempty"`   // hash of the content that was trimmed or deleted
 	Before        []*Pos                 `protobuf:"bytes,15,rep,name=before,proto3" json:"before,omitempty"`                                  // of a join, or a change of the conversation: the heads before it
+	InThread      bool                   `protobuf:"varint,17,opt,name=in_thread,json=inThread,proto3" json:"in_thread,omitempty"`             // from version 4 on
 	Stored        bool                   `protobuf:"varint,16,opt,name=stored,proto3" json:"stored,omitempty"`                                 // text, data and files are only in the database, except for the IDs of the files
 	Files         []*File                `protobuf:"bytes,370,rep,name=files,proto3" json:"files,omitempty"`                                   // of a message; from version 3 on
 	Mentions      []string               `protobuf:"bytes,380,rep,name=mentions,proto3" json:"mentions,omitempty"`                             // from version 3 on
@@ -183,6 +184,13 @@ func (x *Event) GetBefore() []*Pos {
 		return x.Before
 	}
 	return nil
+}
+
+func (x *Event) GetInThread() bool {
+	if x != nil {
+		return x.InThread
+	}
+	return false
 }
 
 func (x *Event) GetStored() bool {
@@ -1128,6 +1136,8 @@ type ReadMark struct {
 	Private       bool                   `protobuf:"varint,150,opt,name=private,proto3" json:"private,omitempty"`                            // in a row: only the user themselves receives it
 	Others        []string               `protobuf:"bytes,300,rep,name=others,proto3" json:"others,omitempty"`                               // in Command.read_marks: further users with the same mark
 	RaisedAfter   uint64                 `protobuf:"varint,280,opt,name=raised_after,json=raisedAfter,proto3" json:"raised_after,omitempty"` // in the state: the number of the last row before the mark was raised
+	RoomOnly      bool                   `protobuf:"varint,1700,opt,name=room_only,json=roomOnly,proto3" json:"room_only,omitempty"`         // in a command, from version 4 on: replies that stay in their thread remain unread
+	Thread        *ThreadMark            `protobuf:"bytes,1701,opt,name=thread,proto3" json:"thread,omitempty"`                              // in a row or replication item, from version 4 on: this has changed instead of upto
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1218,6 +1228,477 @@ func (x *ReadMark) GetRaisedAfter() uint64 {
 	return 0
 }
 
+func (x *ReadMark) GetRoomOnly() bool {
+	if x != nil {
+		return x.RoomOnly
+	}
+	return false
+}
+
+func (x *ReadMark) GetThread() *ThreadMark {
+	if x != nil {
+		return x.Thread
+	}
+	return nil
+}
+
+// ThreadMark is how far a user has read a thread, and whether they follow it. Its fields merge separately.
+type ThreadMark struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Root          *Pos                   `protobuf:"bytes,1,opt,name=root,proto3" json:"root,omitempty"`
+	Upto          []*Pos                 `protobuf:"bytes,2,rep,name=upto,proto3" json:"upto,omitempty"`
+	Following     bool                   `protobuf:"varint,3,opt,name=following,proto3" json:"following,omitempty"`
+	Ts            int64                  `protobuf:"varint,4,opt,name=ts,proto3" json:"ts,omitempty"` // the stamp of what decided following; 0 if neither the user nor a mention has
+	N             uint32                 `protobuf:"varint,5,opt,name=n,proto3" json:"n,omitempty"`
+	Used          int64                  `protobuf:"varint,6,opt,name=used,proto3" json:"used,omitempty"` // when the mark or its thread was last active, Unix milliseconds
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ThreadMark) Reset() {
+	*x = ThreadMark{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ThreadMark) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ThreadMark) ProtoMessage() {}
+
+func (x *ThreadMark) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ThreadMark.ProtoReflect.Descriptor instead.
+func (*ThreadMark) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *ThreadMark) GetRoot() *Pos {
+	if x != nil {
+		return x.Root
+	}
+	return nil
+}
+
+func (x *ThreadMark) GetUpto() []*Pos {
+	if x != nil {
+		return x.Upto
+	}
+	return nil
+}
+
+func (x *ThreadMark) GetFollowing() bool {
+	if x != nil {
+		return x.Following
+	}
+	return false
+}
+
+func (x *ThreadMark) GetTs() int64 {
+	if x != nil {
+		return x.Ts
+	}
+	return 0
+}
+
+func (x *ThreadMark) GetN() uint32 {
+	if x != nil {
+		return x.N
+	}
+	return 0
+}
+
+func (x *ThreadMark) GetUsed() int64 {
+	if x != nil {
+		return x.Used
+	}
+	return 0
+}
+
+// MarkThread changes a member's ThreadMark.
+type MarkThread struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Conv          []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
+	User          string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
+	Event         *Pos                   `protobuf:"bytes,3,opt,name=event,proto3" json:"event,omitempty"` // any event of the thread
+	Upto          []*Pos                 `protobuf:"bytes,4,rep,name=upto,proto3" json:"upto,omitempty"`
+	Follow        *bool                  `protobuf:"varint,5,opt,name=follow,proto3,oneof" json:"follow,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MarkThread) Reset() {
+	*x = MarkThread{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MarkThread) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MarkThread) ProtoMessage() {}
+
+func (x *MarkThread) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MarkThread.ProtoReflect.Descriptor instead.
+func (*MarkThread) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *MarkThread) GetConv() []byte {
+	if x != nil {
+		return x.Conv
+	}
+	return nil
+}
+
+func (x *MarkThread) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *MarkThread) GetEvent() *Pos {
+	if x != nil {
+		return x.Event
+	}
+	return nil
+}
+
+func (x *MarkThread) GetUpto() []*Pos {
+	if x != nil {
+		return x.Upto
+	}
+	return nil
+}
+
+func (x *MarkThread) GetFollow() bool {
+	if x != nil && x.Follow != nil {
+		return *x.Follow
+	}
+	return false
+}
+
+// ThreadsQuery reads the threads of some events of a conversation or, without conv, a page of those that a user follows.
+type ThreadsQuery struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"` // a member; none for only the summaries
+	Conv          []byte                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
+	Events        []*Pos                 `protobuf:"bytes,3,rep,name=events,proto3" json:"events,omitempty"`
+	OnlyConvs     [][]byte               `protobuf:"bytes,4,rep,name=only_convs,json=onlyConvs,proto3" json:"only_convs,omitempty"` // none for all
+	OnlyUnread    bool                   `protobuf:"varint,5,opt,name=only_unread,json=onlyUnread,proto3" json:"only_unread,omitempty"`
+	After         string                 `protobuf:"bytes,6,opt,name=after,proto3" json:"after,omitempty"` // a ThreadView.sort_key
+	Limit         uint32                 `protobuf:"varint,7,opt,name=limit,proto3" json:"limit,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ThreadsQuery) Reset() {
+	*x = ThreadsQuery{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ThreadsQuery) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ThreadsQuery) ProtoMessage() {}
+
+func (x *ThreadsQuery) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ThreadsQuery.ProtoReflect.Descriptor instead.
+func (*ThreadsQuery) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *ThreadsQuery) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *ThreadsQuery) GetConv() []byte {
+	if x != nil {
+		return x.Conv
+	}
+	return nil
+}
+
+func (x *ThreadsQuery) GetEvents() []*Pos {
+	if x != nil {
+		return x.Events
+	}
+	return nil
+}
+
+func (x *ThreadsQuery) GetOnlyConvs() [][]byte {
+	if x != nil {
+		return x.OnlyConvs
+	}
+	return nil
+}
+
+func (x *ThreadsQuery) GetOnlyUnread() bool {
+	if x != nil {
+		return x.OnlyUnread
+	}
+	return false
+}
+
+func (x *ThreadsQuery) GetAfter() string {
+	if x != nil {
+		return x.After
+	}
+	return ""
+}
+
+func (x *ThreadsQuery) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+// ThreadView describes a thread to a member.
+type ThreadView struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Conv          []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
+	Root          *Pos                   `protobuf:"bytes,2,opt,name=root,proto3" json:"root,omitempty"`
+	Replies       uint32                 `protobuf:"varint,3,opt,name=replies,proto3" json:"replies,omitempty"`
+	Participants  []string               `protobuf:"bytes,4,rep,name=participants,proto3" json:"participants,omitempty"` // the latest first
+	First         *Preview               `protobuf:"bytes,5,opt,name=first,proto3" json:"first,omitempty"`               // none if the root is below the history start
+	LastReply     *Preview               `protobuf:"bytes,6,opt,name=last_reply,json=lastReply,proto3" json:"last_reply,omitempty"`
+	Following     bool                   `protobuf:"varint,7,opt,name=following,proto3" json:"following,omitempty"`
+	Read          []*Pos                 `protobuf:"bytes,8,rep,name=read,proto3" json:"read,omitempty"`
+	Unread        uint32                 `protobuf:"varint,9,opt,name=unread,proto3" json:"unread,omitempty"`
+	Mentions      uint32                 `protobuf:"varint,10,opt,name=mentions,proto3" json:"mentions,omitempty"`
+	More          bool                   `protobuf:"varint,11,opt,name=more,proto3" json:"more,omitempty"`                     // further replies may be unread
+	SortKey       string                 `protobuf:"bytes,12,opt,name=sort_key,json=sortKey,proto3" json:"sort_key,omitempty"` // in a list, which descends by it
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ThreadView) Reset() {
+	*x = ThreadView{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ThreadView) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ThreadView) ProtoMessage() {}
+
+func (x *ThreadView) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ThreadView.ProtoReflect.Descriptor instead.
+func (*ThreadView) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *ThreadView) GetConv() []byte {
+	if x != nil {
+		return x.Conv
+	}
+	return nil
+}
+
+func (x *ThreadView) GetRoot() *Pos {
+	if x != nil {
+		return x.Root
+	}
+	return nil
+}
+
+func (x *ThreadView) GetReplies() uint32 {
+	if x != nil {
+		return x.Replies
+	}
+	return 0
+}
+
+func (x *ThreadView) GetParticipants() []string {
+	if x != nil {
+		return x.Participants
+	}
+	return nil
+}
+
+func (x *ThreadView) GetFirst() *Preview {
+	if x != nil {
+		return x.First
+	}
+	return nil
+}
+
+func (x *ThreadView) GetLastReply() *Preview {
+	if x != nil {
+		return x.LastReply
+	}
+	return nil
+}
+
+func (x *ThreadView) GetFollowing() bool {
+	if x != nil {
+		return x.Following
+	}
+	return false
+}
+
+func (x *ThreadView) GetRead() []*Pos {
+	if x != nil {
+		return x.Read
+	}
+	return nil
+}
+
+func (x *ThreadView) GetUnread() uint32 {
+	if x != nil {
+		return x.Unread
+	}
+	return 0
+}
+
+func (x *ThreadView) GetMentions() uint32 {
+	if x != nil {
+		return x.Mentions
+	}
+	return 0
+}
+
+func (x *ThreadView) GetMore() bool {
+	if x != nil {
+		return x.More
+	}
+	return false
+}
+
+func (x *ThreadView) GetSortKey() string {
+	if x != nil {
+		return x.SortKey
+	}
+	return ""
+}
+
+// Preview is the beginning of a message.
+type Preview struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            *Pos                   `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	From          string                 `protobuf:"bytes,2,opt,name=from,proto3" json:"from,omitempty"`
+	Ts            int64                  `protobuf:"varint,3,opt,name=ts,proto3" json:"ts,omitempty"` // Unix milliseconds
+	Text          string                 `protobuf:"bytes,4,opt,name=text,proto3" json:"text,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Preview) Reset() {
+	*x = Preview{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Preview) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Preview) ProtoMessage() {}
+
+func (x *Preview) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Preview.ProtoReflect.Descriptor instead.
+func (*Preview) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *Preview) GetId() *Pos {
+	if x != nil {
+		return x.Id
+	}
+	return nil
+}
+
+func (x *Preview) GetFrom() string {
+	if x != nil {
+		return x.From
+	}
+	return ""
+}
+
+func (x *Preview) GetTs() int64 {
+	if x != nil {
+		return x.Ts
+	}
+	return 0
+}
+
+func (x *Preview) GetText() string {
+	if x != nil {
+		return x.Text
+	}
+	return ""
+}
+
 // DMSettings are a user's settings for a direct conversation. The latest change of each counts.
 type DMSettings struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1232,7 +1713,7 @@ type DMSettings struct {
 
 func (x *DMSettings) Reset() {
 	*x = DMSettings{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[12]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1244,7 +1725,7 @@ func (x *DMSettings) String() string {
 func (*DMSettings) ProtoMessage() {}
 
 func (x *DMSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[12]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1257,7 +1738,7 @@ func (x *DMSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DMSettings.ProtoReflect.Descriptor instead.
 func (*DMSettings) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{12}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *DMSettings) GetBlocks() bool {
@@ -1309,7 +1790,7 @@ type Entry struct {
 
 func (x *Entry) Reset() {
 	*x = Entry{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[13]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1321,7 +1802,7 @@ func (x *Entry) String() string {
 func (*Entry) ProtoMessage() {}
 
 func (x *Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[13]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1334,7 +1815,7 @@ func (x *Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entry.ProtoReflect.Descriptor instead.
 func (*Entry) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{13}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Entry) GetVersion() uint32 {
@@ -1396,7 +1877,7 @@ type Bootstrap struct {
 
 func (x *Bootstrap) Reset() {
 	*x = Bootstrap{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[14]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1408,7 +1889,7 @@ func (x *Bootstrap) String() string {
 func (*Bootstrap) ProtoMessage() {}
 
 func (x *Bootstrap) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[14]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1421,7 +1902,7 @@ func (x *Bootstrap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bootstrap.ProtoReflect.Descriptor instead.
 func (*Bootstrap) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{14}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Bootstrap) GetOrigin() string {
@@ -1514,6 +1995,7 @@ type Command struct {
 	MergeLogin          *Login                 `protobuf:"bytes,1303,opt,name=merge_login,json=mergeLogin,proto3" json:"merge_login,omitempty"`                           // from version 4 on: a copy from another shard or region
 	Upgrade             bool                   `protobuf:"varint,31,opt,name=upgrade,proto3" json:"upgrade,omitempty"`                                                    // raises only the version of entries: earlier programs cannot read the log any more
 	ReadMarks           []*ReadMark            `protobuf:"bytes,50,rep,name=read_marks,json=readMarks,proto3" json:"read_marks,omitempty"`                                // from version 3 on: marks of several users, each accepted or refused on its own
+	MarkThread          *MarkThread            `protobuf:"bytes,1700,opt,name=mark_thread,json=markThread,proto3" json:"mark_thread,omitempty"`                           // from version 4 on
 	ChangeRoom          *ConversationChange    `protobuf:"bytes,61,opt,name=change_room,json=changeRoom,proto3" json:"change_room,omitempty"`                             // from version 3 on: a change of the name, the topic, the role of members or a pinned message, by its kind
 	ConfigureRoom       *ConversationChange    `protobuf:"bytes,1400,opt,name=configure_room,json=configureRoom,proto3" json:"configure_room,omitempty"`                  // from version 4 on: an owner changes the settings of a room, or deletes it
 	AdministerRoom      *ConversationChange    `protobuf:"bytes,1401,opt,name=administer_room,json=administerRoom,proto3" json:"administer_room,omitempty"`               // from version 4 on: an administrator does
@@ -1549,7 +2031,7 @@ type Command struct {
 
 func (x *Command) Reset() {
 	*x = Command{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[15]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1561,7 +2043,7 @@ func (x *Command) String() string {
 func (*Command) ProtoMessage() {}
 
 func (x *Command) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[15]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1574,7 +2056,7 @@ func (x *Command) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Command.ProtoReflect.Descriptor instead.
 func (*Command) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{15}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Command) GetPostEvent() *Event {
@@ -1790,6 +2272,13 @@ func (x *Command) GetUpgrade() bool {
 func (x *Command) GetReadMarks() []*ReadMark {
 	if x != nil {
 		return x.ReadMarks
+	}
+	return nil
+}
+
+func (x *Command) GetMarkThread() *MarkThread {
+	if x != nil {
+		return x.MarkThread
 	}
 	return nil
 }
@@ -2013,7 +2502,7 @@ type Revocation struct {
 
 func (x *Revocation) Reset() {
 	*x = Revocation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[16]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2025,7 +2514,7 @@ func (x *Revocation) String() string {
 func (*Revocation) ProtoMessage() {}
 
 func (x *Revocation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[16]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2038,7 +2527,7 @@ func (x *Revocation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revocation.ProtoReflect.Descriptor instead.
 func (*Revocation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{16}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Revocation) GetUser() string {
@@ -2100,7 +2589,7 @@ type Bot struct {
 
 func (x *Bot) Reset() {
 	*x = Bot{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[17]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2112,7 +2601,7 @@ func (x *Bot) String() string {
 func (*Bot) ProtoMessage() {}
 
 func (x *Bot) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[17]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2125,7 +2614,7 @@ func (x *Bot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bot.ProtoReflect.Descriptor instead.
 func (*Bot) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{17}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Bot) GetUser() string {
@@ -2202,7 +2691,7 @@ type Outcome struct {
 
 func (x *Outcome) Reset() {
 	*x = Outcome{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[18]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2214,7 +2703,7 @@ func (x *Outcome) String() string {
 func (*Outcome) ProtoMessage() {}
 
 func (x *Outcome) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[18]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2227,7 +2716,7 @@ func (x *Outcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outcome.ProtoReflect.Descriptor instead.
 func (*Outcome) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{18}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Outcome) GetCode() string {
@@ -2305,7 +2794,7 @@ type Outcomes struct {
 
 func (x *Outcomes) Reset() {
 	*x = Outcomes{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[19]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2317,7 +2806,7 @@ func (x *Outcomes) String() string {
 func (*Outcomes) ProtoMessage() {}
 
 func (x *Outcomes) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[19]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2330,7 +2819,7 @@ func (x *Outcomes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outcomes.ProtoReflect.Descriptor instead.
 func (*Outcomes) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{19}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Outcomes) GetGeneration() uint64 {
@@ -2369,7 +2858,7 @@ type Compact struct {
 
 func (x *Compact) Reset() {
 	*x = Compact{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[20]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2381,7 +2870,7 @@ func (x *Compact) String() string {
 func (*Compact) ProtoMessage() {}
 
 func (x *Compact) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[20]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2394,7 +2883,7 @@ func (x *Compact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Compact.ProtoReflect.Descriptor instead.
 func (*Compact) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{20}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Compact) GetRegions() []string {
@@ -2450,7 +2939,7 @@ type PrepareMove struct {
 
 func (x *PrepareMove) Reset() {
 	*x = PrepareMove{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[21]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2462,7 +2951,7 @@ func (x *PrepareMove) String() string {
 func (*PrepareMove) ProtoMessage() {}
 
 func (x *PrepareMove) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[21]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2475,7 +2964,7 @@ func (x *PrepareMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrepareMove.ProtoReflect.Descriptor instead.
 func (*PrepareMove) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{21}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *PrepareMove) GetUserHome() *UserHome {
@@ -2506,7 +2995,7 @@ type Moving struct {
 
 func (x *Moving) Reset() {
 	*x = Moving{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[22]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2518,7 +3007,7 @@ func (x *Moving) String() string {
 func (*Moving) ProtoMessage() {}
 
 func (x *Moving) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[22]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2531,7 +3020,7 @@ func (x *Moving) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Moving.ProtoReflect.Descriptor instead.
 func (*Moving) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{22}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Moving) GetUser() string {
@@ -2576,7 +3065,7 @@ type Failover struct {
 
 func (x *Failover) Reset() {
 	*x = Failover{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[23]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2588,7 +3077,7 @@ func (x *Failover) String() string {
 func (*Failover) ProtoMessage() {}
 
 func (x *Failover) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[23]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2601,7 +3090,7 @@ func (x *Failover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Failover.ProtoReflect.Descriptor instead.
 func (*Failover) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{23}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Failover) GetRegion() string {
@@ -2651,7 +3140,7 @@ type RemovedRegion struct {
 
 func (x *RemovedRegion) Reset() {
 	*x = RemovedRegion{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[24]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2663,7 +3152,7 @@ func (x *RemovedRegion) String() string {
 func (*RemovedRegion) ProtoMessage() {}
 
 func (x *RemovedRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[24]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2676,7 +3165,7 @@ func (x *RemovedRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovedRegion.ProtoReflect.Descriptor instead.
 func (*RemovedRegion) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{24}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *RemovedRegion) GetRegion() string {
@@ -2713,7 +3202,7 @@ type ReaderPosition struct {
 
 func (x *ReaderPosition) Reset() {
 	*x = ReaderPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[25]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2725,7 +3214,7 @@ func (x *ReaderPosition) String() string {
 func (*ReaderPosition) ProtoMessage() {}
 
 func (x *ReaderPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[25]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2738,7 +3227,7 @@ func (x *ReaderPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReaderPosition.ProtoReflect.Descriptor instead.
 func (*ReaderPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{25}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *ReaderPosition) GetRegion() string {
@@ -2781,7 +3270,7 @@ type ExportPosition struct {
 
 func (x *ExportPosition) Reset() {
 	*x = ExportPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[26]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2793,7 +3282,7 @@ func (x *ExportPosition) String() string {
 func (*ExportPosition) ProtoMessage() {}
 
 func (x *ExportPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[26]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2806,7 +3295,7 @@ func (x *ExportPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportPosition.ProtoReflect.Descriptor instead.
 func (*ExportPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{26}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *ExportPosition) GetTarget() string {
@@ -2843,7 +3332,7 @@ type EraseEvents struct {
 
 func (x *EraseEvents) Reset() {
 	*x = EraseEvents{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[27]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2855,7 +3344,7 @@ func (x *EraseEvents) String() string {
 func (*EraseEvents) ProtoMessage() {}
 
 func (x *EraseEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[27]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2868,7 +3357,7 @@ func (x *EraseEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseEvents.ProtoReflect.Descriptor instead.
 func (*EraseEvents) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{27}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *EraseEvents) GetConv() []byte {
@@ -2912,7 +3401,7 @@ type Backfill struct {
 
 func (x *Backfill) Reset() {
 	*x = Backfill{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[28]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2924,7 +3413,7 @@ func (x *Backfill) String() string {
 func (*Backfill) ProtoMessage() {}
 
 func (x *Backfill) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[28]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2937,7 +3426,7 @@ func (x *Backfill) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backfill.ProtoReflect.Descriptor instead.
 func (*Backfill) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{28}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Backfill) GetConv() []byte {
@@ -2980,7 +3469,7 @@ type DropReplica struct {
 
 func (x *DropReplica) Reset() {
 	*x = DropReplica{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[29]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2992,7 +3481,7 @@ func (x *DropReplica) String() string {
 func (*DropReplica) ProtoMessage() {}
 
 func (x *DropReplica) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[29]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3005,7 +3494,7 @@ func (x *DropReplica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DropReplica.ProtoReflect.Descriptor instead.
 func (*DropReplica) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{29}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *DropReplica) GetConv() []byte {
@@ -3040,7 +3529,7 @@ type TrimContent struct {
 
 func (x *TrimContent) Reset() {
 	*x = TrimContent{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[30]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3052,7 +3541,7 @@ func (x *TrimContent) String() string {
 func (*TrimContent) ProtoMessage() {}
 
 func (x *TrimContent) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[30]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3065,7 +3554,7 @@ func (x *TrimContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimContent.ProtoReflect.Descriptor instead.
 func (*TrimContent) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{30}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *TrimContent) GetUpto() uint64 {
@@ -3099,7 +3588,7 @@ type ConversationChange struct {
 
 func (x *ConversationChange) Reset() {
 	*x = ConversationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3111,7 +3600,7 @@ func (x *ConversationChange) String() string {
 func (*ConversationChange) ProtoMessage() {}
 
 func (x *ConversationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3124,7 +3613,7 @@ func (x *ConversationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationChange.ProtoReflect.Descriptor instead.
 func (*ConversationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{31}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ConversationChange) GetConv() []byte {
@@ -3217,7 +3706,7 @@ type UserHome struct {
 
 func (x *UserHome) Reset() {
 	*x = UserHome{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3229,7 +3718,7 @@ func (x *UserHome) String() string {
 func (*UserHome) ProtoMessage() {}
 
 func (x *UserHome) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3242,7 +3731,7 @@ func (x *UserHome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserHome.ProtoReflect.Descriptor instead.
 func (*UserHome) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{32}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *UserHome) GetUser() string {
@@ -3376,7 +3865,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3388,7 +3877,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3401,7 +3890,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{33}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Profile) GetUser() string {
@@ -3499,7 +3988,7 @@ type NotificationSettings struct {
 
 func (x *NotificationSettings) Reset() {
 	*x = NotificationSettings{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3511,7 +4000,7 @@ func (x *NotificationSettings) String() string {
 func (*NotificationSettings) ProtoMessage() {}
 
 func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3524,7 +4013,7 @@ func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationSettings.ProtoReflect.Descriptor instead.
 func (*NotificationSettings) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{34}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *NotificationSettings) GetUser() string {
@@ -3644,7 +4133,7 @@ type EmailCode struct {
 
 func (x *EmailCode) Reset() {
 	*x = EmailCode{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3656,7 +4145,7 @@ func (x *EmailCode) String() string {
 func (*EmailCode) ProtoMessage() {}
 
 func (x *EmailCode) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3669,7 +4158,7 @@ func (x *EmailCode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EmailCode.ProtoReflect.Descriptor instead.
 func (*EmailCode) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{35}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *EmailCode) GetCode() string {
@@ -3705,7 +4194,7 @@ type MailQuota struct {
 
 func (x *MailQuota) Reset() {
 	*x = MailQuota{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3717,7 +4206,7 @@ func (x *MailQuota) String() string {
 func (*MailQuota) ProtoMessage() {}
 
 func (x *MailQuota) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3730,7 +4219,7 @@ func (x *MailQuota) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailQuota.ProtoReflect.Descriptor instead.
 func (*MailQuota) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{36}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *MailQuota) GetSubject() []byte {
@@ -3769,7 +4258,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3781,7 +4270,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3794,7 +4283,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{37}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -3851,7 +4340,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3863,7 +4352,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3876,7 +4365,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{38}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *QuietHours) GetFrom() uint32 {
@@ -3923,7 +4412,7 @@ type NotificationChange struct {
 
 func (x *NotificationChange) Reset() {
 	*x = NotificationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3935,7 +4424,7 @@ func (x *NotificationChange) String() string {
 func (*NotificationChange) ProtoMessage() {}
 
 func (x *NotificationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3948,7 +4437,7 @@ func (x *NotificationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationChange.ProtoReflect.Descriptor instead.
 func (*NotificationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{39}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *NotificationChange) GetUser() string {
@@ -4073,7 +4562,7 @@ type Notice struct {
 
 func (x *Notice) Reset() {
 	*x = Notice{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4085,7 +4574,7 @@ func (x *Notice) String() string {
 func (*Notice) ProtoMessage() {}
 
 func (x *Notice) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4098,7 +4587,7 @@ func (x *Notice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notice.ProtoReflect.Descriptor instead.
 func (*Notice) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{40}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Notice) GetUser() string {
@@ -4205,7 +4694,7 @@ type Notices struct {
 
 func (x *Notices) Reset() {
 	*x = Notices{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4217,7 +4706,7 @@ func (x *Notices) String() string {
 func (*Notices) ProtoMessage() {}
 
 func (x *Notices) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4230,7 +4719,7 @@ func (x *Notices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notices.ProtoReflect.Descriptor instead.
 func (*Notices) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{41}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Notices) GetPut() []*Notice {
@@ -4280,7 +4769,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4292,7 +4781,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4305,7 +4794,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Invitation) GetConv() []byte {
@@ -4391,7 +4880,7 @@ type InvitationMove struct {
 
 func (x *InvitationMove) Reset() {
 	*x = InvitationMove{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4403,7 +4892,7 @@ func (x *InvitationMove) String() string {
 func (*InvitationMove) ProtoMessage() {}
 
 func (x *InvitationMove) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4416,7 +4905,7 @@ func (x *InvitationMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationMove.ProtoReflect.Descriptor instead.
 func (*InvitationMove) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *InvitationMove) GetInvitation() *Invitation {
@@ -4459,7 +4948,7 @@ type Joins struct {
 
 func (x *Joins) Reset() {
 	*x = Joins{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4471,7 +4960,7 @@ func (x *Joins) String() string {
 func (*Joins) ProtoMessage() {}
 
 func (x *Joins) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4484,7 +4973,7 @@ func (x *Joins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Joins.ProtoReflect.Descriptor instead.
 func (*Joins) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Joins) GetConv() []byte {
@@ -4520,7 +5009,7 @@ type InvitationChange struct {
 
 func (x *InvitationChange) Reset() {
 	*x = InvitationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4532,7 +5021,7 @@ func (x *InvitationChange) String() string {
 func (*InvitationChange) ProtoMessage() {}
 
 func (x *InvitationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4545,7 +5034,7 @@ func (x *InvitationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationChange.ProtoReflect.Descriptor instead.
 func (*InvitationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *InvitationChange) GetInvitation() *Invitation {
@@ -4585,7 +5074,7 @@ type ReplicationBatch struct {
 
 func (x *ReplicationBatch) Reset() {
 	*x = ReplicationBatch{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4597,7 +5086,7 @@ func (x *ReplicationBatch) String() string {
 func (*ReplicationBatch) ProtoMessage() {}
 
 func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4610,7 +5099,7 @@ func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationBatch.ProtoReflect.Descriptor instead.
 func (*ReplicationBatch) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *ReplicationBatch) GetOrigin() string {
@@ -4674,7 +5163,7 @@ type Reconciliation struct {
 
 func (x *Reconciliation) Reset() {
 	*x = Reconciliation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4686,7 +5175,7 @@ func (x *Reconciliation) String() string {
 func (*Reconciliation) ProtoMessage() {}
 
 func (x *Reconciliation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4699,7 +5188,7 @@ func (x *Reconciliation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reconciliation.ProtoReflect.Descriptor instead.
 func (*Reconciliation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Reconciliation) GetDone() bool {
@@ -4739,7 +5228,7 @@ type ReplicationItem struct {
 
 func (x *ReplicationItem) Reset() {
 	*x = ReplicationItem{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4751,7 +5240,7 @@ func (x *ReplicationItem) String() string {
 func (*ReplicationItem) ProtoMessage() {}
 
 func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4764,7 +5253,7 @@ func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationItem.ProtoReflect.Descriptor instead.
 func (*ReplicationItem) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *ReplicationItem) GetEvent() *Event {
@@ -4834,7 +5323,7 @@ type LostEvents struct {
 
 func (x *LostEvents) Reset() {
 	*x = LostEvents{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4846,7 +5335,7 @@ func (x *LostEvents) String() string {
 func (*LostEvents) ProtoMessage() {}
 
 func (x *LostEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4859,7 +5348,7 @@ func (x *LostEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostEvents.ProtoReflect.Descriptor instead.
 func (*LostEvents) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *LostEvents) GetConv() []byte {
@@ -4890,6 +5379,7 @@ type Conversation struct {
 	N              uint32                 `protobuf:"varint,8,opt,name=n,proto3" json:"n,omitempty"`
 	Last           *EventRef              `protobuf:"bytes,9,opt,name=last,proto3" json:"last,omitempty"`
 	Gaps           []*Gap                 `protobuf:"bytes,12,rep,name=gaps,proto3" json:"gaps,omitempty"`                                           // at most one for each origin
+	ThreadHeads    []*Pos                 `protobuf:"bytes,1700,rep,name=thread_heads,json=threadHeads,proto3" json:"thread_heads,omitempty"`        // the latest replies that stay in their thread
 	Expired        []*Pos                 `protobuf:"bytes,1550,rep,name=expired,proto3" json:"expired,omitempty"`                                   // retention is done with the events up to here
 	ExpiredBefore  int64                  `protobuf:"varint,1551,opt,name=expired_before,json=expiredBefore,proto3" json:"expired_before,omitempty"` // later than all of these events, Unix milliseconds
 	NeedsBackfill  bool                   `protobuf:"varint,13,opt,name=needs_backfill,json=needsBackfill,proto3" json:"needs_backfill,omitempty"`   // events below the history start are to be copied here
@@ -4909,7 +5399,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4921,7 +5411,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4934,7 +5424,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Conversation) GetKind() string {
@@ -5017,6 +5507,13 @@ func (x *Conversation) GetLast() *EventRef {
 func (x *Conversation) GetGaps() []*Gap {
 	if x != nil {
 		return x.Gaps
+	}
+	return nil
+}
+
+func (x *Conversation) GetThreadHeads() []*Pos {
+	if x != nil {
+		return x.ThreadHeads
 	}
 	return nil
 }
@@ -5122,7 +5619,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5134,7 +5631,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5147,7 +5644,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Thread) GetReplies() uint32 {
@@ -5170,7 +5667,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5182,7 +5679,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5195,7 +5692,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *EventRef) GetOrigin() string {
@@ -5239,7 +5736,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5251,7 +5748,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5264,7 +5761,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Replica) GetRegion() string {
@@ -5311,7 +5808,7 @@ type IdempotencyKey struct {
 
 func (x *IdempotencyKey) Reset() {
 	*x = IdempotencyKey{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5323,7 +5820,7 @@ func (x *IdempotencyKey) String() string {
 func (*IdempotencyKey) ProtoMessage() {}
 
 func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5336,7 +5833,7 @@ func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdempotencyKey.ProtoReflect.Descriptor instead.
 func (*IdempotencyKey) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *IdempotencyKey) GetOrigin() string {
@@ -5413,7 +5910,7 @@ type Meta struct {
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5425,7 +5922,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5438,7 +5935,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Meta) GetApplied() uint64 {
@@ -5573,7 +6070,7 @@ type LinkPosition struct {
 
 func (x *LinkPosition) Reset() {
 	*x = LinkPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5585,7 +6082,7 @@ func (x *LinkPosition) String() string {
 func (*LinkPosition) ProtoMessage() {}
 
 func (x *LinkPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5598,7 +6095,7 @@ func (x *LinkPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPosition.ProtoReflect.Descriptor instead.
 func (*LinkPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *LinkPosition) GetOrigin() string {
@@ -5654,7 +6151,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5666,7 +6163,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5679,7 +6176,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Row) GetConv() []byte {
@@ -5815,7 +6312,7 @@ type ConversationInfo struct {
 
 func (x *ConversationInfo) Reset() {
 	*x = ConversationInfo{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5827,7 +6324,7 @@ func (x *ConversationInfo) String() string {
 func (*ConversationInfo) ProtoMessage() {}
 
 func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5840,7 +6337,7 @@ func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationInfo.ProtoReflect.Descriptor instead.
 func (*ConversationInfo) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *ConversationInfo) GetKind() string {
@@ -5931,7 +6428,7 @@ var File_region_commitlog_logpb_log_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
-	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a#region/commitlog/logpb/fields.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/placement.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xc3\x04\n" +
+	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a#region/commitlog/logpb/fields.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/placement.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xe0\x04\n" +
 	"\x05Event\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -5949,7 +6446,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\aref_seq\x18\f \x01(\x04R\x06refSeq\x12/\n" +
 	"\amembers\x18\r \x03(\v2\x15.parley.log.v1.MemberR\amembers\x12!\n" +
 	"\fcontent_hash\x18\x0e \x01(\x06R\vcontentHash\x12*\n" +
-	"\x06before\x18\x0f \x03(\v2\x12.parley.log.v1.PosR\x06before\x12\x16\n" +
+	"\x06before\x18\x0f \x03(\v2\x12.parley.log.v1.PosR\x06before\x12\x1b\n" +
+	"\tin_thread\x18\x11 \x01(\bR\binThread\x12\x16\n" +
 	"\x06stored\x18\x10 \x01(\bR\x06stored\x12*\n" +
 	"\x05files\x18\xf2\x02 \x03(\v2\x13.parley.log.v1.FileR\x05files\x12\x1b\n" +
 	"\bmentions\x18\xfc\x02 \x03(\tR\bmentions\x12$\n" +
@@ -6037,7 +6535,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x03Gap\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\x04R\x05after\x12\x12\n" +
-	"\x04upto\x18\x03 \x01(\x04R\x04upto\"\x88\x02\n" +
+	"\x04upto\x18\x03 \x01(\x04R\x04upto\"\xda\x02\n" +
 	"\bReadMark\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12&\n" +
@@ -6047,7 +6545,56 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"dmSettings\x12\x19\n" +
 	"\aprivate\x18\x96\x01 \x01(\bR\aprivate\x12\x17\n" +
 	"\x06others\x18\xac\x02 \x03(\tR\x06others\x12\"\n" +
-	"\fraised_after\x18\x98\x02 \x01(\x04R\vraisedAfter\"\x9f\x01\n" +
+	"\fraised_after\x18\x98\x02 \x01(\x04R\vraisedAfter\x12\x1c\n" +
+	"\troom_only\x18\xa4\r \x01(\bR\broomOnly\x122\n" +
+	"\x06thread\x18\xa5\r \x01(\v2\x19.parley.log.v1.ThreadMarkR\x06thread\"\xac\x01\n" +
+	"\n" +
+	"ThreadMark\x12&\n" +
+	"\x04root\x18\x01 \x01(\v2\x12.parley.log.v1.PosR\x04root\x12&\n" +
+	"\x04upto\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x04upto\x12\x1c\n" +
+	"\tfollowing\x18\x03 \x01(\bR\tfollowing\x12\x0e\n" +
+	"\x02ts\x18\x04 \x01(\x03R\x02ts\x12\f\n" +
+	"\x01n\x18\x05 \x01(\rR\x01n\x12\x12\n" +
+	"\x04used\x18\x06 \x01(\x03R\x04used\"\xae\x01\n" +
+	"\n" +
+	"MarkThread\x12\x12\n" +
+	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x12\n" +
+	"\x04user\x18\x02 \x01(\tR\x04user\x12(\n" +
+	"\x05event\x18\x03 \x01(\v2\x12.parley.log.v1.PosR\x05event\x12&\n" +
+	"\x04upto\x18\x04 \x03(\v2\x12.parley.log.v1.PosR\x04upto\x12\x1b\n" +
+	"\x06follow\x18\x05 \x01(\bH\x00R\x06follow\x88\x01\x01B\t\n" +
+	"\a_follow\"\xce\x01\n" +
+	"\fThreadsQuery\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
+	"\x04conv\x18\x02 \x01(\fR\x04conv\x12*\n" +
+	"\x06events\x18\x03 \x03(\v2\x12.parley.log.v1.PosR\x06events\x12\x1d\n" +
+	"\n" +
+	"only_convs\x18\x04 \x03(\fR\tonlyConvs\x12\x1f\n" +
+	"\vonly_unread\x18\x05 \x01(\bR\n" +
+	"onlyUnread\x12\x14\n" +
+	"\x05after\x18\x06 \x01(\tR\x05after\x12\x14\n" +
+	"\x05limit\x18\a \x01(\rR\x05limit\"\x94\x03\n" +
+	"\n" +
+	"ThreadView\x12\x12\n" +
+	"\x04conv\x18\x01 \x01(\fR\x04conv\x12&\n" +
+	"\x04root\x18\x02 \x01(\v2\x12.parley.log.v1.PosR\x04root\x12\x18\n" +
+	"\areplies\x18\x03 \x01(\rR\areplies\x12\"\n" +
+	"\fparticipants\x18\x04 \x03(\tR\fparticipants\x12,\n" +
+	"\x05first\x18\x05 \x01(\v2\x16.parley.log.v1.PreviewR\x05first\x125\n" +
+	"\n" +
+	"last_reply\x18\x06 \x01(\v2\x16.parley.log.v1.PreviewR\tlastReply\x12\x1c\n" +
+	"\tfollowing\x18\a \x01(\bR\tfollowing\x12&\n" +
+	"\x04read\x18\b \x03(\v2\x12.parley.log.v1.PosR\x04read\x12\x16\n" +
+	"\x06unread\x18\t \x01(\rR\x06unread\x12\x1a\n" +
+	"\bmentions\x18\n" +
+	" \x01(\rR\bmentions\x12\x12\n" +
+	"\x04more\x18\v \x01(\bR\x04more\x12\x19\n" +
+	"\bsort_key\x18\f \x01(\tR\asortKey\"e\n" +
+	"\aPreview\x12\"\n" +
+	"\x02id\x18\x01 \x01(\v2\x12.parley.log.v1.PosR\x02id\x12\x12\n" +
+	"\x04from\x18\x02 \x01(\tR\x04from\x12\x0e\n" +
+	"\x02ts\x18\x03 \x01(\x03R\x02ts\x12\x12\n" +
+	"\x04text\x18\x04 \x01(\tR\x04text\"\x9f\x01\n" +
 	"\n" +
 	"DMSettings\x12\x16\n" +
 	"\x06blocks\x18\x01 \x01(\bR\x06blocks\x12&\n" +
@@ -6073,7 +6620,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\aversion\x18\x05 \x01(\rR\aversion\x12\x15\n" +
 	"\x06in_use\x18Z \x01(\rR\x05inUse\x12%\n" +
 	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12F\n" +
-	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\xa2\x1b\n" +
+	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\xdf\x1b\n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
@@ -6115,7 +6662,9 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"mergeLogin\x12\x18\n" +
 	"\aupgrade\x18\x1f \x01(\bR\aupgrade\x126\n" +
 	"\n" +
-	"read_marks\x182 \x03(\v2\x17.parley.log.v1.ReadMarkR\treadMarks\x12B\n" +
+	"read_marks\x182 \x03(\v2\x17.parley.log.v1.ReadMarkR\treadMarks\x12;\n" +
+	"\vmark_thread\x18\xa4\r \x01(\v2\x19.parley.log.v1.MarkThreadR\n" +
+	"markThread\x12B\n" +
 	"\vchange_room\x18= \x01(\v2!.parley.log.v1.ConversationChangeR\n" +
 	"changeRoom\x12I\n" +
 	"\x0econfigure_room\x18\xf8\n" +
@@ -6427,7 +6976,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"LostEvents\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12(\n" +
-	"\x05heads\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\x9e\a\n" +
+	"\x05heads\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\xd6\a\n" +
 	"\fConversation\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12(\n" +
@@ -6441,7 +6990,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x02ts\x18\a \x01(\x03R\x02ts\x12\f\n" +
 	"\x01n\x18\b \x01(\rR\x01n\x12+\n" +
 	"\x04last\x18\t \x01(\v2\x17.parley.log.v1.EventRefR\x04last\x12&\n" +
-	"\x04gaps\x18\f \x03(\v2\x12.parley.log.v1.GapR\x04gaps\x12-\n" +
+	"\x04gaps\x18\f \x03(\v2\x12.parley.log.v1.GapR\x04gaps\x126\n" +
+	"\fthread_heads\x18\xa4\r \x03(\v2\x12.parley.log.v1.PosR\vthreadHeads\x12-\n" +
 	"\aexpired\x18\x8e\f \x03(\v2\x12.parley.log.v1.PosR\aexpired\x12&\n" +
 	"\x0eexpired_before\x18\x8f\f \x01(\x03R\rexpiredBefore\x12%\n" +
 	"\x0eneeds_backfill\x18\r \x01(\bR\rneedsBackfill\x12\x17\n" +
@@ -6551,7 +7101,7 @@ func file_region_commitlog_logpb_log_proto_rawDescGZIP() []byte {
 	return file_region_commitlog_logpb_log_proto_rawDescData
 }
 
-var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 59)
+var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 64)
 var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*Event)(nil),                // 0: parley.log.v1.Event
 	(*File)(nil),                 // 1: parley.log.v1.File
@@ -6565,70 +7115,75 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*Role)(nil),                 // 9: parley.log.v1.Role
 	(*Gap)(nil),                  // 10: parley.log.v1.Gap
 	(*ReadMark)(nil),             // 11: parley.log.v1.ReadMark
-	(*DMSettings)(nil),           // 12: parley.log.v1.DMSettings
-	(*Entry)(nil),                // 13: parley.log.v1.Entry
-	(*Bootstrap)(nil),            // 14: parley.log.v1.Bootstrap
-	(*Command)(nil),              // 15: parley.log.v1.Command
-	(*Revocation)(nil),           // 16: parley.log.v1.Revocation
-	(*Bot)(nil),                  // 17: parley.log.v1.Bot
-	(*Outcome)(nil),              // 18: parley.log.v1.Outcome
-	(*Outcomes)(nil),             // 19: parley.log.v1.Outcomes
-	(*Compact)(nil),              // 20: parley.log.v1.Compact
-	(*PrepareMove)(nil),          // 21: parley.log.v1.PrepareMove
-	(*Moving)(nil),               // 22: parley.log.v1.Moving
-	(*Failover)(nil),             // 23: parley.log.v1.Failover
-	(*RemovedRegion)(nil),        // 24: parley.log.v1.RemovedRegion
-	(*ReaderPosition)(nil),       // 25: parley.log.v1.ReaderPosition
-	(*ExportPosition)(nil),       // 26: parley.log.v1.ExportPosition
-	(*EraseEvents)(nil),          // 27: parley.log.v1.EraseEvents
-	(*Backfill)(nil),             // 28: parley.log.v1.Backfill
-	(*DropReplica)(nil),          // 29: parley.log.v1.DropReplica
-	(*TrimContent)(nil),          // 30: parley.log.v1.TrimContent
-	(*ConversationChange)(nil),   // 31: parley.log.v1.ConversationChange
-	(*UserHome)(nil),             // 32: parley.log.v1.UserHome
-	(*Profile)(nil),              // 33: parley.log.v1.Profile
-	(*NotificationSettings)(nil), // 34: parley.log.v1.NotificationSettings
-	(*EmailCode)(nil),            // 35: parley.log.v1.EmailCode
-	(*MailQuota)(nil),            // 36: parley.log.v1.MailQuota
-	(*PushSubscription)(nil),     // 37: parley.log.v1.PushSubscription
-	(*QuietHours)(nil),           // 38: parley.log.v1.QuietHours
-	(*NotificationChange)(nil),   // 39: parley.log.v1.NotificationChange
-	(*Notice)(nil),               // 40: parley.log.v1.Notice
-	(*Notices)(nil),              // 41: parley.log.v1.Notices
-	(*Invitation)(nil),           // 42: parley.log.v1.Invitation
-	(*InvitationMove)(nil),       // 43: parley.log.v1.InvitationMove
-	(*Joins)(nil),                // 44: parley.log.v1.Joins
-	(*InvitationChange)(nil),     // 45: parley.log.v1.InvitationChange
-	(*ReplicationBatch)(nil),     // 46: parley.log.v1.ReplicationBatch
-	(*Reconciliation)(nil),       // 47: parley.log.v1.Reconciliation
-	(*ReplicationItem)(nil),      // 48: parley.log.v1.ReplicationItem
-	(*LostEvents)(nil),           // 49: parley.log.v1.LostEvents
-	(*Conversation)(nil),         // 50: parley.log.v1.Conversation
-	(*Thread)(nil),               // 51: parley.log.v1.Thread
-	(*EventRef)(nil),             // 52: parley.log.v1.EventRef
-	(*Replica)(nil),              // 53: parley.log.v1.Replica
-	(*IdempotencyKey)(nil),       // 54: parley.log.v1.IdempotencyKey
-	(*Meta)(nil),                 // 55: parley.log.v1.Meta
-	(*LinkPosition)(nil),         // 56: parley.log.v1.LinkPosition
-	(*Row)(nil),                  // 57: parley.log.v1.Row
-	(*ConversationInfo)(nil),     // 58: parley.log.v1.ConversationInfo
-	(*Ban)(nil),                  // 59: parley.log.v1.Ban
-	(*RoomSettings)(nil),         // 60: parley.log.v1.RoomSettings
-	(*Zone)(nil),                 // 61: parley.log.v1.Zone
-	(*FieldStamps)(nil),          // 62: parley.log.v1.FieldStamps
-	(*Report)(nil),               // 63: parley.log.v1.Report
-	(*Retention)(nil),            // 64: parley.log.v1.Retention
-	(*Measurements)(nil),         // 65: parley.log.v1.Measurements
-	(*AuditEntry)(nil),           // 66: parley.log.v1.AuditEntry
-	(*Seen)(nil),                 // 67: parley.log.v1.Seen
-	(*Binding)(nil),              // 68: parley.log.v1.Binding
-	(*Reservation)(nil),          // 69: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 70: parley.log.v1.LoginChange
-	(*Login)(nil),                // 71: parley.log.v1.Login
-	(*Newcomers)(nil),            // 72: parley.log.v1.Newcomers
-	(*Account)(nil),              // 73: parley.log.v1.Account
-	(*Placement)(nil),            // 74: parley.log.v1.Placement
-	(*DeliveryTrace)(nil),        // 75: parley.log.v1.DeliveryTrace
+	(*ThreadMark)(nil),           // 12: parley.log.v1.ThreadMark
+	(*MarkThread)(nil),           // 13: parley.log.v1.MarkThread
+	(*ThreadsQuery)(nil),         // 14: parley.log.v1.ThreadsQuery
+	(*ThreadView)(nil),           // 15: parley.log.v1.ThreadView
+	(*Preview)(nil),              // 16: parley.log.v1.Preview
+	(*DMSettings)(nil),           // 17: parley.log.v1.DMSettings
+	(*Entry)(nil),                // 18: parley.log.v1.Entry
+	(*Bootstrap)(nil),            // 19: parley.log.v1.Bootstrap
+	(*Command)(nil),              // 20: parley.log.v1.Command
+	(*Revocation)(nil),           // 21: parley.log.v1.Revocation
+	(*Bot)(nil),                  // 22: parley.log.v1.Bot
+	(*Outcome)(nil),              // 23: parley.log.v1.Outcome
+	(*Outcomes)(nil),             // 24: parley.log.v1.Outcomes
+	(*Compact)(nil),              // 25: parley.log.v1.Compact
+	(*PrepareMove)(nil),          // 26: parley.log.v1.PrepareMove
+	(*Moving)(nil),               // 27: parley.log.v1.Moving
+	(*Failover)(nil),             // 28: parley.log.v1.Failover
+	(*RemovedRegion)(nil),        // 29: parley.log.v1.RemovedRegion
+	(*ReaderPosition)(nil),       // 30: parley.log.v1.ReaderPosition
+	(*ExportPosition)(nil),       // 31: parley.log.v1.ExportPosition
+	(*EraseEvents)(nil),          // 32: parley.log.v1.EraseEvents
+	(*Backfill)(nil),             // 33: parley.log.v1.Backfill
+	(*DropReplica)(nil),          // 34: parley.log.v1.DropReplica
+	(*TrimContent)(nil),          // 35: parley.log.v1.TrimContent
+	(*ConversationChange)(nil),   // 36: parley.log.v1.ConversationChange
+	(*UserHome)(nil),             // 37: parley.log.v1.UserHome
+	(*Profile)(nil),              // 38: parley.log.v1.Profile
+	(*NotificationSettings)(nil), // 39: parley.log.v1.NotificationSettings
+	(*EmailCode)(nil),            // 40: parley.log.v1.EmailCode
+	(*MailQuota)(nil),            // 41: parley.log.v1.MailQuota
+	(*PushSubscription)(nil),     // 42: parley.log.v1.PushSubscription
+	(*QuietHours)(nil),           // 43: parley.log.v1.QuietHours
+	(*NotificationChange)(nil),   // 44: parley.log.v1.NotificationChange
+	(*Notice)(nil),               // 45: parley.log.v1.Notice
+	(*Notices)(nil),              // 46: parley.log.v1.Notices
+	(*Invitation)(nil),           // 47: parley.log.v1.Invitation
+	(*InvitationMove)(nil),       // 48: parley.log.v1.InvitationMove
+	(*Joins)(nil),                // 49: parley.log.v1.Joins
+	(*InvitationChange)(nil),     // 50: parley.log.v1.InvitationChange
+	(*ReplicationBatch)(nil),     // 51: parley.log.v1.ReplicationBatch
+	(*Reconciliation)(nil),       // 52: parley.log.v1.Reconciliation
+	(*ReplicationItem)(nil),      // 53: parley.log.v1.ReplicationItem
+	(*LostEvents)(nil),           // 54: parley.log.v1.LostEvents
+	(*Conversation)(nil),         // 55: parley.log.v1.Conversation
+	(*Thread)(nil),               // 56: parley.log.v1.Thread
+	(*EventRef)(nil),             // 57: parley.log.v1.EventRef
+	(*Replica)(nil),              // 58: parley.log.v1.Replica
+	(*IdempotencyKey)(nil),       // 59: parley.log.v1.IdempotencyKey
+	(*Meta)(nil),                 // 60: parley.log.v1.Meta
+	(*LinkPosition)(nil),         // 61: parley.log.v1.LinkPosition
+	(*Row)(nil),                  // 62: parley.log.v1.Row
+	(*ConversationInfo)(nil),     // 63: parley.log.v1.ConversationInfo
+	(*Ban)(nil),                  // 64: parley.log.v1.Ban
+	(*RoomSettings)(nil),         // 65: parley.log.v1.RoomSettings
+	(*Zone)(nil),                 // 66: parley.log.v1.Zone
+	(*FieldStamps)(nil),          // 67: parley.log.v1.FieldStamps
+	(*Report)(nil),               // 68: parley.log.v1.Report
+	(*Retention)(nil),            // 69: parley.log.v1.Retention
+	(*Measurements)(nil),         // 70: parley.log.v1.Measurements
+	(*AuditEntry)(nil),           // 71: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 72: parley.log.v1.Seen
+	(*Binding)(nil),              // 73: parley.log.v1.Binding
+	(*Reservation)(nil),          // 74: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 75: parley.log.v1.LoginChange
+	(*Login)(nil),                // 76: parley.log.v1.Login
+	(*Newcomers)(nil),            // 77: parley.log.v1.Newcomers
+	(*Account)(nil),              // 78: parley.log.v1.Account
+	(*Placement)(nil),            // 79: parley.log.v1.Placement
+	(*DeliveryTrace)(nil),        // 80: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	3,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
@@ -6640,148 +7195,161 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	10,  // 6: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
 	11,  // 7: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
 	9,   // 8: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
-	59,  // 9: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
+	64,  // 9: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
 	8,   // 10: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
 	7,   // 11: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
-	60,  // 12: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
-	61,  // 13: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
+	65,  // 12: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
+	66,  // 13: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
 	4,   // 14: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
 	4,   // 15: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
-	12,  // 16: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
-	4,   // 17: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	62,  // 18: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	14,  // 19: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
-	15,  // 20: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
-	46,  // 21: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
-	24,  // 22: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	0,   // 23: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
-	31,  // 24: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
-	31,  // 25: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
-	31,  // 26: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
-	31,  // 27: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
-	32,  // 28: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
-	11,  // 29: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
-	30,  // 30: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
-	32,  // 31: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
-	28,  // 32: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
-	29,  // 33: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
-	27,  // 34: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	63,  // 35: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
-	63,  // 36: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
-	31,  // 37: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
-	64,  // 38: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
-	65,  // 39: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	66,  // 40: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	67,  // 41: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
-	16,  // 42: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	68,  // 43: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	68,  // 44: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	69,  // 45: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	69,  // 46: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	70,  // 47: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	71,  // 48: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
-	11,  // 49: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
-	31,  // 50: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	31,  // 51: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
-	31,  // 52: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	44,  // 53: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	72,  // 54: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
-	20,  // 55: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	25,  // 56: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
-	21,  // 57: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
-	22,  // 58: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
-	23,  // 59: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	73,  // 60: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
-	17,  // 61: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
-	26,  // 62: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	33,  // 63: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	45,  // 64: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	39,  // 65: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	41,  // 66: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	32,  // 67: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	24,  // 68: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	43,  // 69: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	36,  // 70: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	44,  // 71: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	74,  // 72: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
-	32,  // 73: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	32,  // 74: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	4,   // 75: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	8,   // 76: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	4,   // 77: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	0,   // 78: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	4,   // 79: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	3,   // 80: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	4,   // 81: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	61,  // 82: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	16,  // 83: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	33,  // 84: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	68,  // 85: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	71,  // 86: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
-	34,  // 87: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	17,  // 88: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	66,  // 89: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
-	64,  // 90: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
-	63,  // 91: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
-	73,  // 92: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	41,  // 93: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	62,  // 94: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	37,  // 95: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	38,  // 96: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	35,  // 97: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	62,  // 98: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	37,  // 99: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	38,  // 100: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	35,  // 101: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	4,   // 102: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	4,   // 103: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	4,   // 104: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	40,  // 105: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	40,  // 106: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	40,  // 107: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	40,  // 108: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	42,  // 109: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 110: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	42,  // 111: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 112: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	48,  // 113: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	47,  // 114: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 115: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	6,   // 116: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	49,  // 117: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	11,  // 118: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	75,  // 119: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	32,  // 120: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	4,   // 121: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	4,   // 122: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	4,   // 123: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	53,  // 124: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	52,  // 125: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	10,  // 126: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	4,   // 127: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	8,   // 128: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	60,  // 129: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	61,  // 130: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	4,   // 131: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	14,  // 132: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	19,  // 133: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	24,  // 134: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	58,  // 135: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	6,   // 136: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	11,  // 137: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	75,  // 138: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	32,  // 139: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	11,  // 140: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	4,   // 141: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	3,   // 142: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	11,  // 143: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	60,  // 144: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	61,  // 145: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	146, // [146:146] is the sub-list for method output_type
-	146, // [146:146] is the sub-list for method input_type
-	146, // [146:146] is the sub-list for extension type_name
-	146, // [146:146] is the sub-list for extension extendee
-	0,   // [0:146] is the sub-list for field type_name
+	17,  // 16: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
+	12,  // 17: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
+	4,   // 18: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
+	4,   // 19: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
+	4,   // 20: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
+	4,   // 21: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
+	4,   // 22: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
+	4,   // 23: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
+	16,  // 24: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
+	16,  // 25: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
+	4,   // 26: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
+	4,   // 27: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
+	4,   // 28: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
+	67,  // 29: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	19,  // 30: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
+	20,  // 31: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
+	51,  // 32: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
+	29,  // 33: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	0,   // 34: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
+	36,  // 35: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
+	36,  // 36: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
+	36,  // 37: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
+	36,  // 38: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
+	37,  // 39: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
+	11,  // 40: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
+	35,  // 41: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
+	37,  // 42: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
+	33,  // 43: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
+	34,  // 44: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
+	32,  // 45: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
+	68,  // 46: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
+	68,  // 47: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
+	36,  // 48: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
+	69,  // 49: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	70,  // 50: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	71,  // 51: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	72,  // 52: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	21,  // 53: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
+	73,  // 54: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	73,  // 55: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	74,  // 56: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	74,  // 57: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	75,  // 58: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	76,  // 59: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	11,  // 60: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
+	13,  // 61: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
+	36,  // 62: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	36,  // 63: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
+	36,  // 64: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
+	49,  // 65: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	77,  // 66: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	25,  // 67: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
+	30,  // 68: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	26,  // 69: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
+	27,  // 70: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
+	28,  // 71: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
+	78,  // 72: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	22,  // 73: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
+	31,  // 74: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	38,  // 75: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	50,  // 76: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	44,  // 77: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	46,  // 78: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	37,  // 79: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	29,  // 80: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
+	48,  // 81: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	41,  // 82: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	49,  // 83: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	79,  // 84: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	37,  // 85: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	37,  // 86: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	4,   // 87: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	8,   // 88: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	4,   // 89: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	0,   // 90: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	4,   // 91: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	3,   // 92: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	4,   // 93: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	66,  // 94: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	21,  // 95: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	38,  // 96: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	73,  // 97: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	76,  // 98: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
+	39,  // 99: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	22,  // 100: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	71,  // 101: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
+	69,  // 102: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
+	68,  // 103: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
+	78,  // 104: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	46,  // 105: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	67,  // 106: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	42,  // 107: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	43,  // 108: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	40,  // 109: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	67,  // 110: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	42,  // 111: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	43,  // 112: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	40,  // 113: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	4,   // 114: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	4,   // 115: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	4,   // 116: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	45,  // 117: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	45,  // 118: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	45,  // 119: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	45,  // 120: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	47,  // 121: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 122: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	47,  // 123: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 124: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	53,  // 125: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	52,  // 126: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 127: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	6,   // 128: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	54,  // 129: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	11,  // 130: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	80,  // 131: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	37,  // 132: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	4,   // 133: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	4,   // 134: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	4,   // 135: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	58,  // 136: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	57,  // 137: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	10,  // 138: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	4,   // 139: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	4,   // 140: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	8,   // 141: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	65,  // 142: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	66,  // 143: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	4,   // 144: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	19,  // 145: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	24,  // 146: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	29,  // 147: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	63,  // 148: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	6,   // 149: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	11,  // 150: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	80,  // 151: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	37,  // 152: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	11,  // 153: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	4,   // 154: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	3,   // 155: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	11,  // 156: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	65,  // 157: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	66,  // 158: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	159, // [159:159] is the sub-list for method output_type
+	159, // [159:159] is the sub-list for method input_type
+	159, // [159:159] is the sub-list for extension type_name
+	159, // [159:159] is the sub-list for extension extendee
+	0,   // [0:159] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -6800,14 +7368,15 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_retention_proto_init()
 	file_region_commitlog_logpb_rooms_proto_init()
 	file_region_commitlog_logpb_zone_proto_init()
-	file_region_commitlog_logpb_log_proto_msgTypes[39].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[13].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[44].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_log_proto_rawDesc), len(file_region_commitlog_logpb_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   59,
+			NumMessages:   64,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

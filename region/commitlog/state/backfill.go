@@ -88,6 +88,7 @@ func (t *txn) backfill(x *logpb.Backfill) (Result, error) {
 		if t.version < 3 {
 			e.Mentions, e.Thread, e.Forwarded = nil, event.ID{}, "" // earlier versions do not know them
 		}
+		e.InThread = e.InThread && t.version >= VersionThreads
 		events[i] = e
 	}
 	historyStart, startStamp := slices.Clone(c.historyStart), c.historyStartStamp
@@ -173,6 +174,9 @@ func (t *txn) dropReplica(x *logpb.DropReplica) (Result, error) {
 	}
 	if !historyStart.Covers(c.heads) {
 		return Result{Progress: uint64(len(events))}, nil
+	}
+	if err := t.clearTables(id, tableThreadMark, tableThreadReader); err != nil { // a user who returns brings theirs
+		return Result{}, err
 	}
 	return Result{Progress: uint64(len(events))}, t.addRow(&ReplicaDropped{id})
 }

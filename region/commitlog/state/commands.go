@@ -36,6 +36,7 @@ var commands = []command{
 	field(VersionRooms, (*logpb.Command).GetJoinDefaultRoom, (*txn).joinDefaultRoom),
 	field(VersionRooms, (*logpb.Command).GetWelcomed, (*txn).recordWelcome),
 	list(3, (*logpb.Command).GetReadMarks, (*txn).markReadAll),
+	field(VersionThreads, (*logpb.Command).GetMarkThread, (*txn).markThread),
 	field(3, (*logpb.Command).GetCompact, (*txn).compact),
 	field(3, (*logpb.Command).GetPrepareMove, (*txn).prepareMove),
 	field(3, (*logpb.Command).GetMoving, (*txn).recordMove),

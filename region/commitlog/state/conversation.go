@@ -31,6 +31,8 @@ type conversation struct {
 	expired       event.Cursor // retention is done with the events up to here: see expire.go
 	expiredBefore int64        // later than all of these events, in Unix milliseconds
 
+	threadHeads event.Cursor // covers the replies that stay in their thread: see thread_mark.go
+
 	hasBlocks bool // a user in a direct conversation has blocked the other one, now or earlier: see dm_settings.go
 
 	// Of a room: see room.go.
@@ -69,6 +71,7 @@ func decodeConversation(id event.Conv, x *logpb.Conversation) *conversation {
 	c.successor, c.successorKnown, c.hasBlocks = x.GetSuccessor(), x.GetSuccessorKnown(), x.GetHasBlocks()
 	c.isDescribed, c.topic, c.settings = x.GetDescribed(), x.GetTopic(), x.GetSettings()
 	c.expired, c.expiredBefore = logpb.ToCursor(x.GetExpired()), x.GetExpiredBefore()
+	c.threadHeads = logpb.ToCursor(x.GetThreadHeads())
 	for _, k := range x.GetReplicas() {
 		c.replicas = append(c.replicas, replica{region: k.GetRegion(), members: k.GetMembers(), moving: k.GetArriving(), unneededSince: k.GetUnneededSince()})
 	}
@@ -83,6 +86,7 @@ func (c *conversation) encode() *logpb.Conversation {
 		NameTs: c.namedAt.Stamp.Packed(), NameN: uint32(c.namedAt.Stamp.N), NameOrigin: c.namedAt.Origin, Successor: c.successor, SuccessorKnown: c.successorKnown, HasBlocks: c.hasBlocks, Described: c.isDescribed, Topic: c.topic,
 	}
 	x.Expired, x.ExpiredBefore = logpb.FromCursor(c.expired), c.expiredBefore
+	x.ThreadHeads = logpb.FromCursor(c.threadHeads)
 	if !c.lastListed.IsZero() {
 		x.Last = &logpb.EventRef{Origin: c.lastListed.Origin, Seq: c.lastListed.Seq, Ts: c.lastListedAt.Stamp.Packed(), N: uint32(c.lastListedAt.Stamp.N)}
 	}

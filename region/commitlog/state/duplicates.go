@@ -111,6 +111,9 @@ func (t *txn) rewriteEvent(c *conversation, id event.ID, change func(*event.Even
 	if err := t.updateThread(old, e); err != nil {
 		return err
 	}
+	if err := t.endThread(c, e); err != nil {
+		return err
+	}
 	if id == c.lastListed && !isListed(e) {
 		if err := t.updateLastListed(c); err != nil {
 			return err

@@ -25,6 +25,9 @@ func (t *txn) eraseEvents(x *logpb.EraseEvents) (Result, error) {
 	if err := t.removeTopic(c, x.GetUser(), x.GetTopic()); err != nil {
 		return Result{}, err
 	}
+	if err := t.eraseThreadMarks(c, x.GetUser()); err != nil {
+		return Result{}, err
+	}
 	result := Result{}
 	for _, p := range x.GetEvents() {
 		e := &event.Event{Conv: id, From: x.GetUser(), Kind: event.KindDelete, Ref: event.ID{Origin: p.GetOrigin(), Seq: p.GetSeq()}}

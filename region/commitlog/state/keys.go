@@ -58,6 +58,9 @@ const (
 	// tableThread has the Thread of an event with replies, and after it the events of that thread by place.
 	tableThread = 't' // conversation, origin, 0, seq -> Thread; and then stamp, origin, 0, seq -> nothing
 
+	tableThreadMark   = 'T' // conversation, user, 0, root's origin, 0, seq -> ThreadMark
+	tableThreadReader = 'U' // conversation, root's origin, 0, seq, user -> nothing: the users with a ThreadMark
+
 	tableProfile     = 'P' // user -> Profile, without the picture
 	tablePicture     = 'G' // user -> the picture of the profile
 	tableProfileWord = 'N' // word, 0, user -> nothing: the users with a word in their profile

@@ -1,6 +1,8 @@
 package state
 
 import (
+	"cmp"
+
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -247,7 +249,7 @@ func (t *txn) replaceHome(c *conversation, old, membership *logpb.Membership) er
 			return err
 		}
 	}
-	if err := t.backfillBeforeSourceLeaves(c); err != nil {
+	if err := cmp.Or(t.handOverThreadMarks(c, old, membership), t.backfillBeforeSourceLeaves(c)); err != nil {
 		return err
 	}
 	if !needsReplicaIn(membership, t.s.region) || needsReplicaIn(old, t.s.region) {

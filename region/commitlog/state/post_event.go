@@ -23,6 +23,7 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 	if t.version >= 3 {
 		e.Mentions, e.Forwarded = x.GetMentions(), x.GetForwarded()
 	}
+	e.InThread = x.GetInThread() && t.version >= VersionThreads
 	if e.ServerMade() || e.ChangesRoom() && t.version >= 3 || e.Kind == event.KindDup || e.Kind == event.KindLost {
 		return refuse(BadRequest, "kind: only the server creates %s events", e.Kind), nil
 	}

@@ -31,14 +31,21 @@ func (t *txn) markRead(m *logpb.ReadMark) (Result, error) {
 	if member == nil {
 		return refuseNotMember(id), nil
 	}
-	return Result{}, t.raiseAndSendReadMark(c, m.GetUser(), logpb.ToCursor(m.GetUpto()).Min(c.heads), nil)
+	upto := logpb.ToCursor(m.GetUpto()).Min(c.heads)
+	if !m.GetRoomOnly() {
+		if err := t.readPassedReplies(c, m.GetUser(), upto); err != nil {
+			return Result{}, err
+		}
+	}
+	return Result{}, t.raiseAndSendReadMark(c, m.GetUser(), upto, nil)
 }
 
 // markReadAll applies the read marks of several users. A refused mark is skipped and not reported.
 func (t *txn) markReadAll(marks []*logpb.ReadMark) (Result, error) {
 	for _, m := range marks {
 		for _, user := range append([]string{m.GetUser()}, m.GetOthers()...) {
-			if _, err := t.markRead(&logpb.ReadMark{Conv: m.GetConv(), User: user, Upto: m.GetUpto()}); err != nil {
+			one := &logpb.ReadMark{Conv: m.GetConv(), User: user, Upto: m.GetUpto(), RoomOnly: m.GetRoomOnly()}
+			if _, err := t.markRead(one); err != nil {
 				return Result{}, err
 			}
 		}

@@ -27,8 +27,9 @@ const (
 // beginning if start is nil. next is the key at which to continue, or nil at the end.
 //
 // For a conversation of which the region no longer needs a replica, it returns only that region's memberships, the
-// leaves and the deletions. It returns all users who have moved, all revocations, bindings, logins, profiles, bots and
-// accounts, and the settings for notifications and the notices of the users whom the region may serve.
+// leaves and the deletions, and no thread marks. It returns all users who have moved, all revocations, bindings,
+// logins, profiles, bots and accounts, and the settings for notifications and the notices of the users whom the region
+// may serve.
 func (r Reader) Reconcile(region string, start []byte) (items []*logpb.ReplicationItem, next []byte, err error) {
 	keys, size := 0, 0
 	add := func(item *logpb.ReplicationItem) {
@@ -78,6 +79,7 @@ func (r Reader) reconciledTables(region string, add func(*logpb.ReplicationItem)
 			return err
 		}},
 		{tableDeletion, r.deletionsFor(region, add)},
+		{tableThreadMark, r.threadMarksFor(region, add)},
 		{tableUserHome, func(_, value []byte) error {
 			u := &logpb.UserHome{}
 			if err := u.UnmarshalVT(value); err != nil {

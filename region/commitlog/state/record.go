@@ -85,7 +85,10 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 	if row.Event = e; source.region == "" && !source.isBackfilled && t.receivedAt != 0 {
 		row.Trace = &logpb.DeliveryTrace{AcceptedAt: t.receivedAt, AcceptedBy: t.acceptedBy}
 	}
-	return t.addRow(row, destinations...)
+	if err := t.addRow(row, destinations...); err != nil || e.Ref.IsZero() {
+		return err
+	}
+	return t.followThread(c, e, source)
 }
 
 // replicasToNotify selects the regions to which this region must forward event e. Usually these are the regions to

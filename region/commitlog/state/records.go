@@ -9,9 +9,9 @@ import (
 )
 
 // Records are what the state has beside events and must not lose in a recovery: revocations, bindings, logins, bots,
-// accounts, profiles, the tombstones of rooms, and the settings for notifications and direct conversations. The
-// database keeps a copy of each, as the item in which another region would send it. A recovered log merges these items
-// like those of a reconciliation, so an old copy never undoes a later change.
+// accounts, profiles, thread marks, the tombstones of rooms, and the settings for notifications and direct
+// conversations. The database keeps a copy of each, as the item in which another region would send it. A recovered log
+// merges these items like those of a reconciliation, so an old copy never undoes a later change.
 
 // VersionRecords is the first version of entries whose records the database keeps. A program that does not know
 // records, and would leave erased ones in the database, cannot lead such a log.
@@ -36,6 +36,9 @@ func RecordPrefixes(version uint32) (early, late [][]byte) {
 		late = slices.Insert(late, 0, []byte{tableAccount})
 		late = append(late, []byte{tableAudit}, []byte{tableReport})
 	}
+	if version >= VersionThreads {
+		late = append(late, []byte{tableThreadMark})
+	}
 	if version >= VersionRooms {
 		early = append(early, []byte{tableConv})
 	}
@@ -48,6 +51,13 @@ func RecordPrefixes(version uint32) (early, late [][]byte) {
 // DirectRecordsPrefix returns the beginning of the keys of a direct conversation's records. They can only be restored
 // to a log that has the conversation.
 func DirectRecordsPrefix(conv event.Conv) []byte { return readMarkKey(conv, "") }
+
+// ThreadRecordsRange returns the keys between which the thread marks of a conversation lie, without the upper one.
+// They end with a ReplicaDropped row, and have no rows of their own then.
+func ThreadRecordsRange(conv event.Conv) (from, to []byte) {
+	from = append([]byte{tableThreadMark}, conv[:]...)
+	return from, keyAfter(from)
+}
 
 // UserRecordKeys returns the keys of the records that are named after a user.
 func UserRecordKeys(user string) [][]byte {
@@ -81,6 +91,9 @@ func RecordSource(row *Row) []byte {
 	case *NotificationsChanged:
 		return notificationsKey(c.Settings.GetUser())
 	case *ReadMarksRaised:
+		if m := c.Marks[0]; m.GetThread() != nil {
+			return threadMarkKey(event.Conv(m.GetConv()), m.GetUser(), logpb.ToID(m.GetThread().GetRoot()))
+		}
 		if slices.ContainsFunc(c.Marks, func(m *logpb.ReadMark) bool { return m.GetDmSettings() != nil }) {
 			return convKey(event.Conv(c.Marks[0].GetConv()))
 		}
@@ -104,13 +117,16 @@ func (r Reader) Records(source []byte) (records []Record, err error) {
 		records, err = r.decodeRecords(key, value)
 		return false, err
 	})
+	if len(records) == 0 && source[0] == tableThreadMark {
+		records = []Record{{Key: source}} // it was removed
+	}
 	return records, err
 }
 
 // recordTables are the tables in which AllRecords finds records, in ascending order.
 var recordTables = []byte{
 	tableRetention, tableReport, tableAudit, tableLogin, tableBot, tableAccount, tableBinding, tableProfile,
-	tableNotifications, tableConv, tableRevocation,
+	tableNotifications, tableThreadMark, tableConv, tableRevocation,
 }
 
 // AllRecords returns a page of all records. start is nil for the first call, and then next from the call before. next is
@@ -150,6 +166,10 @@ func (r Reader) decodeRecords(key, value []byte) (records []Record, err error) {
 	switch key[0] {
 	case tableConv:
 		return r.conversationRecords(event.Conv(key[1:]))
+	case tableThreadMark:
+		item, err := threadMarkItem(key, value)
+		add(item)
+		return records, err
 	case tableNotifications:
 		x := &logpb.NotificationSettings{}
 		if err = x.UnmarshalVT(value); x.GetEmailCode() != nil {

@@ -80,6 +80,8 @@ func (p *itemPlan) planItems(items []*logpb.ReplicationItem) (*Refusal, error) {
 		case item.GetReconcile(): // see replicate
 		case item.GetLost() != nil:
 			refusal, err = p.planLost(item.GetLost())
+		case item.GetReadMark().GetThread() != nil && p.t.version >= VersionThreads:
+			refusal, err = p.planThreadMark(item)
 		case item.GetReadMark() != nil:
 			refusal, err = p.planReadMark(item)
 		case item.GetUserHome().GetRevocation() != nil && p.t.version >= VersionRevocations:
@@ -246,6 +248,7 @@ func (p *itemPlan) planEvent(item *logpb.ReplicationItem) (*Refusal, error) {
 	if p.t.version < 3 {
 		e.Mentions, e.Thread, e.Forwarded = nil, event.ID{}, "" // earlier versions do not know them
 	}
+	e.InThread = e.InThread && p.t.version >= VersionThreads
 	have, known, err := p.head(e.Conv)
 	if err != nil {
 		return nil, err

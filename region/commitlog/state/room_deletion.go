@@ -22,6 +22,7 @@ import (
 var roomTables = []byte{
 	tableMembership, tableRole, tableReadMark, tablePin, tableRemovedPin, tableThread, tableEdit, tableDeletion,
 	tablePendingDeletion, tableAdmission, tableLapse, tableInvitation, tableBackfill, tableBan,
+	tableThreadMark, tableThreadReader,
 }
 
 func deletedRoomKey(id event.Conv) []byte { return append([]byte{tableDeletedRoom}, id[:]...) }
@@ -78,8 +79,11 @@ func (t *txn) buryRoom(c *conversation, informed string) error {
 	return errors.Join(append(errs, err)...)
 }
 
-func (t *txn) clearRoomTables(id event.Conv) error {
-	for _, table := range roomTables {
+func (t *txn) clearRoomTables(id event.Conv) error { return t.clearTables(id, roomTables...) }
+
+// clearTables removes the keys of a conversation from tables whose keys begin with one.
+func (t *txn) clearTables(id event.Conv, tables ...byte) error {
+	for _, table := range tables {
 		prefix := append([]byte{table}, id[:]...)
 		if err := t.b.DeleteRange(prefix, keyAfter(prefix), nil); err != nil {
 			return fmt.Errorf("remove keys from %x: %w", prefix, err)

@@ -203,15 +203,44 @@ func (r Reader) Replies(conv event.Conv, events []*event.Event) ([]uint32, error
 		if err != nil {
 			return nil, err
 		}
-		for _, id := range copies {
-			var x logpb.Thread
-			if _, err := r.get(threadKey(conv, id), &x); err != nil {
-				return nil, err
-			}
-			counts[i] += x.GetReplies()
+		if counts[i], err = r.repliesTo(conv, copies); err != nil {
+			return nil, err
 		}
 	}
 	return counts, nil
+}
+
+// repliesTo returns the number of replies to the copies of a root.
+func (r Reader) repliesTo(conv event.Conv, copies []event.ID) (count uint32, err error) {
+	for _, id := range copies {
+		var x logpb.Thread
+		if _, err := r.get(threadKey(conv, id), &x); err != nil {
+			return 0, err
+		}
+		count += x.GetReplies()
+	}
+	return count, nil
+}
+
+// thread is the root of a thread.
+type thread struct {
+	id     event.ID
+	root   *event.Event // nil if this region doesn't have it
+	copies []event.ID   // id and its dups, under any of which replies and marks may be stored
+}
+
+// findThread returns the thread of an event. An event that this region doesn't have counts as a root.
+func (r Reader) findThread(conv event.Conv, id event.ID) (thread, error) {
+	e, err := r.originalOf(conv, id)
+	if err == nil && e != nil && !e.Root().IsZero() {
+		id = e.Root()
+		e, err = r.originalOf(conv, id)
+	}
+	if err != nil || e == nil {
+		return thread{id: id, copies: []event.ID{id}}, err
+	}
+	copies, err := r.copiesOf(e)
+	return thread{id: e.ID(), root: e, copies: copies}, err
 }
 
 // eachIndexedEvent is eachEvent for the event q.Thread and those that the index has under it.

@@ -25,6 +25,8 @@ type Unread struct {
 	Messages int
 	Mentions int  // those that mention the user, or the room
 	More     bool // there are further unread events, which were not examined
+
+	InThreads, MentionsInThreads int // the part of Messages and Mentions that stays in threads
 }
 
 // countUnread counts the messages after a read mark. It returns nil if the mark covers the heads.
@@ -74,11 +76,14 @@ func (r Reader) countUnread(c *conversation, user string, read event.Cursor, lim
 // The numbers of the fields of logpb.Event that add reads.
 const (
 	fieldFrom, fieldKind, fieldContentHash, fieldStored, fieldMentions = 6, 8, 14, 16, 380
+
+	fieldInThread = 17
 )
 
 // add counts an encoded event if it is an unread message. Decoding all of the event would take most of the time of a sign-in.
 func (u *Unread) add(encoded []byte, user string) error {
 	isMessage, isOwn, isMention, isEmptied, isStored := false, false, false, false, false
+	isInThread := false
 	for len(encoded) > 0 {
 		field, kind, n := protowire.ConsumeTag(encoded)
 		if n < 0 {
@@ -102,6 +107,8 @@ func (u *Unread) add(encoded []byte, user string) error {
 			isEmptied = true
 		case fieldStored:
 			isStored = true
+		case fieldInThread:
+			isInThread = true
 		case fieldMentions:
 			isMention = isMention || string(value) == user || string(value) == event.MentionRoom
 		}
@@ -110,6 +117,12 @@ func (u *Unread) add(encoded []byte, user string) error {
 		u.Messages++
 		if isMention {
 			u.Mentions++
+		}
+		if isInThread {
+			u.InThreads++
+		}
+		if isInThread && isMention {
+			u.MentionsInThreads++
 		}
 	}
 	return nil

@@ -31,6 +31,7 @@ type View struct {
 	NeedsReplica      bool         // a member's home is here, or a member is moving here
 	HistoryStartStamp event.Stamp  // no event up to HistoryStart has a later stamp
 	Last              *event.Event // the latest event that a list shows, with its latest edit, or nil
+	LastInRoom        *event.Event // likewise outside of threads, if Last stays in one; may be nil
 	Active            event.Stamp  // the stamp of the latest event that a list shows
 	Read              event.Cursor // the read mark of the user in the request, if it has one
 	Unread            *Unread      // what they have not read; nil if the mark covers the heads
@@ -130,6 +131,11 @@ func (r Reader) addDetails(v *View, c *conversation) (err error) {
 	}
 	if !c.lastListed.IsZero() {
 		if v.Last, err = r.withLatestEdit(v.ID, c.lastListed); err != nil {
+			return err
+		}
+	}
+	if v.Last != nil && v.Last.InThread {
+		if v.LastInRoom, err = r.lastInRoom(c); err != nil {
 			return err
 		}
 	}

@@ -1282,6 +1282,7 @@ type PageReply struct {
 	ThreadOrigin  string                 `protobuf:"bytes,380,opt,name=thread_origin,json=threadOrigin,proto3" json:"thread_origin,omitempty"` // the first event of the thread; earlier versions know no threads
 	ThreadSeq     uint64                 `protobuf:"varint,381,opt,name=thread_seq,json=threadSeq,proto3" json:"thread_seq,omitempty"`
 	Replies       []uint32               `protobuf:"varint,382,rep,packed,name=replies,proto3" json:"replies,omitempty"` // to each of events; none if there are no replies
+	Threads       []*logpb.ThreadView    `protobuf:"bytes,1700,rep,name=threads,proto3" json:"threads,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1368,6 +1369,13 @@ func (x *PageReply) GetThreadSeq() uint64 {
 func (x *PageReply) GetReplies() []uint32 {
 	if x != nil {
 		return x.Replies
+	}
+	return nil
+}
+
+func (x *PageReply) GetThreads() []*logpb.ThreadView {
+	if x != nil {
+		return x.Threads
 	}
 	return nil
 }
@@ -1937,7 +1945,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\x12/\n" +
 	"\bmessages\x18\xbe\x06 \x03(\v2\x12.parley.log.v1.PosR\bmessages\x12\x15\n" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12\x17\n" +
-	"\x06region\x18\xe9\a \x01(\tR\x06region\"\x8b\x02\n" +
+	"\x06region\x18\xe9\a \x01(\tR\x06region\"\xc1\x02\n" +
 	"\tPageReply\x12,\n" +
 	"\x06events\x18\x01 \x03(\v2\x14.parley.log.v1.EventR\x06events\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x1b\n" +
@@ -1947,7 +1955,8 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\rthread_origin\x18\xfc\x02 \x01(\tR\fthreadOrigin\x12\x1e\n" +
 	"\n" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12\x19\n" +
-	"\areplies\x18\xfe\x02 \x03(\rR\areplies\"V\n" +
+	"\areplies\x18\xfe\x02 \x03(\rR\areplies\x124\n" +
+	"\athreads\x18\xa4\r \x03(\v2\x19.parley.log.v1.ThreadViewR\athreads\"V\n" +
 	"\x10IntroduceRequest\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x15\n" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12\x17\n" +
@@ -2051,22 +2060,23 @@ var file_region_link_linkpb_link_proto_goTypes = []any{
 	(*logpb.Failover)(nil),             // 29: parley.log.v1.Failover
 	(*logpb.Pos)(nil),                  // 30: parley.log.v1.Pos
 	(*logpb.Event)(nil),                // 31: parley.log.v1.Event
-	(*logpb.UserHome)(nil),             // 32: parley.log.v1.UserHome
-	(*logpb.BindingsQuery)(nil),        // 33: parley.log.v1.BindingsQuery
-	(*logpb.LoginRequest)(nil),         // 34: parley.log.v1.LoginRequest
-	(*logpb.RoomsQuery)(nil),           // 35: parley.log.v1.RoomsQuery
-	(*logpb.Command)(nil),              // 36: parley.log.v1.Command
-	(*querypb.RemovalRequest)(nil),     // 37: parley.query.v1.RemovalRequest
-	(*querypb.SearchQuery)(nil),        // 38: parley.query.v1.SearchQuery
-	(*querypb.RecipientRequest)(nil),   // 39: parley.query.v1.RecipientRequest
-	(*logpb.Bindings)(nil),             // 40: parley.log.v1.Bindings
-	(*logpb.LoginReply)(nil),           // 41: parley.log.v1.LoginReply
-	(*logpb.ConversationSnapshot)(nil), // 42: parley.log.v1.ConversationSnapshot
-	(*logpb.ListedRooms)(nil),          // 43: parley.log.v1.ListedRooms
-	(*logpb.LinkPosition)(nil),         // 44: parley.log.v1.LinkPosition
-	(*querypb.RemovalReply)(nil),       // 45: parley.query.v1.RemovalReply
-	(*querypb.Found)(nil),              // 46: parley.query.v1.Found
-	(*querypb.RecipientReply)(nil),     // 47: parley.query.v1.RecipientReply
+	(*logpb.ThreadView)(nil),           // 32: parley.log.v1.ThreadView
+	(*logpb.UserHome)(nil),             // 33: parley.log.v1.UserHome
+	(*logpb.BindingsQuery)(nil),        // 34: parley.log.v1.BindingsQuery
+	(*logpb.LoginRequest)(nil),         // 35: parley.log.v1.LoginRequest
+	(*logpb.RoomsQuery)(nil),           // 36: parley.log.v1.RoomsQuery
+	(*logpb.Command)(nil),              // 37: parley.log.v1.Command
+	(*querypb.RemovalRequest)(nil),     // 38: parley.query.v1.RemovalRequest
+	(*querypb.SearchQuery)(nil),        // 39: parley.query.v1.SearchQuery
+	(*querypb.RecipientRequest)(nil),   // 40: parley.query.v1.RecipientRequest
+	(*logpb.Bindings)(nil),             // 41: parley.log.v1.Bindings
+	(*logpb.LoginReply)(nil),           // 42: parley.log.v1.LoginReply
+	(*logpb.ConversationSnapshot)(nil), // 43: parley.log.v1.ConversationSnapshot
+	(*logpb.ListedRooms)(nil),          // 44: parley.log.v1.ListedRooms
+	(*logpb.LinkPosition)(nil),         // 45: parley.log.v1.LinkPosition
+	(*querypb.RemovalReply)(nil),       // 46: parley.query.v1.RemovalReply
+	(*querypb.Found)(nil),              // 47: parley.query.v1.Found
+	(*querypb.RecipientReply)(nil),     // 48: parley.query.v1.RecipientReply
 }
 var file_region_link_linkpb_link_proto_depIdxs = []int32{
 	26, // 0: parley.link.v1.InviteRequest.change:type_name -> parley.log.v1.InvitationChange
@@ -2082,55 +2092,56 @@ var file_region_link_linkpb_link_proto_depIdxs = []int32{
 	30, // 10: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
 	30, // 11: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
 	31, // 12: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
-	32, // 13: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
-	23, // 14: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
-	30, // 15: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
-	25, // 16: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
-	4,  // 17: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
-	7,  // 18: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
-	9,  // 19: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
-	11, // 20: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
-	14, // 21: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
-	33, // 22: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
-	34, // 23: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
-	16, // 24: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
-	18, // 25: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
-	21, // 26: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
-	19, // 27: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
-	1,  // 28: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
-	35, // 29: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
-	36, // 30: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
-	0,  // 31: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
-	37, // 32: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
-	27, // 33: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
-	38, // 34: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
-	39, // 35: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
-	24, // 36: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
-	5,  // 37: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
-	8,  // 38: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
-	10, // 39: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
-	12, // 40: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
-	15, // 41: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
-	40, // 42: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
-	41, // 43: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
-	17, // 44: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
-	42, // 45: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
-	22, // 46: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
-	20, // 47: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
-	2,  // 48: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
-	43, // 49: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
-	3,  // 50: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
-	44, // 51: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
-	45, // 52: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
-	2,  // 53: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
-	46, // 54: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
-	47, // 55: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
-	24, // 56: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
-	37, // [37:57] is the sub-list for method output_type
-	17, // [17:37] is the sub-list for method input_type
-	17, // [17:17] is the sub-list for extension type_name
-	17, // [17:17] is the sub-list for extension extendee
-	0,  // [0:17] is the sub-list for field type_name
+	32, // 13: parley.link.v1.PageReply.threads:type_name -> parley.log.v1.ThreadView
+	33, // 14: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
+	23, // 15: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
+	30, // 16: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
+	25, // 17: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
+	4,  // 18: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
+	7,  // 19: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
+	9,  // 20: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
+	11, // 21: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
+	14, // 22: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
+	34, // 23: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
+	35, // 24: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
+	16, // 25: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
+	18, // 26: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
+	21, // 27: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
+	19, // 28: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
+	1,  // 29: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
+	36, // 30: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
+	37, // 31: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
+	0,  // 32: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
+	38, // 33: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
+	27, // 34: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
+	39, // 35: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
+	40, // 36: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
+	24, // 37: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
+	5,  // 38: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
+	8,  // 39: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
+	10, // 40: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
+	12, // 41: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
+	15, // 42: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
+	41, // 43: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
+	42, // 44: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
+	17, // 45: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
+	43, // 46: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
+	22, // 47: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
+	20, // 48: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
+	2,  // 49: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
+	44, // 50: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
+	3,  // 51: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
+	45, // 52: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
+	46, // 53: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
+	2,  // 54: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
+	47, // 55: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
+	48, // 56: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
+	24, // 57: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
+	38, // [38:58] is the sub-list for method output_type
+	18, // [18:38] is the sub-list for method input_type
+	18, // [18:18] is the sub-list for extension type_name
+	18, // [18:18] is the sub-list for extension extendee
+	0,  // [0:18] is the sub-list for field type_name
 }
 
 func init() { file_region_link_linkpb_link_proto_init() }

@@ -1,0 +1,139 @@
+package request
+
+import (
+	"cmp"
+	"context"
+	"regexp"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/history"
+	"github.com/parley-chat/parley/region/shard"
+)
+
+var threadRecords = []declaration{
+	declare(updateThread, parallel, readPolicy).
+		route("GET /v1/conversations/{conv}/threads/{origin}/{seq}").
+		route("PUT /v1/conversations/{conv}/threads/{origin}/{seq}"),
+	declare(listThreads, parallel, readPolicy.Costing(ListCost)).route("GET /v1/threads"),
+}
+
+// olderThreadTimeout is how long a response waits for the region that has the beginning of a thread.
+const olderThreadTimeout = time.Second
+
+// updateThread changes the user's mark in a thread, and describes the thread.
+func updateThread(ctx context.Context, s *Session, f *wire.UpdateThread) (wire.ServerFrame, error) {
+	if err := s.checkKnownMember(f.Conv); err != nil {
+		return nil, err
+	}
+	sh, id := s.Region.ShardOf(f.Conv), logpb.FromID(f.Root)
+	if f.Follow != nil || len(f.Upto) > 0 {
+		x := &logpb.MarkThread{Conv: f.Conv[:], User: s.User, Event: id, Upto: logpb.FromCursor(f.Upto), Follow: f.Follow}
+		if _, err := sh.Execute(ctx, &logpb.Command{MarkThread: x}); err != nil {
+			return nil, err
+		}
+	}
+	views, err := sh.Threads(ctx, &logpb.ThreadsQuery{Conv: f.Conv[:], User: s.User, Events: []*logpb.Pos{id}})
+	if err != nil {
+		return nil, err
+	}
+	if len(views) == 0 {
+		return nil, refusal(state.NotFound, "Message %s doesn't exist in this conversation.", f.Root)
+	}
+	if views[0].GetFirst() == nil {
+		ctx, cancel := context.WithTimeout(ctx, olderThreadTimeout)
+		defer cancel()
+		q := history.Query{Thread: f.Root, Limit: 1, Member: s.User, CountReplies: true, Forward: true}
+		if page, err := s.Region.History.Page(ctx, f.Conv, q); err == nil && len(page.Threads) > 0 {
+			views = page.Threads
+		}
+	}
+	response := describeThread(views[0])
+	response.Re = f.ID
+	return response, nil
+}
+
+// threadSortKey matches a logpb.ThreadView.SortKey, or nothing.
+var threadSortKey = regexp.MustCompile(`^(\d{16}_.+_\d{16})?$`)
+
+// listThreads returns a page of the threads that the user follows.
+func listThreads(ctx context.Context, s *Session, f *wire.ListThreads) (wire.ServerFrame, error) {
+	if !threadSortKey.MatchString(f.After) {
+		return nil, refusal(state.BadRequest, "after: want the value of next from the previous page")
+	}
+	q := &logpb.ThreadsQuery{User: s.User, OnlyUnread: f.Unread, After: f.After}
+	q.Limit = uint32(f.Limit + 1) //nolint:gosec // at most wire.MaxPage
+	if s.Scope != nil {
+		for _, conv := range s.Scope.Convs {
+			q.OnlyConvs = append(q.OnlyConvs, conv[:])
+		}
+	}
+	r, shards := &listReader{Session: s, isPartial: true}, s.Region.Shards()
+	found := make([][]*logpb.ThreadView, len(shards))
+	reads, ctx := errgroup.WithContext(ctx)
+	for i, sh := range shards {
+		reads.Go(func() (err error) {
+			if s.lacksShard(i) {
+				return r.skipLost(shard.ErrLost)
+			}
+			found[i], err = followedIn(ctx, sh, q)
+			return r.skipLost(err)
+		})
+	}
+	if err := reads.Wait(); err != nil {
+		return nil, err
+	}
+	views := slices.Concat(found...)
+	slices.SortFunc(views, func(a, b *logpb.ThreadView) int { return cmp.Compare(b.GetSortKey(), a.GetSortKey()) })
+	response, size := &wire.Threads{Re: f.ID, Incomplete: r.isIncomplete.Load()}, 0
+	for i, v := range views {
+		thread := describeThread(v)
+		if size += len(wire.AppendServer(nil, thread)); i == f.Limit || i > 0 && size > wire.PageBytes/2 {
+			response.Next = views[i-1].GetSortKey()
+			break
+		}
+		response.Threads = append(response.Threads, thread)
+	}
+	return response, nil
+}
+
+// followedIn lists a user's threads in a shard. It fails before the shard stores any: that is how clients find out.
+func followedIn(ctx context.Context, sh shard.Shard, q *logpb.ThreadsQuery) ([]*logpb.ThreadView, error) {
+	bootstrap, err := sh.Bootstrap(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if bootstrap.GetInUse() < state.VersionThreads {
+		return nil, refusal(state.Unsupported, "t: not supported until the upgrade of your region is finalized")
+	}
+	return sh.Threads(ctx, q)
+}
+
+func describeThread(v *logpb.ThreadView) *wire.Thread {
+	return &wire.Thread{
+		Conv:         event.Conv(v.GetConv()),
+		Root:         logpb.ToID(v.GetRoot()),
+		Replies:      int(v.GetReplies()),
+		Participants: v.GetParticipants(),
+		First:        describePreview(v.GetFirst()),
+		LastReply:    describePreview(v.GetLastReply()),
+		Following:    v.GetFollowing(),
+		Read:         logpb.ToCursor(v.GetRead()),
+		Unread:       int(v.GetUnread()),
+		Mentions:     int(v.GetMentions()),
+		More:         v.GetMore(),
+	}
+}
+
+func describePreview(p *logpb.Preview) *wire.Preview {
+	if p == nil {
+		return nil
+	}
+	return &wire.Preview{ID: logpb.ToID(p.GetId()), From: p.GetFrom(), TS: p.GetTs(), Text: p.GetText()}
+}

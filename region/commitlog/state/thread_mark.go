@@ -1,0 +1,402 @@
+package state
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"slices"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// A thread mark says how far a user has read a thread, and whether they follow it. Its cursor only grows, and the
+// latest stamp decides about following, so marks may arrive in any order and more than once. They travel as rows of
+// read marks, to the regions with a replica. Snapshots don't have them: a new replica needs only those of users who
+// move there, which their home hands over.
+//
+// A reply makes its sender and the users that it mentions follow, with its own stamp, so that an earlier unfollow ends
+// and a later one holds. The author of the root and the users of a direct conversation follow without a stamp, which
+// any unfollow beats. Every region applies these rules, because the reply's own region may not have the root.
+
+const (
+	// VersionThreads is the first version of entries with thread marks, and with replies that stay in their thread.
+	VersionThreads = 4
+	// maxThreadMarks is how many thread marks a user has in a conversation. A further one replaces the least recently
+	// used.
+	maxThreadMarks = 500
+	// maxPassed is how many of the events that a read mark passes are examined for replies.
+	maxPassed = 1_000
+)
+
+func threadMarkPrefix(conv event.Conv, user string) []byte {
+	return slices.Concat([]byte{tableThreadMark}, conv[:], []byte(user), []byte{0})
+}
+
+func threadMarkKey(conv event.Conv, user string, root event.ID) []byte {
+	return appendID(threadMarkPrefix(conv, user), root)
+}
+
+func threadReaderKey(conv event.Conv, root event.ID, user string) []byte {
+	return append(idKey(tableThreadReader, conv, root), user...)
+}
+
+func followStamp(m *logpb.ThreadMark) event.Stamp { return logpb.ToStamp(m.GetTs(), m.GetN()) }
+
+// mergeThreadMarks returns the mark that results from two. a may be nil. Following wins a tie.
+func mergeThreadMarks(a, b *logpb.ThreadMark) *logpb.ThreadMark {
+	later := b
+	if order := followStamp(a).Compare(followStamp(b)); order > 0 || order == 0 && a.GetFollowing() {
+		later = a
+	}
+	return &logpb.ThreadMark{
+		Root:      b.GetRoot(),
+		Upto:      logpb.FromCursor(logpb.ToCursor(a.GetUpto()).Max(logpb.ToCursor(b.GetUpto()))),
+		Following: later.GetFollowing(),
+		Ts:        later.GetTs(),
+		N:         later.GetN(),
+		Used:      max(a.GetUsed(), b.GetUsed()),
+	}
+}
+
+// markThread changes a member's mark. Like markRead, it ignores events that the log doesn't have yet.
+func (t *txn) markThread(x *logpb.MarkThread) (Result, error) {
+	id, user := logpb.ToID(x.GetEvent()), x.GetUser()
+	conv, err := checkMark(&logpb.ReadMark{Conv: x.GetConv(), User: user, Upto: x.GetUpto()})
+	if err != nil {
+		return refuse(BadRequest, "%v", err), nil
+	}
+	c, member, err := t.memberOf(conv, user)
+	if err != nil || member == nil {
+		return refuseNotMember(conv), err
+	}
+	th, err := t.findThread(conv, id)
+	if err != nil || !c.mayHave(id, th) {
+		return refuse(NotFound, "Message %s doesn't exist in this conversation.", id), err
+	}
+	old, err := t.threadMark(conv, user, th)
+	if err != nil {
+		return Result{}, err
+	}
+	m := &logpb.ThreadMark{Root: logpb.FromID(th.id), Following: c.followsByDefault(th, user), Used: t.now}
+	upto := logpb.ToCursor(x.GetUpto()).Min(c.heads)
+	if x.Follow != nil {
+		if x.GetFollow() && !mergeThreadMarks(old, m).GetFollowing() {
+			upto = c.heads // a new follower doesn't start with unread replies
+		}
+		c.latestStamp = t.nextStamp(c.latestStamp.Max(followStamp(old))) // so that the next reply is later still
+		t.markDirty(c)
+		m.Following, m.Ts, m.N = x.GetFollow(), c.latestStamp.Packed(), uint32(c.latestStamp.N)
+	}
+	m.Upto = logpb.FromCursor(upto)
+	return Result{}, t.applyThreadMark(c, user, mergeThreadMarks(old, m), nil)
+}
+
+// mayHave reports whether an event, whose thread is th, is stored here or lies below the history start.
+func (c *conversation) mayHave(id event.ID, th thread) bool {
+	return th.root != nil || th.id != id || id.Seq > 0 && id.Seq <= c.historyStart.Get(id.Origin)
+}
+
+// followsByDefault reports whether a member follows a thread unless they have unfollowed it.
+func (c *conversation) followsByDefault(th thread, user string) bool {
+	return c.kind == event.ConvDM || th.root != nil && th.root.From == user && isReply(th.root)
+}
+
+// followThread makes users follow the thread of a new reply, or of an edit that mentions them in one.
+func (t *txn) followThread(c *conversation, e *event.Event, source eventSource) error {
+	if e.InThread && e.Seq > c.threadHeads.Get(e.Origin) {
+		c.threadHeads = c.threadHeads.With(e.Origin, e.Seq)
+	}
+	isEditedReply := e.Kind == event.KindEdit && !e.Thread.IsZero() && len(e.Mentions) > 0
+	if t.version < VersionThreads || source.isBackfilled || !isReply(e) && !isEditedReply {
+		return nil
+	}
+	th, err := t.findThread(c.id, e.Root())
+	if err != nil {
+		return err
+	}
+	named := e.Mentions
+	if !isEditedReply {
+		named = append([]string{e.From}, named...)
+	}
+	users := named
+	if c.kind == event.ConvDM {
+		err = t.eachMembership(c.id, "", func(m *logpb.Membership) bool {
+			users = union(users, []string{m.GetMember().GetUser()})
+			return true
+		})
+	} else if th.root != nil && c.followsByDefault(th, th.root.From) {
+		users = union(users, []string{th.root.From})
+	}
+	if err != nil {
+		return err
+	}
+	for i, user := range users {
+		m := &logpb.ThreadMark{Root: logpb.FromID(th.id), Following: true, Used: e.Stamp.TS}
+		if i < len(named) {
+			m.Ts, m.N = e.Stamp.Packed(), uint32(e.Stamp.N)
+		}
+		if err := t.follow(c, user, th, m); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// follow merges a mark that follows from an event. Every region has the event, so only a new follower needs a row.
+func (t *txn) follow(c *conversation, user string, th thread, m *logpb.ThreadMark) error {
+	membership, err := t.membership(c, user)
+	if err != nil || membership == nil { // anybody can be mentioned
+		return err
+	}
+	old, err := t.threadMark(c.id, user, th)
+	if err != nil {
+		return err
+	}
+	if m = mergeThreadMarks(old, m); m.GetFollowing() != old.GetFollowing() {
+		return t.applyThreadMark(c, user, m, nil)
+	}
+	_, _, err = t.putThreadMark(c, user, m)
+	return err
+}
+
+// readPassedReplies marks the threads whose replies a read mark is about to pass. Its client shows them in the room.
+func (t *txn) readPassedReplies(c *conversation, user string, upto event.Cursor) error {
+	if len(c.threadHeads) == 0 {
+		return nil
+	}
+	read, err := t.ReadUpTo(c.id, user)
+	last := upto.Min(c.threadHeads)
+	if err != nil || read.Covers(last) {
+		return err
+	}
+	if marks, err := t.threadMarksOf(c.id, user, 1); err != nil || len(marks) == 0 {
+		return err
+	}
+	var roots []event.ID
+	examined := 0
+	err = t.eachEvent(c, Query{After: read, Upto: last}, func(e *event.Event) bool {
+		if e.InThread && !slices.Contains(roots, e.Root()) {
+			roots = append(roots, e.Root())
+		}
+		examined++
+		return examined < maxPassed
+	})
+	if err != nil {
+		return err
+	}
+	for _, root := range roots {
+		th, err := t.findThread(c.id, root)
+		if err != nil {
+			return err
+		}
+		old, err := t.threadMark(c.id, user, th)
+		if err == nil && old != nil {
+			m := &logpb.ThreadMark{Root: logpb.FromID(th.id), Upto: logpb.FromCursor(upto), Used: t.now}
+			err = t.applyThreadMark(c, user, mergeThreadMarks(old, m), nil)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// applyThreadMark merges a mark. If that changes it, it is sent to the regions with a replica that are not in except.
+func (t *txn) applyThreadMark(c *conversation, user string, m *logpb.ThreadMark, except []string) error {
+	if isOver, err := t.isThreadOver(c, logpb.ToID(m.GetRoot())); err != nil || isOver {
+		return err
+	}
+	merged, hasChanged, err := t.putThreadMark(c, user, m)
+	switch {
+	case err != nil || merged == nil:
+		return err
+	case merged.GetFollowing() != m.GetFollowing():
+		except = nil // they may only ever get the reply that overrules m as a dup, or deleted
+	case !hasChanged:
+		return nil
+	}
+	isInformed := func(region string) bool { return slices.Contains(except, region) }
+	destinations := slices.DeleteFunc(slices.Clone(c.replicaRegions(t.s.region)), isInformed)
+	return t.sendThreadMark(c, user, merged, destinations...)
+}
+
+// putThreadMark merges a mark with the stored one. It returns the result, or nil if there is no room for it, and
+// whether more than its use has changed.
+func (t *txn) putThreadMark(
+	c *conversation, user string, m *logpb.ThreadMark,
+) (_ *logpb.ThreadMark, hasChanged bool, _ error) {
+	root, old := logpb.ToID(m.GetRoot()), &logpb.ThreadMark{}
+	key := threadMarkKey(c.id, user, root)
+	exists, err := t.get(key, old)
+	if err != nil {
+		return nil, false, err
+	}
+	m = mergeThreadMarks(old, m)
+	if !exists {
+		if fits, err := t.makeRoomForMark(c, user, m); err != nil || !fits {
+			return nil, false, err
+		}
+		err = t.set(threadReaderKey(c.id, root, user), nil)
+	}
+	hasChanged = m.GetFollowing() != old.GetFollowing() || followStamp(m) != followStamp(old) ||
+		!logpb.ToCursor(old.GetUpto()).Covers(logpb.ToCursor(m.GetUpto()))
+	return m, hasChanged, errors.Join(err, t.put(key, m))
+}
+
+// makeRoomForMark removes the least recently used mark of a user who has too many. It returns false if that is m.
+func (t *txn) makeRoomForMark(c *conversation, user string, m *logpb.ThreadMark) (fits bool, _ error) {
+	marks, err := t.threadMarksOf(c.id, user, maxThreadMarks)
+	if err != nil || len(marks) < maxThreadMarks {
+		return true, err
+	}
+	oldest := slices.MinFunc(append(marks, m), compareUse)
+	if oldest == m {
+		return false, nil
+	}
+	return true, t.removeThreadMark(c, user, logpb.ToID(oldest.GetRoot()))
+}
+
+func compareUse(a, b *logpb.ThreadMark) int {
+	return cmp.Or(
+		cmp.Compare(a.GetUsed(), b.GetUsed()),
+		cmp.Compare(a.GetRoot().GetOrigin(), b.GetRoot().GetOrigin()),
+		cmp.Compare(a.GetRoot().GetSeq(), b.GetRoot().GetSeq()),
+	)
+}
+
+// sendThreadMark writes the row of a mark. Earlier versions take it for the user's read mark, which it repeats.
+func (t *txn) sendThreadMark(c *conversation, user string, m *logpb.ThreadMark, destinations ...string) error {
+	read, err := t.ReadUpTo(c.id, user)
+	if err != nil {
+		return err
+	}
+	mark := &logpb.ReadMark{Conv: c.id[:], User: user, Upto: logpb.FromCursor(read), Private: true, Thread: m}
+	return t.addRow(&ReadMarksRaised{[]*logpb.ReadMark{mark}}, destinations...)
+}
+
+// removeThreadMark removes a mark in this region. An empty one tells the database and the user's clients.
+func (t *txn) removeThreadMark(c *conversation, user string, root event.ID) error {
+	return errors.Join(
+		t.delete(threadMarkKey(c.id, user, root)),
+		t.delete(threadReaderKey(c.id, root, user)),
+		t.sendThreadMark(c, user, &logpb.ThreadMark{Root: logpb.FromID(root)}),
+	)
+}
+
+// isThreadOver reports whether the root of a thread and all replies are deleted or have expired.
+func (t *txn) isThreadOver(c *conversation, root event.ID) (bool, error) {
+	th, err := t.findThread(c.id, root)
+	if err != nil || th.root != nil && !th.root.IsDeleted() {
+		return false, err
+	}
+	if replies, err := t.repliesTo(c.id, th.copies); err != nil || replies > 0 {
+		return false, err
+	}
+	hasExpired := root.Seq <= c.historyStart.Get(root.Origin) && c.expiredBefore > c.historyStartStamp.TS
+	if th.root != nil || hasExpired {
+		return true, nil
+	}
+	return t.isDeleted(c.id, root)
+}
+
+// endThread removes the marks of a thread if the event that was just deleted was its last message.
+func (t *txn) endThread(c *conversation, deleted *event.Event) error {
+	if t.version < VersionThreads || deleted.Kind != event.KindMessage {
+		return nil
+	}
+	th, err := t.findThread(c.id, rootOrSelf(deleted))
+	if err != nil {
+		return err
+	}
+	if isOver, err := t.isThreadOver(c, th.id); err != nil || !isOver {
+		return err
+	}
+	for _, root := range th.copies {
+		users, err := t.threadReaders(c.id, root)
+		for _, user := range users {
+			err = errors.Join(err, t.removeThreadMark(c, user, root))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// eraseThreadMarks removes a user's marks. An erasure runs in every region.
+func (t *txn) eraseThreadMarks(c *conversation, user string) error {
+	marks, err := t.threadMarksOf(c.id, user, maxThreadMarks)
+	for _, m := range marks {
+		t.recordDeletion()
+		err = errors.Join(err, t.removeThreadMark(c, user, logpb.ToID(m.GetRoot())))
+	}
+	return err
+}
+
+// handOverThreadMarks sends the marks of a member whom this region may serve to their new home or standby.
+func (t *txn) handOverThreadMarks(c *conversation, old, membership *logpb.Membership) error {
+	if t.version < VersionThreads || !needsReplicaIn(old, t.s.region) {
+		return nil
+	}
+	to := slices.DeleteFunc(slices.Clone(c.replicaRegions(t.s.region)), func(region string) bool {
+		return needsReplicaIn(old, region) || !needsReplicaIn(membership, region)
+	})
+	if len(to) == 0 {
+		return nil
+	}
+	user := membership.GetMember().GetUser()
+	marks, err := t.threadMarksOf(c.id, user, maxThreadMarks)
+	for _, m := range marks {
+		err = errors.Join(err, t.sendThreadMark(c, user, m, to...))
+	}
+	return err
+}
+
+// planThreadMark plans to apply a mark from another region, or from the database.
+func (p *itemPlan) planThreadMark(item *logpb.ReplicationItem) (*Refusal, error) {
+	user, m := item.GetReadMark().GetUser(), item.GetReadMark().GetThread()
+	conv, err := checkMark(&logpb.ReadMark{Conv: item.GetReadMark().GetConv(), User: user, Upto: m.GetUpto()})
+	if err = errors.Join(err, event.CheckOrigin(m.GetRoot().GetOrigin())); err != nil {
+		return refuse(BadRequest, "%v", err).Refusal, nil
+	}
+	switch _, known, err := p.head(conv); {
+	case err != nil || !known && p.reconciling:
+		return nil, err
+	case !known:
+		return p.refuseMissing(conv, nil)
+	}
+	p.add(func() error {
+		c, err := p.t.loadConversation(conv)
+		if err != nil {
+			return err
+		}
+		return p.t.applyThreadMark(c, user, m, append([]string{p.from}, item.GetDestinations()...))
+	})
+	return nil, nil
+}
+
+// threadMarksFor returns the function for the keys of tableThreadMark. That function calls add for the marks in the
+// conversations of which region has a replica.
+func (r Reader) threadMarksFor(region string, add func(*logpb.ReplicationItem)) func(key, value []byte) error {
+	var c *conversation // the conversation of the latest key
+	return func(key, value []byte) (err error) {
+		if conv := event.Conv(key[1:]); c == nil || c.id != conv {
+			c, err = r.conversation(conv)
+		}
+		if err != nil || c == nil || c.membersAt(region) == 0 {
+			return err
+		}
+		item, err := threadMarkItem(key, value)
+		add(item)
+		return err
+	}
+}
+
+// threadMarkItem returns a key of tableThreadMark and its value in the form in which links carry them.
+func threadMarkItem(key, value []byte) (*logpb.ReplicationItem, error) {
+	conv := event.Conv(key[1:])
+	user, _, _ := bytes.Cut(key[1+len(conv):], []byte{0})
+	m := &logpb.ReadMark{Conv: conv[:], User: string(user), Thread: &logpb.ThreadMark{}}
+	return &logpb.ReplicationItem{ReadMark: m}, m.GetThread().UnmarshalVT(value)
+}

@@ -1,0 +1,360 @@
+package state
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// What members see of a thread is read from its index and their marks, so it follows edits and deletions by itself.
+
+const (
+	// maxParticipants is how many participants a thread names, and maxSummarized among how many of its latest replies
+	// they are sought.
+	maxParticipants, maxSummarized = 5, 30
+	// maxPreview bounds the text of a preview, in bytes.
+	maxPreview = 200
+	// maxUnreadReplies is how many unread replies of a thread are counted.
+	maxUnreadReplies = 100
+	// maxListedThreads is how many of a user's threads a shard lists: the most recently used.
+	maxListedThreads = 2_000
+	// maxHiddenLast is how many events are examined to find the latest one that a room shows.
+	maxHiddenLast = 50
+)
+
+// ThreadMarks has the marks of a user by root. It may be nil.
+type ThreadMarks map[event.ID]*logpb.ThreadMark
+
+// rootOrSelf returns the root of an event's thread, which may be the event.
+func rootOrSelf(e *event.Event) event.ID { return cmp.Or(e.Root(), e.ID()) }
+
+// Follows reports whether the user follows the thread in which an event replies.
+func (m ThreadMarks) Follows(e *event.Event) bool { return m[e.Root()].GetFollowing() }
+
+// HasRead reports whether the user has read an event, in its thread or in the room. read is their mark in the room.
+func (m ThreadMarks) HasRead(e *event.Event, read event.Cursor) bool {
+	return !e.InThread && read.Get(e.Origin) >= e.Seq ||
+		logpb.ToCursor(m[rootOrSelf(e)].GetUpto()).Get(e.Origin) >= e.Seq
+}
+
+// RootsOf returns the roots of the threads of some events, each once.
+func RootsOf(events []*event.Event) (roots []event.ID) {
+	seen := make(map[event.ID]bool)
+	for _, e := range events {
+		if root := rootOrSelf(e); !seen[root] {
+			seen[root], roots = true, append(roots, root)
+		}
+	}
+	return roots
+}
+
+// ThreadMarks returns a user's marks in the threads of some events.
+func (r Reader) ThreadMarks(conv event.Conv, user string, events []*event.Event) (ThreadMarks, error) {
+	return r.ThreadMarksAt(conv, user, RootsOf(events))
+}
+
+// ThreadMarksAt returns a user's marks in the threads with some roots.
+func (r Reader) ThreadMarksAt(conv event.Conv, user string, roots []event.ID) (ThreadMarks, error) {
+	marks := make(ThreadMarks)
+	for _, root := range roots {
+		th, err := r.findThread(conv, root)
+		if err != nil {
+			return nil, err
+		}
+		m, err := r.threadMark(conv, user, th)
+		if err != nil {
+			return nil, err
+		}
+		if m != nil {
+			m.Root, marks[root] = logpb.FromID(root), m
+		}
+	}
+	return marks, nil
+}
+
+// AllThreadMarks returns the marks in the threads of the replies among some events, by user.
+func (r Reader) AllThreadMarks(conv event.Conv, events []*event.Event) (map[string]ThreadMarks, error) {
+	all := make(map[string]ThreadMarks)
+	replies := slices.DeleteFunc(slices.Clone(events), func(e *event.Event) bool { return e.Root().IsZero() })
+	for _, root := range RootsOf(replies) {
+		th, err := r.findThread(conv, root)
+		if err != nil {
+			return nil, err
+		}
+		users, err := r.threadReaders(conv, th.copies...)
+		if err != nil {
+			return nil, err
+		}
+		for _, user := range users {
+			if all[user] == nil {
+				all[user] = make(ThreadMarks)
+			}
+			if all[user][root], err = r.threadMark(conv, user, th); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return all, nil
+}
+
+// threadMark returns a user's mark in a thread, or nil.
+func (r Reader) threadMark(conv event.Conv, user string, th thread) (merged *logpb.ThreadMark, _ error) {
+	for _, root := range th.copies {
+		m := &logpb.ThreadMark{}
+		if exists, err := r.get(threadMarkKey(conv, user, root), m); err != nil {
+			return nil, err
+		} else if exists {
+			merged = mergeThreadMarks(merged, m)
+		}
+	}
+	return merged, nil
+}
+
+// threadMarksOf returns at most limit marks of a user in a conversation, as they are stored.
+func (r Reader) threadMarksOf(conv event.Conv, user string, limit int) (marks []*logpb.ThreadMark, err error) {
+	prefix := threadMarkPrefix(conv, user)
+	err = r.scan(prefix, keyAfter(prefix), func(_, value []byte) (bool, error) {
+		m := &logpb.ThreadMark{}
+		marks = append(marks, m)
+		return len(marks) < limit, m.UnmarshalVT(value)
+	})
+	return marks, err
+}
+
+// threadReaders returns the users with a mark under each of some roots.
+func (r Reader) threadReaders(conv event.Conv, roots ...event.ID) (users []string, err error) {
+	for _, root := range roots {
+		prefix := threadReaderKey(conv, root, "")
+		err = errors.Join(err, r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
+			users = append(users, string(key[len(prefix):]))
+			return true, nil
+		}))
+	}
+	return users, err
+}
+
+// FollowedThreads returns the roots of the threads that a user follows in a conversation.
+func (r Reader) FollowedThreads(conv event.Conv, user string) (roots []event.ID, err error) {
+	marks, err := r.threadMarksOf(conv, user, maxThreadMarks)
+	if err != nil {
+		return nil, err
+	}
+	for _, m := range marks {
+		if !m.GetFollowing() {
+			continue
+		}
+		th, err := r.findThread(conv, logpb.ToID(m.GetRoot()))
+		if err == nil && len(th.copies) > 1 {
+			m, err = r.threadMark(conv, user, th)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if m.GetFollowing() && !slices.Contains(roots, th.id) {
+			roots = append(roots, th.id)
+		}
+	}
+	return roots, nil
+}
+
+// Threads answers a query. It leaves out the threads of events that don't exist.
+func (r Reader) Threads(q *logpb.ThreadsQuery) (views []*logpb.ThreadView, err error) {
+	r, done := r.pinned() // otherwise the result could include replies from after the user was removed
+	defer func() { err = cmp.Or(err, done()) }()
+	if len(q.GetConv()) == 0 {
+		return r.listThreads(q)
+	}
+	conv, err := event.ConvFromBytes(q.GetConv())
+	if err == nil && q.GetUser() != "" {
+		err = r.CheckMember(conv, q.GetUser())
+	}
+	if err != nil {
+		return nil, err
+	}
+	c, err := r.conversation(conv)
+	if err != nil || c == nil {
+		return nil, err
+	}
+	for _, id := range logpb.ToIDs(q.GetEvents()) {
+		th, err := r.findThread(conv, id)
+		if err != nil {
+			return nil, err
+		}
+		if !c.mayHave(id, th) {
+			continue
+		}
+		v, err := r.threadFor(c, th, q.GetUser())
+		if err = cmp.Or(err, r.summarize(c, th, v)); err != nil {
+			return nil, err
+		}
+		views = append(views, v)
+	}
+	return views, nil
+}
+
+// followedThread is a candidate for a user's list.
+type followedThread struct {
+	conv    *conversation
+	mark    *logpb.ThreadMark
+	thread  thread
+	sortKey string
+}
+
+// listThreads returns a page of the threads with replies that a user follows.
+func (r Reader) listThreads(q *logpb.ThreadsQuery) (views []*logpb.ThreadView, err error) {
+	candidates, err := r.followedThreads(q)
+	if err != nil {
+		return nil, err
+	}
+	for i := range candidates {
+		x := &candidates[i]
+		if x.thread, err = r.findThread(x.conv.id, logpb.ToID(x.mark.GetRoot())); err != nil {
+			return nil, err
+		}
+		err := r.eachReply(x.conv, x.thread, nil, func(e *event.Event) bool {
+			x.sortKey = fmt.Sprintf("%016d_%s_%s_%016d", e.Stamp.TS, x.conv.id, x.thread.id.Origin, x.thread.id.Seq)
+			return false
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	slices.SortFunc(candidates, func(a, b followedThread) int { return cmp.Compare(b.sortKey, a.sortKey) })
+	candidates = slices.CompactFunc(candidates, func(a, b followedThread) bool { return a.sortKey == b.sortKey })
+	for _, x := range candidates {
+		if x.sortKey == "" || len(views) == int(q.GetLimit()) {
+			break
+		}
+		if q.GetAfter() != "" && x.sortKey >= q.GetAfter() {
+			continue
+		}
+		v, err := r.threadFor(x.conv, x.thread, q.GetUser())
+		if err == nil && v.GetFollowing() && (v.GetUnread() > 0 || !q.GetOnlyUnread()) {
+			v.SortKey, views = x.sortKey, append(views, v)
+			err = r.summarize(x.conv, x.thread, v)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return views, nil
+}
+
+// followedThreads returns the candidates for a list, with only their conversations and marks.
+func (r Reader) followedThreads(q *logpb.ThreadsQuery) (found []followedThread, err error) {
+	prefix := joinedPrefix(q.GetUser())
+	err = r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
+		conv := event.Conv(key[len(prefix):])
+		isConv := func(id []byte) bool { return slices.Equal(id, conv[:]) }
+		if len(q.GetOnlyConvs()) > 0 && !slices.ContainsFunc(q.GetOnlyConvs(), isConv) {
+			return true, nil
+		}
+		marks, err := r.threadMarksOf(conv, q.GetUser(), maxThreadMarks)
+		if err != nil || len(marks) == 0 {
+			return true, err
+		}
+		c, err := r.conversation(conv)
+		for _, m := range marks {
+			if m.GetFollowing() && c != nil {
+				found = append(found, followedThread{conv: c, mark: m})
+			}
+		}
+		return true, err
+	})
+	slices.SortStableFunc(found, func(a, b followedThread) int { return compareUse(b.mark, a.mark) })
+	return found[:min(len(found), maxListedThreads)], err
+}
+
+// eachReply calls f with the replies that a cursor doesn't cover, the latest first, until f returns false. It examines
+// at most maxCounted events.
+func (r Reader) eachReply(c *conversation, th thread, after event.Cursor, f func(*event.Event) (more bool)) error {
+	examined := 0
+	return r.eachThreadEvent(c, Query{Thread: th.id, After: after, Limit: maxCounted}, func(e *event.Event) bool {
+		examined++
+		return (e.ID() == th.id || !isReply(e) || f(e)) && examined < maxCounted
+	})
+}
+
+// threadFor returns a thread with only the fields that depend on the user, who may be "".
+func (r Reader) threadFor(c *conversation, th thread, user string) (*logpb.ThreadView, error) {
+	v := &logpb.ThreadView{Conv: c.id[:], Root: logpb.FromID(th.id)}
+	if user == "" {
+		return v, nil
+	}
+	m, err := r.threadMark(c.id, user, th)
+	m = mergeThreadMarks(m, &logpb.ThreadMark{Following: c.followsByDefault(th, user)})
+	if v.Following, v.Read = m.GetFollowing(), m.GetUpto(); err != nil || !v.GetFollowing() {
+		return v, err
+	}
+	read, err := r.ReadUpTo(c.id, user)
+	if err != nil {
+		return v, err
+	}
+	return v, r.eachReply(c, th, logpb.ToCursor(m.GetUpto()), func(e *event.Event) bool {
+		if e.From == user || ThreadMarks(nil).HasRead(e, read) {
+			return true
+		}
+		if v.More = v.GetUnread() == maxUnreadReplies; v.GetMore() {
+			return false
+		}
+		if v.Unread++; slices.Contains(e.Mentions, user) {
+			v.Mentions++
+		}
+		return true
+	})
+}
+
+// summarize sets the fields of a thread that are the same for all members.
+func (r Reader) summarize(c *conversation, th thread, v *logpb.ThreadView) (err error) {
+	if v.Replies, err = r.repliesTo(c.id, th.copies); err != nil {
+		return err
+	}
+	var last event.ID
+	seen := 0
+	err = r.eachReply(c, th, nil, func(e *event.Event) bool {
+		last, v.Participants = cmp.Or(last, e.ID()), union(v.GetParticipants(), []string{e.From})
+		seen++
+		return seen < maxSummarized && len(v.GetParticipants()) < maxParticipants
+	})
+	if err == nil {
+		v.First, err = r.preview(c.id, th.id)
+	}
+	if err == nil && !last.IsZero() {
+		v.LastReply, err = r.preview(c.id, last)
+	}
+	return err
+}
+
+// preview returns the beginning of a message, or nil if this region doesn't have it.
+func (r Reader) preview(conv event.Conv, id event.ID) (*logpb.Preview, error) {
+	e, err := r.Event(conv, id)
+	if err != nil || e == nil {
+		return nil, err
+	}
+	edit, err := r.LatestEdit(conv, id)
+	text := cmp.Or(edit, e).Text
+	text = strings.ToValidUTF8(text[:min(len(text), maxPreview)], "")
+	return &logpb.Preview{Id: logpb.FromID(id), From: e.From, Ts: e.Stamp.TS, Text: text}, err
+}
+
+// lastInRoom returns the latest listed event that doesn't stay in a thread. It returns nil if there is none among the
+// latest events, or if only the database has its content.
+func (r Reader) lastInRoom(c *conversation) (*event.Event, error) {
+	var last *event.Event
+	examined := 0
+	err := r.eachEvent(c, Query{}, func(e *event.Event) bool {
+		if examined++; isListed(e) && !e.InThread {
+			last = e
+		}
+		return last == nil && examined < maxHiddenLast
+	})
+	if err != nil || last == nil || last.Stored {
+		return nil, err
+	}
+	return r.withLatestEdit(c.id, last.ID())
+}
