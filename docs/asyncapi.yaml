@@ -60,6 +60,7 @@ channels:
       client.profile: { $ref: '#/components/messages/client.profile' }
       client.users: { $ref: '#/components/messages/client.users' }
       client.find: { $ref: '#/components/messages/client.find' }
+      client.activity: { $ref: '#/components/messages/client.activity' }
       client.search: { $ref: '#/components/messages/client.search' }
       client.invite: { $ref: '#/components/messages/client.invite' }
       client.invitations: { $ref: '#/components/messages/client.invitations' }
@@ -97,6 +98,7 @@ channels:
       server.profiles: { $ref: '#/components/messages/server.profiles' }
       server.invitation: { $ref: '#/components/messages/server.invitation' }
       server.invitations: { $ref: '#/components/messages/server.invitations' }
+      server.activity: { $ref: '#/components/messages/server.activity' }
       server.found: { $ref: '#/components/messages/server.found' }
       server.notify: { $ref: '#/components/messages/server.notify' }
       server.pong: { $ref: '#/components/messages/server.pong' }
@@ -363,6 +365,14 @@ operations:
     reply:
       channel: { $ref: '#/channels/socket' }
       messages: [{ $ref: '#/channels/socket/messages/server.profiles' }, { $ref: '#/channels/socket/messages/server.error' }]
+  activity:
+    action: receive
+    summary: Lists mentions, thread replies and reactions.
+    channel: { $ref: '#/channels/socket' }
+    messages: [{ $ref: '#/channels/socket/messages/client.activity' }]
+    reply:
+      channel: { $ref: '#/channels/socket' }
+      messages: [{ $ref: '#/channels/socket/messages/server.activity' }, { $ref: '#/channels/socket/messages/server.error' }]
   search:
     action: receive
     summary: Searches messages.
@@ -624,6 +634,10 @@ components:
       name: find
       summary: Searches for users by name.
       payload: { $ref: '#/components/schemas/client.find' }
+    client.activity:
+      name: activity
+      summary: Lists mentions, thread replies and reactions.
+      payload: { $ref: '#/components/schemas/client.activity' }
     client.search:
       name: search
       summary: Searches messages.
@@ -772,6 +786,10 @@ components:
       name: invitations
       summary: The response to `invitations`.
       payload: { $ref: '#/components/schemas/server.invitations' }
+    server.activity:
+      name: activity
+      summary: The response to `activity`.
+      payload: { $ref: '#/components/schemas/server.activity' }
     server.found:
       name: found
       summary: The response to `search`.
@@ -1177,6 +1195,16 @@ components:
         id: { $ref: '#/components/schemas/id' }
         text: { type: string, maxLength: 128 }
         limit: { type: integer, minimum: 1, maximum: 50, default: 50 }
+    client.activity:
+      type: object
+      required: [t, id]
+      properties:
+        t: { const: activity }
+        id: { $ref: '#/components/schemas/id' }
+        kind: { type: string, enum: [mention, reply, reaction], description: List only items of this kind. }
+        unread: { type: boolean, description: List only unread items. }
+        after: { type: string, maxLength: 128, description: The `next` value from the previous page. }
+        limit: { type: integer, minimum: 1, maximum: 200, default: 50 }
     client.search:
       type: object
       required: [t, id, query]
@@ -1494,6 +1522,24 @@ components:
         root: { $ref: '#/components/schemas/eventId' }
         following: { type: boolean }
         read: { $ref: '#/components/schemas/cursor' }
+    server.activity:
+      type: object
+      required: [t, re, items]
+      properties:
+        t: { const: activity }
+        re: { $ref: '#/components/schemas/id' }
+        items: { type: array, items: { $ref: '#/components/schemas/activityItem' }, description: The latest first. }
+        next: { type: string, description: 'Pass this value as `after` to get the next page. Any page can be short or empty.' }
+        incomplete: { type: boolean, description: 'Items may be missing because a part of the region or its database is unavailable, or older messages are still being copied or indexed.' }
+    activityItem:
+      type: object
+      required: [kind, ts, event]
+      properties:
+        kind: { type: string, description: '`mention`, `reply` or `reaction`. Ignore items of other kinds.' }
+        ts: { type: integer, minimum: 0, description: 'The time of the event, or of the edit that added the mention, in Unix milliseconds.' }
+        event: { $ref: '#/components/schemas/server.event', description: 'The message, including any edits, or the reaction.' }
+        parent: { $ref: '#/components/schemas/server.event', description: 'The message that was reacted to, or the first message of the thread.' }
+        unread: { type: integer, minimum: 1, description: 'The number of unread replies, or 1 for an unread mention or reaction.' }
     server.found:
       type: object
       required: [t, re, results, more]

@@ -653,6 +653,20 @@ paths:
       responses:
         '200': { description: The matching profiles, content: { application/json: { schema: { $ref: '#/components/schemas/server.profiles' } } } }
         default: { $ref: '#/components/responses/problem' }
+  /v1/activity:
+    get:
+      operationId: listActivity
+      summary: List your mentions, thread replies and reactions, the latest first
+      description: Covers all of your conversations. A bot gets only those that its token allows.
+      tags: [messages]
+      parameters:
+        - { name: kind, in: query, description: List only items of this kind, schema: { type: string, enum: [mention, reply, reaction] } }
+        - { name: unread, in: query, description: List only unread items, schema: { type: boolean, default: false } }
+        - { name: after, in: query, description: The `next` value from the previous page, schema: { type: string, maxLength: 128 } }
+        - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 200, default: 50 } }
+      responses:
+        '200': { description: A page of activity, content: { application/json: { schema: { $ref: '#/components/schemas/server.activity' } } } }
+        default: { $ref: '#/components/responses/problem' }
   /v1/search:
     get:
       operationId: searchMessages

@@ -29,6 +29,7 @@ type codec interface {
 
 // clientTypes lists the frames that clients send, by their t.
 var clientTypes = map[string]func() ClientFrame{
+	TypeActivity:    func() ClientFrame { return new(ListActivity) },
 	TypeAdd:         func() ClientFrame { return new(Add) },
 	TypeAddBot:      func() ClientFrame { return new(AddBot) },
 	TypeBan:         func() ClientFrame { return new(Ban) },
@@ -80,6 +81,7 @@ var clientTypes = map[string]func() ClientFrame{
 
 // serverTypes lists the frames that servers send, by their t.
 var serverTypes = map[string]func() ServerFrame{
+	TypeActivity:      func() ServerFrame { return new(Activity) },
 	TypeBans:          func() ServerFrame { return new(Bans) },
 	TypeBot:           func() ServerFrame { return new(Bot) },
 	TypeBots:          func() ServerFrame { return new(Bots) },

@@ -1,6 +1,6 @@
 // Package history reads the events of conversations wherever they are stored: in this region's commit log, in its
-// database, or, below a replica's history start, in another region. It serves pages and searches, and backfills
-// replicas.
+// database, or, below a replica's history start, in another region. It serves pages, searches and users'
+// activity, and backfills replicas.
 //
 // # Guarantees
 //

@@ -168,6 +168,7 @@ type AskRequest struct {
 	//	*AskRequest_ExportPosition
 	//	*AskRequest_Notifications
 	//	*AskRequest_Search
+	//	*AskRequest_Activity
 	//	*AskRequest_Pins
 	//	*AskRequest_Rooms
 	//	*AskRequest_Messages
@@ -544,6 +545,15 @@ func (x *AskRequest) GetSearch() *SearchQuery {
 	return nil
 }
 
+func (x *AskRequest) GetActivity() *logpb.ActivityQuery {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_Activity); ok {
+			return x.Activity
+		}
+	}
+	return nil
+}
+
 func (x *AskRequest) GetPins() []byte {
 	if x != nil {
 		if x, ok := x.Of.(*AskRequest_Pins); ok {
@@ -794,6 +804,10 @@ type AskRequest_Search struct {
 	Search *SearchQuery `protobuf:"bytes,480,opt,name=search,proto3,oneof"`
 }
 
+type AskRequest_Activity struct {
+	Activity *logpb.ActivityQuery `protobuf:"bytes,1750,opt,name=activity,proto3,oneof"`
+}
+
 type AskRequest_Pins struct {
 	Pins []byte `protobuf:"bytes,830,opt,name=pins,proto3,oneof"` // of a conversation
 }
@@ -907,6 +921,8 @@ func (*AskRequest_ExportPosition) isAskRequest_Of() {}
 func (*AskRequest_Notifications) isAskRequest_Of() {}
 
 func (*AskRequest_Search) isAskRequest_Of() {}
+
+func (*AskRequest_Activity) isAskRequest_Of() {}
 
 func (*AskRequest_Pins) isAskRequest_Of() {}
 
@@ -2431,6 +2447,7 @@ type AskReply struct {
 	Notifications        []*logpb.NotificationSettings `protobuf:"bytes,520,rep,name=notifications,proto3" json:"notifications,omitempty"`
 	Notices              []*logpb.Notice               `protobuf:"bytes,521,rep,name=notices,proto3" json:"notices,omitempty"`
 	Found                *Found                        `protobuf:"bytes,480,opt,name=found,proto3" json:"found,omitempty"`
+	Activity             *logpb.ActivityPage           `protobuf:"bytes,1750,opt,name=activity,proto3" json:"activity,omitempty"`
 	Replies              []uint32                      `protobuf:"varint,380,rep,packed,name=replies,proto3" json:"replies,omitempty"`            // to each of events; none if there are no replies
 	InThread             bool                          `protobuf:"varint,381,opt,name=in_thread,json=inThread,proto3" json:"in_thread,omitempty"` // the events are those of the thread; earlier versions ignore it
 	Threads              []*logpb.ThreadView           `protobuf:"bytes,1700,rep,name=threads,proto3" json:"threads,omitempty"`
@@ -2722,6 +2739,13 @@ func (x *AskReply) GetNotices() []*logpb.Notice {
 func (x *AskReply) GetFound() *Found {
 	if x != nil {
 		return x.Found
+	}
+	return nil
+}
+
+func (x *AskReply) GetActivity() *logpb.ActivityPage {
+	if x != nil {
+		return x.Activity
 	}
 	return nil
 }
@@ -3397,7 +3421,7 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xdd\x12\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\x9a\x13\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -3441,7 +3465,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\vinvitations\x18\x80\x03 \x01(\fH\x00R\vinvitations\x12*\n" +
 	"\x0fexport_position\x18\xae\x03 \x01(\tH\x00R\x0eexportPosition\x12L\n" +
 	"\rnotifications\x18\x88\x04 \x01(\v2#.parley.query.v1.NotificationsQueryH\x00R\rnotifications\x127\n" +
-	"\x06search\x18\xe0\x03 \x01(\v2\x1c.parley.query.v1.SearchQueryH\x00R\x06search\x12\x15\n" +
+	"\x06search\x18\xe0\x03 \x01(\v2\x1c.parley.query.v1.SearchQueryH\x00R\x06search\x12;\n" +
+	"\bactivity\x18\xd6\r \x01(\v2\x1c.parley.log.v1.ActivityQueryH\x00R\bactivity\x12\x15\n" +
 	"\x04pins\x18\xbe\x06 \x01(\fH\x00R\x04pins\x122\n" +
 	"\x05rooms\x18\xf8\n" +
 	" \x01(\v2\x19.parley.log.v1.RoomsQueryH\x00R\x05rooms\x12=\n" +
@@ -3576,7 +3601,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\rthread_origin\x18\xfc\x02 \x01(\tR\fthreadOrigin\x12\x1e\n" +
 	"\n" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
-	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\xc8\x10\n" +
+	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\x82\x11\n" +
 	"\bAskReply\x126\n" +
 	"\tfailovers\x18\x98\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x19\n" +
 	"\blast_row\x18\x01 \x01(\x04R\alastRow\x126\n" +
@@ -3620,7 +3645,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x0fexport_position\x18\xae\x03 \x01(\v2\x1d.parley.log.v1.ExportPositionR\x0eexportPosition\x12J\n" +
 	"\rnotifications\x18\x88\x04 \x03(\v2#.parley.log.v1.NotificationSettingsR\rnotifications\x120\n" +
 	"\anotices\x18\x89\x04 \x03(\v2\x15.parley.log.v1.NoticeR\anotices\x12-\n" +
-	"\x05found\x18\xe0\x03 \x01(\v2\x16.parley.query.v1.FoundR\x05found\x12\x19\n" +
+	"\x05found\x18\xe0\x03 \x01(\v2\x16.parley.query.v1.FoundR\x05found\x128\n" +
+	"\bactivity\x18\xd6\r \x01(\v2\x1b.parley.log.v1.ActivityPageR\bactivity\x12\x19\n" +
 	"\areplies\x18\xfc\x02 \x03(\rR\areplies\x12\x1c\n" +
 	"\tin_thread\x18\xfd\x02 \x01(\bR\binThread\x124\n" +
 	"\athreads\x18\xa4\r \x03(\v2\x19.parley.log.v1.ThreadViewR\athreads\x12=\n" +
@@ -3745,37 +3771,39 @@ var file_region_querypb_query_proto_goTypes = []any{
 	(*logpb.Revocation)(nil),           // 33: parley.log.v1.Revocation
 	(*logpb.BindingsQuery)(nil),        // 34: parley.log.v1.BindingsQuery
 	(*logpb.LoginsQuery)(nil),          // 35: parley.log.v1.LoginsQuery
-	(*logpb.RoomsQuery)(nil),           // 36: parley.log.v1.RoomsQuery
-	(*logpb.ThreadsQuery)(nil),         // 37: parley.log.v1.ThreadsQuery
-	(*logpb.Report)(nil),               // 38: parley.log.v1.Report
-	(*logpb.RetentionQuery)(nil),       // 39: parley.log.v1.RetentionQuery
-	(*logpb.Invitation)(nil),           // 40: parley.log.v1.Invitation
-	(*logpb.UserHome)(nil),             // 41: parley.log.v1.UserHome
-	(*logpb.Zone)(nil),                 // 42: parley.log.v1.Zone
-	(*logpb.Pos)(nil),                  // 43: parley.log.v1.Pos
-	(*logpb.Failover)(nil),             // 44: parley.log.v1.Failover
-	(*logpb.Bootstrap)(nil),            // 45: parley.log.v1.Bootstrap
-	(*logpb.LinkPosition)(nil),         // 46: parley.log.v1.LinkPosition
-	(*logpb.Event)(nil),                // 47: parley.log.v1.Event
-	(*logpb.ListedRooms)(nil),          // 48: parley.log.v1.ListedRooms
-	(*logpb.Member)(nil),               // 49: parley.log.v1.Member
-	(*logpb.ConversationSnapshot)(nil), // 50: parley.log.v1.ConversationSnapshot
-	(*logpb.ReplicationItem)(nil),      // 51: parley.log.v1.ReplicationItem
-	(*logpb.Listed)(nil),               // 52: parley.log.v1.Listed
-	(*logpb.RetentionReply)(nil),       // 53: parley.log.v1.RetentionReply
-	(*logpb.Bot)(nil),                  // 54: parley.log.v1.Bot
-	(*logpb.Account)(nil),              // 55: parley.log.v1.Account
-	(*logpb.FileUse)(nil),              // 56: parley.log.v1.FileUse
-	(*logpb.Profile)(nil),              // 57: parley.log.v1.Profile
-	(*logpb.Binding)(nil),              // 58: parley.log.v1.Binding
-	(*logpb.Logins)(nil),               // 59: parley.log.v1.Logins
-	(*logpb.ExportPosition)(nil),       // 60: parley.log.v1.ExportPosition
-	(*logpb.NotificationSettings)(nil), // 61: parley.log.v1.NotificationSettings
-	(*logpb.Notice)(nil),               // 62: parley.log.v1.Notice
-	(*logpb.ThreadView)(nil),           // 63: parley.log.v1.ThreadView
-	(*logpb.ThreadMark)(nil),           // 64: parley.log.v1.ThreadMark
-	(*logpb.Placement)(nil),            // 65: parley.log.v1.Placement
-	(*logpb.RoomSettings)(nil),         // 66: parley.log.v1.RoomSettings
+	(*logpb.ActivityQuery)(nil),        // 36: parley.log.v1.ActivityQuery
+	(*logpb.RoomsQuery)(nil),           // 37: parley.log.v1.RoomsQuery
+	(*logpb.ThreadsQuery)(nil),         // 38: parley.log.v1.ThreadsQuery
+	(*logpb.Report)(nil),               // 39: parley.log.v1.Report
+	(*logpb.RetentionQuery)(nil),       // 40: parley.log.v1.RetentionQuery
+	(*logpb.Invitation)(nil),           // 41: parley.log.v1.Invitation
+	(*logpb.UserHome)(nil),             // 42: parley.log.v1.UserHome
+	(*logpb.Zone)(nil),                 // 43: parley.log.v1.Zone
+	(*logpb.Pos)(nil),                  // 44: parley.log.v1.Pos
+	(*logpb.Failover)(nil),             // 45: parley.log.v1.Failover
+	(*logpb.Bootstrap)(nil),            // 46: parley.log.v1.Bootstrap
+	(*logpb.LinkPosition)(nil),         // 47: parley.log.v1.LinkPosition
+	(*logpb.Event)(nil),                // 48: parley.log.v1.Event
+	(*logpb.ListedRooms)(nil),          // 49: parley.log.v1.ListedRooms
+	(*logpb.Member)(nil),               // 50: parley.log.v1.Member
+	(*logpb.ConversationSnapshot)(nil), // 51: parley.log.v1.ConversationSnapshot
+	(*logpb.ReplicationItem)(nil),      // 52: parley.log.v1.ReplicationItem
+	(*logpb.Listed)(nil),               // 53: parley.log.v1.Listed
+	(*logpb.RetentionReply)(nil),       // 54: parley.log.v1.RetentionReply
+	(*logpb.Bot)(nil),                  // 55: parley.log.v1.Bot
+	(*logpb.Account)(nil),              // 56: parley.log.v1.Account
+	(*logpb.FileUse)(nil),              // 57: parley.log.v1.FileUse
+	(*logpb.Profile)(nil),              // 58: parley.log.v1.Profile
+	(*logpb.Binding)(nil),              // 59: parley.log.v1.Binding
+	(*logpb.Logins)(nil),               // 60: parley.log.v1.Logins
+	(*logpb.ExportPosition)(nil),       // 61: parley.log.v1.ExportPosition
+	(*logpb.NotificationSettings)(nil), // 62: parley.log.v1.NotificationSettings
+	(*logpb.Notice)(nil),               // 63: parley.log.v1.Notice
+	(*logpb.ActivityPage)(nil),         // 64: parley.log.v1.ActivityPage
+	(*logpb.ThreadView)(nil),           // 65: parley.log.v1.ThreadView
+	(*logpb.ThreadMark)(nil),           // 66: parley.log.v1.ThreadMark
+	(*logpb.Placement)(nil),            // 67: parley.log.v1.Placement
+	(*logpb.RoomSettings)(nil),         // 68: parley.log.v1.RoomSettings
 }
 var file_region_querypb_query_proto_depIdxs = []int32{
 	21, // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
@@ -3797,76 +3825,78 @@ var file_region_querypb_query_proto_depIdxs = []int32{
 	35, // 16: parley.query.v1.AskRequest.logins:type_name -> parley.log.v1.LoginsQuery
 	12, // 17: parley.query.v1.AskRequest.notifications:type_name -> parley.query.v1.NotificationsQuery
 	3,  // 18: parley.query.v1.AskRequest.search:type_name -> parley.query.v1.SearchQuery
-	36, // 19: parley.query.v1.AskRequest.rooms:type_name -> parley.log.v1.RoomsQuery
-	20, // 20: parley.query.v1.AskRequest.messages:type_name -> parley.query.v1.MessagesQuery
-	37, // 21: parley.query.v1.AskRequest.threads:type_name -> parley.log.v1.ThreadsQuery
-	20, // 22: parley.query.v1.AskRequest.thread_marks:type_name -> parley.query.v1.MessagesQuery
-	38, // 23: parley.query.v1.AskRequest.reported:type_name -> parley.log.v1.Report
-	10, // 24: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
-	39, // 25: parley.query.v1.AskRequest.retention:type_name -> parley.log.v1.RetentionQuery
-	0,  // 26: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
-	30, // 27: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
-	6,  // 28: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
-	40, // 29: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
-	41, // 30: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
-	7,  // 31: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
-	42, // 32: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
-	1,  // 33: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
-	4,  // 34: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
-	5,  // 35: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
-	43, // 36: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
-	43, // 37: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
-	43, // 38: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
-	44, // 39: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
-	45, // 40: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
-	46, // 41: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
-	47, // 42: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
-	30, // 43: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
-	48, // 44: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
-	49, // 45: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
-	50, // 46: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	51, // 47: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
-	43, // 48: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
-	41, // 49: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
-	33, // 50: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
-	5,  // 51: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
-	52, // 52: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
-	53, // 53: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
-	29, // 54: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
-	54, // 55: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
-	55, // 56: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
-	56, // 57: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
-	57, // 58: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
-	58, // 59: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
-	59, // 60: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
-	40, // 61: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
-	60, // 62: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
-	61, // 63: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
-	62, // 64: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
-	26, // 65: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
-	63, // 66: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
-	64, // 67: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
-	43, // 68: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
-	42, // 69: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
-	65, // 70: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
-	28, // 71: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
-	27, // 72: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
-	47, // 73: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
-	47, // 74: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
-	49, // 75: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
-	43, // 76: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
-	43, // 77: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
-	47, // 78: parley.query.v1.View.last:type_name -> parley.log.v1.Event
-	47, // 79: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
-	43, // 80: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
-	31, // 81: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	66, // 82: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
-	42, // 83: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
-	84, // [84:84] is the sub-list for method output_type
-	84, // [84:84] is the sub-list for method input_type
-	84, // [84:84] is the sub-list for extension type_name
-	84, // [84:84] is the sub-list for extension extendee
-	0,  // [0:84] is the sub-list for field type_name
+	36, // 19: parley.query.v1.AskRequest.activity:type_name -> parley.log.v1.ActivityQuery
+	37, // 20: parley.query.v1.AskRequest.rooms:type_name -> parley.log.v1.RoomsQuery
+	20, // 21: parley.query.v1.AskRequest.messages:type_name -> parley.query.v1.MessagesQuery
+	38, // 22: parley.query.v1.AskRequest.threads:type_name -> parley.log.v1.ThreadsQuery
+	20, // 23: parley.query.v1.AskRequest.thread_marks:type_name -> parley.query.v1.MessagesQuery
+	39, // 24: parley.query.v1.AskRequest.reported:type_name -> parley.log.v1.Report
+	10, // 25: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
+	40, // 26: parley.query.v1.AskRequest.retention:type_name -> parley.log.v1.RetentionQuery
+	0,  // 27: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
+	30, // 28: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
+	6,  // 29: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
+	41, // 30: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
+	42, // 31: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
+	7,  // 32: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
+	43, // 33: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
+	1,  // 34: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
+	4,  // 35: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
+	5,  // 36: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
+	44, // 37: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
+	44, // 38: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
+	44, // 39: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
+	45, // 40: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
+	46, // 41: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
+	47, // 42: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
+	48, // 43: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
+	30, // 44: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
+	49, // 45: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
+	50, // 46: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
+	51, // 47: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	52, // 48: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
+	44, // 49: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
+	42, // 50: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
+	33, // 51: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
+	5,  // 52: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
+	53, // 53: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
+	54, // 54: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
+	29, // 55: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
+	55, // 56: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
+	56, // 57: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
+	57, // 58: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
+	58, // 59: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
+	59, // 60: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
+	60, // 61: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
+	41, // 62: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
+	61, // 63: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
+	62, // 64: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
+	63, // 65: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
+	26, // 66: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
+	64, // 67: parley.query.v1.AskReply.activity:type_name -> parley.log.v1.ActivityPage
+	65, // 68: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
+	66, // 69: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
+	44, // 70: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
+	43, // 71: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
+	67, // 72: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
+	28, // 73: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
+	27, // 74: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
+	48, // 75: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
+	48, // 76: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
+	50, // 77: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
+	44, // 78: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
+	44, // 79: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
+	48, // 80: parley.query.v1.View.last:type_name -> parley.log.v1.Event
+	48, // 81: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
+	44, // 82: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
+	31, // 83: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
+	68, // 84: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
+	43, // 85: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	86, // [86:86] is the sub-list for method output_type
+	86, // [86:86] is the sub-list for method input_type
+	86, // [86:86] is the sub-list for extension type_name
+	86, // [86:86] is the sub-list for extension extendee
+	0,  // [0:86] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }
@@ -3910,6 +3940,7 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_ExportPosition)(nil),
 		(*AskRequest_Notifications)(nil),
 		(*AskRequest_Search)(nil),
+		(*AskRequest_Activity)(nil),
 		(*AskRequest_Pins)(nil),
 		(*AskRequest_Rooms)(nil),
 		(*AskRequest_Messages)(nil),

@@ -80,6 +80,7 @@ func examples(f *fixture) []example {
 		call(shard.Shard.Page, f.room, state.Query{Limit: 100, Forward: true, After: f.upto(1), Upto: f.upto(3)}),
 		call(shard.Shard.Messages, f.room, []event.ID{f.first}, "ben"),
 		call(shard.Shard.ForwardedMessages, "cyd", []byte(nil)),
+		call(shard.Shard.Activity, &logpb.ActivityQuery{User: "ben", Limit: 5}),
 		call(shard.Shard.Search, commitlog.Search{User: "ann", Query: "hello", Limit: 5}),
 
 		call(shard.Shard.FileUses, []string{f.file}),

@@ -108,7 +108,7 @@ func (f *fixture) addMessages() {
 	reply, err := f.shard.Event(f.t.Context(), f.room, post(event.KindMessage, event.Event{Text: "hi", Ref: f.first}))
 	require.NoError(f.t, err)
 	f.replyAt, f.file = reply.Place(), "aa.1"
-	post(event.KindMessage, event.Event{Text: "by cyd", Forwarded: "cyd"})
+	post(event.KindMessage, event.Event{Text: "by cyd", Forwarded: "cyd", Mentions: []string{"ben"}})
 	post(event.KindMessage, withFile(f.file))
 	post(event.KindDelete, event.Event{Ref: post(event.KindMessage, withFile("aa.2"))})
 	for _, cmd := range []*logpb.Command{

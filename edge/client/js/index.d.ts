@@ -120,6 +120,35 @@ export interface Settings {
   archived?: boolean;
 }
 
+/** The request for a page of the user's mentions, thread replies and reactions, the latest first. */
+export interface ListActivity {
+  t: 'activity';
+  kind?: ActivityItem['kind'];
+  unread?: boolean;
+  /** `next` of the previous page. */
+  after?: string;
+  limit?: number;
+}
+
+export interface Activity {
+  items: ActivityItem[];
+  /** Absent on the last page. Any page can be short or empty. */
+  next?: string;
+  /** Items may be missing. */
+  incomplete?: true;
+}
+
+export interface ActivityItem {
+  kind: 'mention' | 'reply' | 'reaction';
+  ts: number;
+  /** The mention, the thread's latest reply from another user, or the reaction. */
+  event: Event;
+  /** The message that was reacted to, or the first message of the thread. */
+  parent?: Event;
+  /** The number of unread replies, or 1 for an unread mention or reaction. */
+  unread?: number;
+}
+
 /** The request for a page of the public rooms of all regions, sorted by name. */
 export interface ListRooms {
   t: 'rooms';
@@ -205,6 +234,8 @@ export class Client {
   send(message: Message): Promise<Sent>;
   /** Creates a conversation. After a lost connection, retry with the same `key`. */
   request(frame: Create): Promise<Conversation>;
+  /** Lists mentions, thread replies and reactions. */
+  request(frame: ListActivity): Promise<Activity>;
   /** Lists or searches public rooms. */
   request(frame: ListRooms): Promise<Rooms>;
   /** Joins a public room. It is idempotent. */

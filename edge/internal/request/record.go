@@ -14,6 +14,7 @@ import (
 
 // records has the record of each frame from a client, by type. Each feature declares its own next to its handlers.
 var records = newTable(
+	activityRecords,
 	blockRecords,
 	botRecords,
 	conversationRecords,

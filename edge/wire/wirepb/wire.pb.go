@@ -71,6 +71,7 @@ type FromClient struct {
 	//	*FromClient_Uninvite
 	//	*FromClient_Join
 	//	*FromClient_Search
+	//	*FromClient_Activity
 	//	*FromClient_Push
 	//	*FromClient_Unpush
 	//	*FromClient_Notify
@@ -480,6 +481,15 @@ func (x *FromClient) GetSearch() *Search {
 	return nil
 }
 
+func (x *FromClient) GetActivity() *ListActivity {
+	if x != nil {
+		if x, ok := x.Frame.(*FromClient_Activity); ok {
+			return x.Activity
+		}
+	}
+	return nil
+}
+
 func (x *FromClient) GetPush() *Push {
 	if x != nil {
 		if x, ok := x.Frame.(*FromClient_Push); ok {
@@ -707,6 +717,10 @@ type FromClient_Search struct {
 	Search *Search `protobuf:"bytes,480,opt,name=search,proto3,oneof"`
 }
 
+type FromClient_Activity struct {
+	Activity *ListActivity `protobuf:"bytes,1750,opt,name=activity,proto3,oneof"`
+}
+
 type FromClient_Push struct {
 	Push *Push `protobuf:"bytes,520,opt,name=push,proto3,oneof"`
 }
@@ -815,6 +829,8 @@ func (*FromClient_Join) isFromClient_Frame() {}
 
 func (*FromClient_Search) isFromClient_Frame() {}
 
+func (*FromClient_Activity) isFromClient_Frame() {}
+
 func (*FromClient_Push) isFromClient_Frame() {}
 
 func (*FromClient_Unpush) isFromClient_Frame() {}
@@ -861,6 +877,7 @@ type FromServer struct {
 	//	*FromServer_Invitation
 	//	*FromServer_Invitations
 	//	*FromServer_Found
+	//	*FromServer_Activity
 	//	*FromServer_Notify
 	Frame         isFromServer_Frame `protobuf_oneof:"frame"`
 	unknownFields protoimpl.UnknownFields
@@ -1156,6 +1173,15 @@ func (x *FromServer) GetFound() *Found {
 	return nil
 }
 
+func (x *FromServer) GetActivity() *Activity {
+	if x != nil {
+		if x, ok := x.Frame.(*FromServer_Activity); ok {
+			return x.Activity
+		}
+	}
+	return nil
+}
+
 func (x *FromServer) GetNotify() *Notifications {
 	if x != nil {
 		if x, ok := x.Frame.(*FromServer_Notify); ok {
@@ -1281,6 +1307,10 @@ type FromServer_Found struct {
 	Found *Found `protobuf:"bytes,480,opt,name=found,proto3,oneof"`
 }
 
+type FromServer_Activity struct {
+	Activity *Activity `protobuf:"bytes,1750,opt,name=activity,proto3,oneof"`
+}
+
 type FromServer_Notify struct {
 	Notify *Notifications `protobuf:"bytes,520,opt,name=notify,proto3,oneof"`
 }
@@ -1340,6 +1370,8 @@ func (*FromServer_Invitation) isFromServer_Frame() {}
 func (*FromServer_Invitations) isFromServer_Frame() {}
 
 func (*FromServer_Found) isFromServer_Frame() {}
+
+func (*FromServer_Activity) isFromServer_Frame() {}
 
 func (*FromServer_Notify) isFromServer_Frame() {}
 
@@ -3917,6 +3949,82 @@ func (x *Search) GetTimeZone() string {
 	return ""
 }
 
+type ListActivity struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Kind          *string                `protobuf:"bytes,2,opt,name=kind,proto3,oneof" json:"kind,omitempty"`
+	Unread        *bool                  `protobuf:"varint,3,opt,name=unread,proto3,oneof" json:"unread,omitempty"`
+	After         *string                `protobuf:"bytes,4,opt,name=after,proto3,oneof" json:"after,omitempty"`
+	Limit         *uint64                `protobuf:"varint,5,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListActivity) Reset() {
+	*x = ListActivity{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListActivity) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListActivity) ProtoMessage() {}
+
+func (x *ListActivity) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListActivity.ProtoReflect.Descriptor instead.
+func (*ListActivity) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{41}
+}
+
+func (x *ListActivity) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *ListActivity) GetKind() string {
+	if x != nil && x.Kind != nil {
+		return *x.Kind
+	}
+	return ""
+}
+
+func (x *ListActivity) GetUnread() bool {
+	if x != nil && x.Unread != nil {
+		return *x.Unread
+	}
+	return false
+}
+
+func (x *ListActivity) GetAfter() string {
+	if x != nil && x.After != nil {
+		return *x.After
+	}
+	return ""
+}
+
+func (x *ListActivity) GetLimit() uint64 {
+	if x != nil && x.Limit != nil {
+		return *x.Limit
+	}
+	return 0
+}
+
 type Push struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -3928,7 +4036,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3940,7 +4048,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3953,7 +4061,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{41}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Push) GetId() uint64 {
@@ -3987,7 +4095,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3999,7 +4107,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4012,7 +4120,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{42}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -4039,7 +4147,7 @@ type PushKeys struct {
 
 func (x *PushKeys) Reset() {
 	*x = PushKeys{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4051,7 +4159,7 @@ func (x *PushKeys) String() string {
 func (*PushKeys) ProtoMessage() {}
 
 func (x *PushKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4064,7 +4172,7 @@ func (x *PushKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushKeys.ProtoReflect.Descriptor instead.
 func (*PushKeys) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{43}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *PushKeys) GetP256Dh() string {
@@ -4091,7 +4199,7 @@ type Unpush struct {
 
 func (x *Unpush) Reset() {
 	*x = Unpush{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4103,7 +4211,7 @@ func (x *Unpush) String() string {
 func (*Unpush) ProtoMessage() {}
 
 func (x *Unpush) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4116,7 +4224,7 @@ func (x *Unpush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unpush.ProtoReflect.Descriptor instead.
 func (*Unpush) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{44}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Unpush) GetId() uint64 {
@@ -4149,7 +4257,7 @@ type Notify struct {
 
 func (x *Notify) Reset() {
 	*x = Notify{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4161,7 +4269,7 @@ func (x *Notify) String() string {
 func (*Notify) ProtoMessage() {}
 
 func (x *Notify) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4174,7 +4282,7 @@ func (x *Notify) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notify.ProtoReflect.Descriptor instead.
 func (*Notify) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{45}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Notify) GetId() uint64 {
@@ -4244,7 +4352,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4256,7 +4364,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4269,7 +4377,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{46}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *QuietHours) GetFrom() string {
@@ -4293,6 +4401,150 @@ func (x *QuietHours) GetZone() string {
 	return ""
 }
 
+type Activity struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Re            uint64                 `protobuf:"varint,1,opt,name=re,proto3" json:"re,omitempty"`
+	Items         []*ActivityItem        `protobuf:"bytes,2,rep,name=items,proto3" json:"items,omitempty"`
+	Next          *string                `protobuf:"bytes,3,opt,name=next,proto3,oneof" json:"next,omitempty"`
+	Incomplete    *bool                  `protobuf:"varint,4,opt,name=incomplete,proto3,oneof" json:"incomplete,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Activity) Reset() {
+	*x = Activity{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Activity) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Activity) ProtoMessage() {}
+
+func (x *Activity) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Activity.ProtoReflect.Descriptor instead.
+func (*Activity) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
+}
+
+func (x *Activity) GetRe() uint64 {
+	if x != nil {
+		return x.Re
+	}
+	return 0
+}
+
+func (x *Activity) GetItems() []*ActivityItem {
+	if x != nil {
+		return x.Items
+	}
+	return nil
+}
+
+func (x *Activity) GetNext() string {
+	if x != nil && x.Next != nil {
+		return *x.Next
+	}
+	return ""
+}
+
+func (x *Activity) GetIncomplete() bool {
+	if x != nil && x.Incomplete != nil {
+		return *x.Incomplete
+	}
+	return false
+}
+
+type ActivityItem struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Kind          string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	Ts            uint64                 `protobuf:"varint,2,opt,name=ts,proto3" json:"ts,omitempty"`
+	Event         *Event                 `protobuf:"bytes,3,opt,name=event,proto3" json:"event,omitempty"`
+	Parent        *Event                 `protobuf:"bytes,4,opt,name=parent,proto3" json:"parent,omitempty"`
+	Unread        *uint64                `protobuf:"varint,5,opt,name=unread,proto3,oneof" json:"unread,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ActivityItem) Reset() {
+	*x = ActivityItem{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ActivityItem) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ActivityItem) ProtoMessage() {}
+
+func (x *ActivityItem) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ActivityItem.ProtoReflect.Descriptor instead.
+func (*ActivityItem) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
+}
+
+func (x *ActivityItem) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *ActivityItem) GetTs() uint64 {
+	if x != nil {
+		return x.Ts
+	}
+	return 0
+}
+
+func (x *ActivityItem) GetEvent() *Event {
+	if x != nil {
+		return x.Event
+	}
+	return nil
+}
+
+func (x *ActivityItem) GetParent() *Event {
+	if x != nil {
+		return x.Parent
+	}
+	return nil
+}
+
+func (x *ActivityItem) GetUnread() uint64 {
+	if x != nil && x.Unread != nil {
+		return *x.Unread
+	}
+	return 0
+}
+
 type Found struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Re            uint64                 `protobuf:"varint,1,opt,name=re,proto3" json:"re,omitempty"`
@@ -4306,7 +4558,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4318,7 +4570,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4331,7 +4583,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Found) GetRe() uint64 {
@@ -4379,7 +4631,7 @@ type FoundMessage struct {
 
 func (x *FoundMessage) Reset() {
 	*x = FoundMessage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4391,7 +4643,7 @@ func (x *FoundMessage) String() string {
 func (*FoundMessage) ProtoMessage() {}
 
 func (x *FoundMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4404,7 +4656,7 @@ func (x *FoundMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundMessage.ProtoReflect.Descriptor instead.
 func (*FoundMessage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *FoundMessage) GetEvent() *Event {
@@ -4432,7 +4684,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4444,7 +4696,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4457,7 +4709,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Span) GetStart() uint64 {
@@ -4491,7 +4743,7 @@ type Notifications struct {
 
 func (x *Notifications) Reset() {
 	*x = Notifications{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4503,7 +4755,7 @@ func (x *Notifications) String() string {
 func (*Notifications) ProtoMessage() {}
 
 func (x *Notifications) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4516,7 +4768,7 @@ func (x *Notifications) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notifications.ProtoReflect.Descriptor instead.
 func (*Notifications) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Notifications) GetRe() uint64 {
@@ -4593,7 +4845,7 @@ type LevelOfConv struct {
 
 func (x *LevelOfConv) Reset() {
 	*x = LevelOfConv{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4605,7 +4857,7 @@ func (x *LevelOfConv) String() string {
 func (*LevelOfConv) ProtoMessage() {}
 
 func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4618,7 +4870,7 @@ func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LevelOfConv.ProtoReflect.Descriptor instead.
 func (*LevelOfConv) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *LevelOfConv) GetConv() string {
@@ -4647,7 +4899,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4659,7 +4911,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4672,7 +4924,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Profile) GetUser() string {
@@ -4713,7 +4965,7 @@ type Profiles struct {
 
 func (x *Profiles) Reset() {
 	*x = Profiles{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4725,7 +4977,7 @@ func (x *Profiles) String() string {
 func (*Profiles) ProtoMessage() {}
 
 func (x *Profiles) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4738,7 +4990,7 @@ func (x *Profiles) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profiles.ProtoReflect.Descriptor instead.
 func (*Profiles) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Profiles) GetRe() uint64 {
@@ -4771,7 +5023,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4783,7 +5035,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4796,7 +5048,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Invitation) GetRe() uint64 {
@@ -4866,7 +5118,7 @@ type Invitations struct {
 
 func (x *Invitations) Reset() {
 	*x = Invitations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4878,7 +5130,7 @@ func (x *Invitations) String() string {
 func (*Invitations) ProtoMessage() {}
 
 func (x *Invitations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4891,7 +5143,7 @@ func (x *Invitations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitations.ProtoReflect.Descriptor instead.
 func (*Invitations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Invitations) GetRe() uint64 {
@@ -4930,7 +5182,7 @@ type Bot struct {
 
 func (x *Bot) Reset() {
 	*x = Bot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4942,7 +5194,7 @@ func (x *Bot) String() string {
 func (*Bot) ProtoMessage() {}
 
 func (x *Bot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4955,7 +5207,7 @@ func (x *Bot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bot.ProtoReflect.Descriptor instead.
 func (*Bot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Bot) GetRe() uint64 {
@@ -5017,7 +5269,7 @@ type Bots struct {
 
 func (x *Bots) Reset() {
 	*x = Bots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5029,7 +5281,7 @@ func (x *Bots) String() string {
 func (*Bots) ProtoMessage() {}
 
 func (x *Bots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5042,7 +5294,7 @@ func (x *Bots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bots.ProtoReflect.Descriptor instead.
 func (*Bots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Bots) GetRe() uint64 {
@@ -5082,7 +5334,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5094,7 +5346,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5107,7 +5359,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Welcome) GetRe() uint64 {
@@ -5229,7 +5481,7 @@ type Limits struct {
 
 func (x *Limits) Reset() {
 	*x = Limits{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5241,7 +5493,7 @@ func (x *Limits) String() string {
 func (*Limits) ProtoMessage() {}
 
 func (x *Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5254,7 +5506,7 @@ func (x *Limits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limits.ProtoReflect.Descriptor instead.
 func (*Limits) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Limits) GetFrameBytes() uint64 {
@@ -5309,7 +5561,7 @@ type Place struct {
 
 func (x *Place) Reset() {
 	*x = Place{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5321,7 +5573,7 @@ func (x *Place) String() string {
 func (*Place) ProtoMessage() {}
 
 func (x *Place) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5334,7 +5586,7 @@ func (x *Place) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Place.ProtoReflect.Descriptor instead.
 func (*Place) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Place) GetName() string {
@@ -5363,7 +5615,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5375,7 +5627,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5388,7 +5640,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Conversations) GetRe() uint64 {
@@ -5447,7 +5699,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5459,7 +5711,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5472,7 +5724,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Conversation) GetRe() uint64 {
@@ -5627,7 +5879,7 @@ type Bans struct {
 
 func (x *Bans) Reset() {
 	*x = Bans{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5639,7 +5891,7 @@ func (x *Bans) String() string {
 func (*Bans) ProtoMessage() {}
 
 func (x *Bans) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5652,7 +5904,7 @@ func (x *Bans) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bans.ProtoReflect.Descriptor instead.
 func (*Bans) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Bans) GetRe() uint64 {
@@ -5694,7 +5946,7 @@ type BannedUser struct {
 
 func (x *BannedUser) Reset() {
 	*x = BannedUser{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5706,7 +5958,7 @@ func (x *BannedUser) String() string {
 func (*BannedUser) ProtoMessage() {}
 
 func (x *BannedUser) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5719,7 +5971,7 @@ func (x *BannedUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BannedUser.ProtoReflect.Descriptor instead.
 func (*BannedUser) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *BannedUser) GetUser() string {
@@ -5755,7 +6007,7 @@ type Rooms struct {
 
 func (x *Rooms) Reset() {
 	*x = Rooms{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5767,7 +6019,7 @@ func (x *Rooms) String() string {
 func (*Rooms) ProtoMessage() {}
 
 func (x *Rooms) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5780,7 +6032,7 @@ func (x *Rooms) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rooms.ProtoReflect.Descriptor instead.
 func (*Rooms) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Rooms) GetRe() uint64 {
@@ -5826,7 +6078,7 @@ type Room struct {
 
 func (x *Room) Reset() {
 	*x = Room{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5838,7 +6090,7 @@ func (x *Room) String() string {
 func (*Room) ProtoMessage() {}
 
 func (x *Room) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5851,7 +6103,7 @@ func (x *Room) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Room.ProtoReflect.Descriptor instead.
 func (*Room) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Room) GetId() string {
@@ -5917,7 +6169,7 @@ type Unread struct {
 
 func (x *Unread) Reset() {
 	*x = Unread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5929,7 +6181,7 @@ func (x *Unread) String() string {
 func (*Unread) ProtoMessage() {}
 
 func (x *Unread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5942,7 +6194,7 @@ func (x *Unread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unread.ProtoReflect.Descriptor instead.
 func (*Unread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Unread) GetMessages() uint64 {
@@ -5998,7 +6250,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6010,7 +6262,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6023,7 +6275,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Member) GetUser() string {
@@ -6059,7 +6311,7 @@ type Members struct {
 
 func (x *Members) Reset() {
 	*x = Members{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6071,7 +6323,7 @@ func (x *Members) String() string {
 func (*Members) ProtoMessage() {}
 
 func (x *Members) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6084,7 +6336,7 @@ func (x *Members) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Members.ProtoReflect.Descriptor instead.
 func (*Members) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Members) GetRe() uint64 {
@@ -6141,7 +6393,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6153,7 +6405,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6166,7 +6418,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Event) GetConv() string {
@@ -6310,7 +6562,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6322,7 +6574,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6335,7 +6587,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *File) GetId() string {
@@ -6403,7 +6655,7 @@ type Sent struct {
 
 func (x *Sent) Reset() {
 	*x = Sent{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6415,7 +6667,7 @@ func (x *Sent) String() string {
 func (*Sent) ProtoMessage() {}
 
 func (x *Sent) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6428,7 +6680,7 @@ func (x *Sent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sent.ProtoReflect.Descriptor instead.
 func (*Sent) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Sent) GetRe() uint64 {
@@ -6500,7 +6752,7 @@ type Page struct {
 
 func (x *Page) Reset() {
 	*x = Page{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6512,7 +6764,7 @@ func (x *Page) String() string {
 func (*Page) ProtoMessage() {}
 
 func (x *Page) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6525,7 +6777,7 @@ func (x *Page) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Page.ProtoReflect.Descriptor instead.
 func (*Page) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Page) GetRe() uint64 {
@@ -6583,7 +6835,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6595,7 +6847,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6608,7 +6860,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{74}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Thread) GetRe() uint64 {
@@ -6707,7 +6959,7 @@ type Preview struct {
 
 func (x *Preview) Reset() {
 	*x = Preview{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6719,7 +6971,7 @@ func (x *Preview) String() string {
 func (*Preview) ProtoMessage() {}
 
 func (x *Preview) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6732,7 +6984,7 @@ func (x *Preview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Preview.ProtoReflect.Descriptor instead.
 func (*Preview) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{75}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Preview) GetId() string {
@@ -6775,7 +7027,7 @@ type Threads struct {
 
 func (x *Threads) Reset() {
 	*x = Threads{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6787,7 +7039,7 @@ func (x *Threads) String() string {
 func (*Threads) ProtoMessage() {}
 
 func (x *Threads) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6800,7 +7052,7 @@ func (x *Threads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Threads.ProtoReflect.Descriptor instead.
 func (*Threads) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{76}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Threads) GetRe() uint64 {
@@ -6843,7 +7095,7 @@ type ThreadMark struct {
 
 func (x *ThreadMark) Reset() {
 	*x = ThreadMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6855,7 +7107,7 @@ func (x *ThreadMark) String() string {
 func (*ThreadMark) ProtoMessage() {}
 
 func (x *ThreadMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6868,7 +7120,7 @@ func (x *ThreadMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadMark.ProtoReflect.Descriptor instead.
 func (*ThreadMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{77}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *ThreadMark) GetConv() string {
@@ -6909,7 +7161,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6921,7 +7173,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6934,7 +7186,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{78}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Gap) GetConv() string {
@@ -6964,7 +7216,7 @@ type MarkNotice struct {
 
 func (x *MarkNotice) Reset() {
 	*x = MarkNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6976,7 +7228,7 @@ func (x *MarkNotice) String() string {
 func (*MarkNotice) ProtoMessage() {}
 
 func (x *MarkNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6989,7 +7241,7 @@ func (x *MarkNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MarkNotice.ProtoReflect.Descriptor instead.
 func (*MarkNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{79}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *MarkNotice) GetConv() string {
@@ -7037,7 +7289,7 @@ type DmSettings struct {
 
 func (x *DmSettings) Reset() {
 	*x = DmSettings{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7049,7 +7301,7 @@ func (x *DmSettings) String() string {
 func (*DmSettings) ProtoMessage() {}
 
 func (x *DmSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7062,7 +7314,7 @@ func (x *DmSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DmSettings.ProtoReflect.Descriptor instead.
 func (*DmSettings) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{80}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *DmSettings) GetLeft() bool {
@@ -7089,7 +7341,7 @@ type MemberMark struct {
 
 func (x *MemberMark) Reset() {
 	*x = MemberMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7101,7 +7353,7 @@ func (x *MemberMark) String() string {
 func (*MemberMark) ProtoMessage() {}
 
 func (x *MemberMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7114,7 +7366,7 @@ func (x *MemberMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberMark.ProtoReflect.Descriptor instead.
 func (*MemberMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{81}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *MemberMark) GetFrom() string {
@@ -7141,7 +7393,7 @@ type TypingNotice struct {
 
 func (x *TypingNotice) Reset() {
 	*x = TypingNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7153,7 +7405,7 @@ func (x *TypingNotice) String() string {
 func (*TypingNotice) ProtoMessage() {}
 
 func (x *TypingNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7166,7 +7418,7 @@ func (x *TypingNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingNotice.ProtoReflect.Descriptor instead.
 func (*TypingNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{82}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *TypingNotice) GetConv() string {
@@ -7195,7 +7447,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7207,7 +7459,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7220,7 +7472,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{83}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Presence) GetUser() string {
@@ -7261,7 +7513,7 @@ type OK struct {
 
 func (x *OK) Reset() {
 	*x = OK{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7273,7 +7525,7 @@ func (x *OK) String() string {
 func (*OK) ProtoMessage() {}
 
 func (x *OK) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7286,7 +7538,7 @@ func (x *OK) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OK.ProtoReflect.Descriptor instead.
 func (*OK) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{84}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *OK) GetRe() uint64 {
@@ -7316,7 +7568,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7328,7 +7580,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7341,7 +7593,7 @@ func (x *Error) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Error.ProtoReflect.Descriptor instead.
 func (*Error) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{85}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Error) GetRe() uint64 {
@@ -7390,7 +7642,7 @@ type Goaway struct {
 
 func (x *Goaway) Reset() {
 	*x = Goaway{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7402,7 +7654,7 @@ func (x *Goaway) String() string {
 func (*Goaway) ProtoMessage() {}
 
 func (x *Goaway) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7415,7 +7667,7 @@ func (x *Goaway) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goaway.ProtoReflect.Descriptor instead.
 func (*Goaway) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{86}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Goaway) GetReason() string {
@@ -7448,7 +7700,7 @@ type Outage struct {
 
 func (x *Outage) Reset() {
 	*x = Outage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7460,7 +7712,7 @@ func (x *Outage) String() string {
 func (*Outage) ProtoMessage() {}
 
 func (x *Outage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7473,7 +7725,7 @@ func (x *Outage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outage.ProtoReflect.Descriptor instead.
 func (*Outage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{87}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Outage) GetConvs() []string {
@@ -7487,7 +7739,7 @@ var File_edge_wire_wirepb_wire_proto protoreflect.FileDescriptor
 
 const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
-	"\x1bedge/wire/wirepb/wire.proto\x12\x10parley.client.v1\"\xa3\x13\n" +
+	"\x1bedge/wire/wirepb/wire.proto\x12\x10parley.client.v1\"\xe2\x13\n" +
 	"\n" +
 	"FromClient\x12/\n" +
 	"\x05hello\x18\x01 \x01(\v2\x17.parley.client.v1.HelloH\x00R\x05hello\x12,\n" +
@@ -7536,7 +7788,8 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\vinvitations\x18\x80\x03 \x01(\v2\x16.parley.client.v1.InfoH\x00R\vinvitations\x129\n" +
 	"\buninvite\x18\x81\x03 \x01(\v2\x1a.parley.client.v1.UninviteH\x00R\buninvite\x12-\n" +
 	"\x04join\x18\x82\x03 \x01(\v2\x16.parley.client.v1.JoinH\x00R\x04join\x123\n" +
-	"\x06search\x18\xe0\x03 \x01(\v2\x18.parley.client.v1.SearchH\x00R\x06search\x12-\n" +
+	"\x06search\x18\xe0\x03 \x01(\v2\x18.parley.client.v1.SearchH\x00R\x06search\x12=\n" +
+	"\bactivity\x18\xd6\r \x01(\v2\x1e.parley.client.v1.ListActivityH\x00R\bactivity\x12-\n" +
 	"\x04push\x18\x88\x04 \x01(\v2\x16.parley.client.v1.PushH\x00R\x04push\x123\n" +
 	"\x06unpush\x18\x89\x04 \x01(\v2\x18.parley.client.v1.UnpushH\x00R\x06unpush\x123\n" +
 	"\x06notify\x18\x8a\x04 \x01(\v2\x18.parley.client.v1.NotifyH\x00R\x06notify\x120\n" +
@@ -7544,7 +7797,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x03pin\x18\xbf\x06 \x01(\v2\x15.parley.client.v1.PinH\x00R\x03pin\x12.\n" +
 	"\x05unpin\x18\xc0\x06 \x01(\v2\x15.parley.client.v1.PinH\x00R\x05unpin\x12-\n" +
 	"\x04pins\x18\xc1\x06 \x01(\v2\x16.parley.client.v1.PinsH\x00R\x04pinsB\a\n" +
-	"\x05frame\"\xb1\f\n" +
+	"\x05frame\"\xec\f\n" +
 	"\n" +
 	"FromServer\x125\n" +
 	"\awelcome\x18\x01 \x01(\v2\x19.parley.client.v1.WelcomeH\x00R\awelcome\x12G\n" +
@@ -7579,7 +7832,8 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"invitation\x18\xfe\x02 \x01(\v2\x1c.parley.client.v1.InvitationH\x00R\n" +
 	"invitation\x12B\n" +
 	"\vinvitations\x18\xff\x02 \x01(\v2\x1d.parley.client.v1.InvitationsH\x00R\vinvitations\x120\n" +
-	"\x05found\x18\xe0\x03 \x01(\v2\x17.parley.client.v1.FoundH\x00R\x05found\x12:\n" +
+	"\x05found\x18\xe0\x03 \x01(\v2\x17.parley.client.v1.FoundH\x00R\x05found\x129\n" +
+	"\bactivity\x18\xd6\r \x01(\v2\x1a.parley.client.v1.ActivityH\x00R\bactivity\x12:\n" +
 	"\x06notify\x18\x88\x04 \x01(\v2\x1f.parley.client.v1.NotificationsH\x00R\x06notifyB\a\n" +
 	"\x05frame\"\xe5\x02\n" +
 	"\x05Hello\x12\x0e\n" +
@@ -7837,7 +8091,17 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x06_afterB\b\n" +
 	"\x06_limitB\f\n" +
 	"\n" +
-	"_time_zone\"\x87\x01\n" +
+	"_time_zone\"\xb2\x01\n" +
+	"\fListActivity\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x17\n" +
+	"\x04kind\x18\x02 \x01(\tH\x00R\x04kind\x88\x01\x01\x12\x1b\n" +
+	"\x06unread\x18\x03 \x01(\bH\x01R\x06unread\x88\x01\x01\x12\x19\n" +
+	"\x05after\x18\x04 \x01(\tH\x02R\x05after\x88\x01\x01\x12\x19\n" +
+	"\x05limit\x18\x05 \x01(\x04H\x03R\x05limit\x88\x01\x01B\a\n" +
+	"\x05_kindB\t\n" +
+	"\a_unreadB\b\n" +
+	"\x06_afterB\b\n" +
+	"\x06_limit\"\x87\x01\n" +
 	"\x04Push\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12F\n" +
 	"\fsubscription\x18\x02 \x01(\v2\".parley.client.v1.PushSubscriptionR\fsubscription\x12\x1c\n" +
@@ -7877,7 +8141,23 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x04zone\x18\x03 \x01(\tH\x02R\x04zone\x88\x01\x01B\a\n" +
 	"\x05_fromB\x05\n" +
 	"\x03_toB\a\n" +
-	"\x05_zone\"\xbe\x01\n" +
+	"\x05_zone\"\xa6\x01\n" +
+	"\bActivity\x12\x0e\n" +
+	"\x02re\x18\x01 \x01(\x04R\x02re\x124\n" +
+	"\x05items\x18\x02 \x03(\v2\x1e.parley.client.v1.ActivityItemR\x05items\x12\x17\n" +
+	"\x04next\x18\x03 \x01(\tH\x00R\x04next\x88\x01\x01\x12#\n" +
+	"\n" +
+	"incomplete\x18\x04 \x01(\bH\x01R\n" +
+	"incomplete\x88\x01\x01B\a\n" +
+	"\x05_nextB\r\n" +
+	"\v_incomplete\"\xba\x01\n" +
+	"\fActivityItem\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x0e\n" +
+	"\x02ts\x18\x02 \x01(\x04R\x02ts\x12-\n" +
+	"\x05event\x18\x03 \x01(\v2\x17.parley.client.v1.EventR\x05event\x12/\n" +
+	"\x06parent\x18\x04 \x01(\v2\x17.parley.client.v1.EventR\x06parent\x12\x1b\n" +
+	"\x06unread\x18\x05 \x01(\x04H\x00R\x06unread\x88\x01\x01B\t\n" +
+	"\a_unread\"\xbe\x01\n" +
 	"\x05Found\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x128\n" +
 	"\aresults\x18\x02 \x03(\v2\x1e.parley.client.v1.FoundMessageR\aresults\x12\x19\n" +
@@ -8265,7 +8545,7 @@ func file_edge_wire_wirepb_wire_proto_rawDescGZIP() []byte {
 	return file_edge_wire_wirepb_wire_proto_rawDescData
 }
 
-var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 88)
+var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 91)
 var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*FromClient)(nil),       // 0: parley.client.v1.FromClient
 	(*FromServer)(nil),       // 1: parley.client.v1.FromServer
@@ -8308,53 +8588,56 @@ var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*Uninvite)(nil),         // 38: parley.client.v1.Uninvite
 	(*Join)(nil),             // 39: parley.client.v1.Join
 	(*Search)(nil),           // 40: parley.client.v1.Search
-	(*Push)(nil),             // 41: parley.client.v1.Push
-	(*PushSubscription)(nil), // 42: parley.client.v1.PushSubscription
-	(*PushKeys)(nil),         // 43: parley.client.v1.PushKeys
-	(*Unpush)(nil),           // 44: parley.client.v1.Unpush
-	(*Notify)(nil),           // 45: parley.client.v1.Notify
-	(*QuietHours)(nil),       // 46: parley.client.v1.QuietHours
-	(*Found)(nil),            // 47: parley.client.v1.Found
-	(*FoundMessage)(nil),     // 48: parley.client.v1.FoundMessage
-	(*Span)(nil),             // 49: parley.client.v1.Span
-	(*Notifications)(nil),    // 50: parley.client.v1.Notifications
-	(*LevelOfConv)(nil),      // 51: parley.client.v1.LevelOfConv
-	(*Profile)(nil),          // 52: parley.client.v1.Profile
-	(*Profiles)(nil),         // 53: parley.client.v1.Profiles
-	(*Invitation)(nil),       // 54: parley.client.v1.Invitation
-	(*Invitations)(nil),      // 55: parley.client.v1.Invitations
-	(*Bot)(nil),              // 56: parley.client.v1.Bot
-	(*Bots)(nil),             // 57: parley.client.v1.Bots
-	(*Welcome)(nil),          // 58: parley.client.v1.Welcome
-	(*Limits)(nil),           // 59: parley.client.v1.Limits
-	(*Place)(nil),            // 60: parley.client.v1.Place
-	(*Conversations)(nil),    // 61: parley.client.v1.Conversations
-	(*Conversation)(nil),     // 62: parley.client.v1.Conversation
-	(*Bans)(nil),             // 63: parley.client.v1.Bans
-	(*BannedUser)(nil),       // 64: parley.client.v1.BannedUser
-	(*Rooms)(nil),            // 65: parley.client.v1.Rooms
-	(*Room)(nil),             // 66: parley.client.v1.Room
-	(*Unread)(nil),           // 67: parley.client.v1.Unread
-	(*Member)(nil),           // 68: parley.client.v1.Member
-	(*Members)(nil),          // 69: parley.client.v1.Members
-	(*Event)(nil),            // 70: parley.client.v1.Event
-	(*File)(nil),             // 71: parley.client.v1.File
-	(*Sent)(nil),             // 72: parley.client.v1.Sent
-	(*Page)(nil),             // 73: parley.client.v1.Page
-	(*Thread)(nil),           // 74: parley.client.v1.Thread
-	(*Preview)(nil),          // 75: parley.client.v1.Preview
-	(*Threads)(nil),          // 76: parley.client.v1.Threads
-	(*ThreadMark)(nil),       // 77: parley.client.v1.ThreadMark
-	(*Gap)(nil),              // 78: parley.client.v1.Gap
-	(*MarkNotice)(nil),       // 79: parley.client.v1.MarkNotice
-	(*DmSettings)(nil),       // 80: parley.client.v1.DmSettings
-	(*MemberMark)(nil),       // 81: parley.client.v1.MemberMark
-	(*TypingNotice)(nil),     // 82: parley.client.v1.TypingNotice
-	(*Presence)(nil),         // 83: parley.client.v1.Presence
-	(*OK)(nil),               // 84: parley.client.v1.OK
-	(*Error)(nil),            // 85: parley.client.v1.Error
-	(*Goaway)(nil),           // 86: parley.client.v1.Goaway
-	(*Outage)(nil),           // 87: parley.client.v1.Outage
+	(*ListActivity)(nil),     // 41: parley.client.v1.ListActivity
+	(*Push)(nil),             // 42: parley.client.v1.Push
+	(*PushSubscription)(nil), // 43: parley.client.v1.PushSubscription
+	(*PushKeys)(nil),         // 44: parley.client.v1.PushKeys
+	(*Unpush)(nil),           // 45: parley.client.v1.Unpush
+	(*Notify)(nil),           // 46: parley.client.v1.Notify
+	(*QuietHours)(nil),       // 47: parley.client.v1.QuietHours
+	(*Activity)(nil),         // 48: parley.client.v1.Activity
+	(*ActivityItem)(nil),     // 49: parley.client.v1.ActivityItem
+	(*Found)(nil),            // 50: parley.client.v1.Found
+	(*FoundMessage)(nil),     // 51: parley.client.v1.FoundMessage
+	(*Span)(nil),             // 52: parley.client.v1.Span
+	(*Notifications)(nil),    // 53: parley.client.v1.Notifications
+	(*LevelOfConv)(nil),      // 54: parley.client.v1.LevelOfConv
+	(*Profile)(nil),          // 55: parley.client.v1.Profile
+	(*Profiles)(nil),         // 56: parley.client.v1.Profiles
+	(*Invitation)(nil),       // 57: parley.client.v1.Invitation
+	(*Invitations)(nil),      // 58: parley.client.v1.Invitations
+	(*Bot)(nil),              // 59: parley.client.v1.Bot
+	(*Bots)(nil),             // 60: parley.client.v1.Bots
+	(*Welcome)(nil),          // 61: parley.client.v1.Welcome
+	(*Limits)(nil),           // 62: parley.client.v1.Limits
+	(*Place)(nil),            // 63: parley.client.v1.Place
+	(*Conversations)(nil),    // 64: parley.client.v1.Conversations
+	(*Conversation)(nil),     // 65: parley.client.v1.Conversation
+	(*Bans)(nil),             // 66: parley.client.v1.Bans
+	(*BannedUser)(nil),       // 67: parley.client.v1.BannedUser
+	(*Rooms)(nil),            // 68: parley.client.v1.Rooms
+	(*Room)(nil),             // 69: parley.client.v1.Room
+	(*Unread)(nil),           // 70: parley.client.v1.Unread
+	(*Member)(nil),           // 71: parley.client.v1.Member
+	(*Members)(nil),          // 72: parley.client.v1.Members
+	(*Event)(nil),            // 73: parley.client.v1.Event
+	(*File)(nil),             // 74: parley.client.v1.File
+	(*Sent)(nil),             // 75: parley.client.v1.Sent
+	(*Page)(nil),             // 76: parley.client.v1.Page
+	(*Thread)(nil),           // 77: parley.client.v1.Thread
+	(*Preview)(nil),          // 78: parley.client.v1.Preview
+	(*Threads)(nil),          // 79: parley.client.v1.Threads
+	(*ThreadMark)(nil),       // 80: parley.client.v1.ThreadMark
+	(*Gap)(nil),              // 81: parley.client.v1.Gap
+	(*MarkNotice)(nil),       // 82: parley.client.v1.MarkNotice
+	(*DmSettings)(nil),       // 83: parley.client.v1.DmSettings
+	(*MemberMark)(nil),       // 84: parley.client.v1.MemberMark
+	(*TypingNotice)(nil),     // 85: parley.client.v1.TypingNotice
+	(*Presence)(nil),         // 86: parley.client.v1.Presence
+	(*OK)(nil),               // 87: parley.client.v1.OK
+	(*Error)(nil),            // 88: parley.client.v1.Error
+	(*Goaway)(nil),           // 89: parley.client.v1.Goaway
+	(*Outage)(nil),           // 90: parley.client.v1.Outage
 }
 var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	2,   // 0: parley.client.v1.FromClient.hello:type_name -> parley.client.v1.Hello
@@ -8397,83 +8680,88 @@ var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	38,  // 37: parley.client.v1.FromClient.uninvite:type_name -> parley.client.v1.Uninvite
 	39,  // 38: parley.client.v1.FromClient.join:type_name -> parley.client.v1.Join
 	40,  // 39: parley.client.v1.FromClient.search:type_name -> parley.client.v1.Search
-	41,  // 40: parley.client.v1.FromClient.push:type_name -> parley.client.v1.Push
-	44,  // 41: parley.client.v1.FromClient.unpush:type_name -> parley.client.v1.Unpush
-	45,  // 42: parley.client.v1.FromClient.notify:type_name -> parley.client.v1.Notify
-	16,  // 43: parley.client.v1.FromClient.topic:type_name -> parley.client.v1.Topic
-	21,  // 44: parley.client.v1.FromClient.pin:type_name -> parley.client.v1.Pin
-	21,  // 45: parley.client.v1.FromClient.unpin:type_name -> parley.client.v1.Pin
-	22,  // 46: parley.client.v1.FromClient.pins:type_name -> parley.client.v1.Pins
-	58,  // 47: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
-	61,  // 48: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
-	62,  // 49: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
-	69,  // 50: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
-	63,  // 51: parley.client.v1.FromServer.bans:type_name -> parley.client.v1.Bans
-	65,  // 52: parley.client.v1.FromServer.rooms:type_name -> parley.client.v1.Rooms
-	70,  // 53: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
-	72,  // 54: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
-	73,  // 55: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
-	78,  // 56: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
-	79,  // 57: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
-	74,  // 58: parley.client.v1.FromServer.thread:type_name -> parley.client.v1.Thread
-	76,  // 59: parley.client.v1.FromServer.threads:type_name -> parley.client.v1.Threads
-	77,  // 60: parley.client.v1.FromServer.thread_mark:type_name -> parley.client.v1.ThreadMark
-	82,  // 61: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
-	83,  // 62: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
-	84,  // 63: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
-	84,  // 64: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
-	85,  // 65: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
-	86,  // 66: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
-	87,  // 67: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
-	56,  // 68: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
-	57,  // 69: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
-	52,  // 70: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
-	53,  // 71: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
-	54,  // 72: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
-	55,  // 73: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
-	47,  // 74: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
-	50,  // 75: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
-	3,   // 76: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
-	6,   // 77: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
-	5,   // 78: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
-	31,  // 79: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
-	30,  // 80: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
-	42,  // 81: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
-	43,  // 82: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
-	46,  // 83: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
-	48,  // 84: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
-	70,  // 85: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
-	49,  // 86: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
-	51,  // 87: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
-	46,  // 88: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
-	52,  // 89: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
-	54,  // 90: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
-	56,  // 91: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
-	62,  // 92: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
-	59,  // 93: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
-	60,  // 94: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
-	62,  // 95: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
-	68,  // 96: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
-	70,  // 97: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
-	70,  // 98: parley.client.v1.Conversation.last_in_room:type_name -> parley.client.v1.Event
-	67,  // 99: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
-	64,  // 100: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
-	66,  // 101: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
-	68,  // 102: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
-	71,  // 103: parley.client.v1.Event.files:type_name -> parley.client.v1.File
-	70,  // 104: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
-	74,  // 105: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
-	75,  // 106: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
-	75,  // 107: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
-	74,  // 108: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
-	81,  // 109: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
-	80,  // 110: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
-	60,  // 111: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
-	112, // [112:112] is the sub-list for method output_type
-	112, // [112:112] is the sub-list for method input_type
-	112, // [112:112] is the sub-list for extension type_name
-	112, // [112:112] is the sub-list for extension extendee
-	0,   // [0:112] is the sub-list for field type_name
+	41,  // 40: parley.client.v1.FromClient.activity:type_name -> parley.client.v1.ListActivity
+	42,  // 41: parley.client.v1.FromClient.push:type_name -> parley.client.v1.Push
+	45,  // 42: parley.client.v1.FromClient.unpush:type_name -> parley.client.v1.Unpush
+	46,  // 43: parley.client.v1.FromClient.notify:type_name -> parley.client.v1.Notify
+	16,  // 44: parley.client.v1.FromClient.topic:type_name -> parley.client.v1.Topic
+	21,  // 45: parley.client.v1.FromClient.pin:type_name -> parley.client.v1.Pin
+	21,  // 46: parley.client.v1.FromClient.unpin:type_name -> parley.client.v1.Pin
+	22,  // 47: parley.client.v1.FromClient.pins:type_name -> parley.client.v1.Pins
+	61,  // 48: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
+	64,  // 49: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
+	65,  // 50: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
+	72,  // 51: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
+	66,  // 52: parley.client.v1.FromServer.bans:type_name -> parley.client.v1.Bans
+	68,  // 53: parley.client.v1.FromServer.rooms:type_name -> parley.client.v1.Rooms
+	73,  // 54: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
+	75,  // 55: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
+	76,  // 56: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
+	81,  // 57: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
+	82,  // 58: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
+	77,  // 59: parley.client.v1.FromServer.thread:type_name -> parley.client.v1.Thread
+	79,  // 60: parley.client.v1.FromServer.threads:type_name -> parley.client.v1.Threads
+	80,  // 61: parley.client.v1.FromServer.thread_mark:type_name -> parley.client.v1.ThreadMark
+	85,  // 62: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
+	86,  // 63: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
+	87,  // 64: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
+	87,  // 65: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
+	88,  // 66: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
+	89,  // 67: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
+	90,  // 68: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
+	59,  // 69: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
+	60,  // 70: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
+	55,  // 71: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
+	56,  // 72: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
+	57,  // 73: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
+	58,  // 74: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
+	50,  // 75: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
+	48,  // 76: parley.client.v1.FromServer.activity:type_name -> parley.client.v1.Activity
+	53,  // 77: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
+	3,   // 78: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
+	6,   // 79: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
+	5,   // 80: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
+	31,  // 81: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
+	30,  // 82: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
+	43,  // 83: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
+	44,  // 84: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
+	47,  // 85: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
+	49,  // 86: parley.client.v1.Activity.items:type_name -> parley.client.v1.ActivityItem
+	73,  // 87: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
+	73,  // 88: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
+	51,  // 89: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
+	73,  // 90: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
+	52,  // 91: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
+	54,  // 92: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
+	47,  // 93: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
+	55,  // 94: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
+	57,  // 95: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
+	59,  // 96: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
+	65,  // 97: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
+	62,  // 98: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
+	63,  // 99: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
+	65,  // 100: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
+	71,  // 101: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
+	73,  // 102: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
+	73,  // 103: parley.client.v1.Conversation.last_in_room:type_name -> parley.client.v1.Event
+	70,  // 104: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
+	67,  // 105: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
+	69,  // 106: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
+	71,  // 107: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
+	74,  // 108: parley.client.v1.Event.files:type_name -> parley.client.v1.File
+	73,  // 109: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
+	77,  // 110: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
+	78,  // 111: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
+	78,  // 112: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
+	77,  // 113: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
+	84,  // 114: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
+	83,  // 115: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
+	63,  // 116: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
+	117, // [117:117] is the sub-list for method output_type
+	117, // [117:117] is the sub-list for method input_type
+	117, // [117:117] is the sub-list for extension type_name
+	117, // [117:117] is the sub-list for extension extendee
+	0,   // [0:117] is the sub-list for field type_name
 }
 
 func init() { file_edge_wire_wirepb_wire_proto_init() }
@@ -8522,6 +8810,7 @@ func file_edge_wire_wirepb_wire_proto_init() {
 		(*FromClient_Uninvite)(nil),
 		(*FromClient_Join)(nil),
 		(*FromClient_Search)(nil),
+		(*FromClient_Activity)(nil),
 		(*FromClient_Push)(nil),
 		(*FromClient_Unpush)(nil),
 		(*FromClient_Notify)(nil),
@@ -8559,6 +8848,7 @@ func file_edge_wire_wirepb_wire_proto_init() {
 		(*FromServer_Invitation)(nil),
 		(*FromServer_Invitations)(nil),
 		(*FromServer_Found)(nil),
+		(*FromServer_Activity)(nil),
 		(*FromServer_Notify)(nil),
 	}
 	file_edge_wire_wirepb_wire_proto_msgTypes[2].OneofWrappers = []any{}
@@ -8582,39 +8872,42 @@ func file_edge_wire_wirepb_wire_proto_init() {
 	file_edge_wire_wirepb_wire_proto_msgTypes[37].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[40].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[41].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[45].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[42].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[46].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[47].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[48].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[49].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[50].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[52].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[54].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[56].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[58].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[53].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[55].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[57].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[59].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[61].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[62].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[64].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[65].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[66].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[67].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[68].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[69].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[70].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[71].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[72].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[73].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[74].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[75].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[76].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[77].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[78].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[79].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[83].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[84].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[85].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[80].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[82].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[86].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[87].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[88].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_edge_wire_wirepb_wire_proto_rawDesc), len(file_edge_wire_wirepb_wire_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   88,
+			NumMessages:   91,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -175,7 +175,8 @@ func (t *txn) dropReplica(x *logpb.DropReplica) (Result, error) {
 	if !historyStart.Covers(c.heads) {
 		return Result{Progress: uint64(len(events))}, nil
 	}
-	if err := t.clearTables(id, tableThreadMark, tableThreadReader); err != nil { // a user who returns brings theirs
+	// A user who returns brings their thread marks.
+	if err := t.clearTables(id, tableThreadMark, tableThreadReader, tableActivity); err != nil {
 		return Result{}, err
 	}
 	return Result{Progress: uint64(len(events))}, t.addRow(&ReplicaDropped{id})
@@ -184,6 +185,9 @@ func (t *txn) dropReplica(x *logpb.DropReplica) (Result, error) {
 // removeEvent removes an event and its index entries.
 func (t *txn) removeEvent(e *event.Event) error {
 	t.recordDeletion() // a later deletion would find nothing to delete here
+	if err := t.unindexActivity(e); err != nil {
+		return err
+	}
 	if err := t.removeFileUses(e); err != nil {
 		return err
 	}

@@ -102,6 +102,9 @@ func (t *txn) rewriteEvent(c *conversation, id event.ID, change func(*event.Even
 		return nil
 	}
 	t.recordDeletion()
+	if err := t.unindexActivity(old); err != nil {
+		return err
+	}
 	if err := t.put(eventKey(c.id, id), logpb.FromEvent(e)); err != nil {
 		return err
 	}

@@ -61,6 +61,9 @@ const (
 	tableThreadMark   = 'T' // conversation, user, 0, root's origin, 0, seq -> ThreadMark
 	tableThreadReader = 'U' // conversation, root's origin, 0, seq, user -> nothing: the users with a ThreadMark
 
+	// tableActivity has the mentions of a user ('m'), and the reactions to their messages ('r').
+	tableActivity = 'J' // conversation, user, 0, 'm' or 'r', stamp, conversation, origin, 0, seq -> nothing
+
 	tableProfile     = 'P' // user -> Profile, without the picture
 	tablePicture     = 'G' // user -> the picture of the profile
 	tableProfileWord = 'N' // word, 0, user -> nothing: the users with a word in their profile

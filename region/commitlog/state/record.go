@@ -79,6 +79,9 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 	if err := t.addToThread(e); err != nil {
 		return err
 	}
+	if err := t.indexActivity(e); err != nil {
+		return err
+	}
 	if isListed(e) && c.lastListedAt.Before(e.Place()) {
 		c.lastListed, c.lastListedAt = e.ID(), e.Place()
 	}

@@ -22,7 +22,7 @@ import (
 var roomTables = []byte{
 	tableMembership, tableRole, tableReadMark, tablePin, tableRemovedPin, tableThread, tableEdit, tableDeletion,
 	tablePendingDeletion, tableAdmission, tableLapse, tableInvitation, tableBackfill, tableBan,
-	tableThreadMark, tableThreadReader,
+	tableThreadMark, tableThreadReader, tableActivity,
 }
 
 func deletedRoomKey(id event.Conv) []byte { return append([]byte{tableDeletedRoom}, id[:]...) }

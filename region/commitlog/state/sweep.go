@@ -10,7 +10,7 @@ import (
 
 // Entries before versionGrants ended less with a revocation or a leave: see grants.go. After the upgrade, indexEarlier
 // sweeps the settings for notifications and then the bots in rooms, a page at a time, and ends what is left over. Last,
-// it adds the rooms to the directory.
+// it adds the rooms to the directory, and the events to the activity index.
 
 // startSweep runs before each entry. If earlier data is still being indexed, the sweep follows that.
 func (t *txn) startSweep() {

@@ -107,6 +107,9 @@ func (t *txn) indexEarlier() (r Result, err error) {
 		next = []byte{tableConv}
 	case tableConv:
 		r, err = t.sweep(from, t.sweepRoom)
+		next = []byte{tableActivity}
+	case tableActivity:
+		r, err = t.indexEarlierActivity(from)
 	}
 	if err != nil || next == nil || len(t.s.meta.GetUnindexed()) > 0 {
 		return r, err

@@ -87,9 +87,10 @@ func TestAuthorParticipantsAndMentionedUsersFollow(t *testing.T) {
 	dm := aa.direct()
 	root = aa.say(dm, "a0", "root")
 	aa.do(hiddenReply(dm, "a0", "reply", root))
-	followed, err := aa.FollowedThreads(dm, "b0")
+	followed, err := aa.followedThreads(&logpb.ThreadsQuery{User: "b0", OnlyConvs: [][]byte{dm[:]}})
 	require.NoError(t, err)
-	require.Equal(t, []event.ID{root}, followed)
+	require.Len(t, followed, 1)
+	require.Equal(t, root, logpb.ToID(followed[0].mark.GetRoot()))
 }
 
 func TestOnlyAPlainMarkReadsRepliesThatStayInTheirThread(t *testing.T) {

@@ -138,30 +138,6 @@ func (r Reader) threadReaders(conv event.Conv, roots ...event.ID) (users []strin
 	return users, err
 }
 
-// FollowedThreads returns the roots of the threads that a user follows in a conversation.
-func (r Reader) FollowedThreads(conv event.Conv, user string) (roots []event.ID, err error) {
-	marks, err := r.threadMarksOf(conv, user, maxThreadMarks)
-	if err != nil {
-		return nil, err
-	}
-	for _, m := range marks {
-		if !m.GetFollowing() {
-			continue
-		}
-		th, err := r.findThread(conv, logpb.ToID(m.GetRoot()))
-		if err == nil && len(th.copies) > 1 {
-			m, err = r.threadMark(conv, user, th)
-		}
-		if err != nil {
-			return nil, err
-		}
-		if m.GetFollowing() && !slices.Contains(roots, th.id) {
-			roots = append(roots, th.id)
-		}
-	}
-	return roots, nil
-}
-
 // Threads answers a query. It leaves out the threads of events that don't exist.
 func (r Reader) Threads(q *logpb.ThreadsQuery) (views []*logpb.ThreadView, err error) {
 	r, done := r.pinned() // otherwise the result could include replies from after the user was removed

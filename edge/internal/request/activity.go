@@ -1,0 +1,43 @@
+package request
+
+import (
+	"context"
+	"encoding/base64"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+)
+
+var activityRecords = []declaration{
+	declare(listActivity, parallel, readPolicy.Costing(ListCost)).route("GET /v1/activity"),
+}
+
+// listActivity returns a page of the user's mentions, thread replies and reactions.
+func listActivity(ctx context.Context, s *Session, f *wire.ListActivity) (wire.ServerFrame, error) {
+	after, err := base64.RawURLEncoding.DecodeString(f.After)
+	if err != nil || len(after) > 0 && !state.IsActivityPosition(after) {
+		return nil, refusal(state.BadRequest, "after: want the value of next in the previous response")
+	}
+	limit := uint32(f.Limit) //nolint:gosec // at most wire.MaxPage
+	q := &logpb.ActivityQuery{User: s.User, Kind: f.Kind, Unread: f.Unread, After: after, Limit: limit}
+	if s.Scope != nil {
+		for _, conv := range s.Scope.Convs {
+			q.Convs = append(q.Convs, conv[:])
+		}
+	}
+	page, err := s.Region.History.Activity(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	var items []wire.ActivityItem
+	for _, x := range page.Items {
+		item := wire.ActivityItem{Kind: x.Kind, TS: x.TS, Event: x.Event, Parent: x.Parent, Unread: x.Unread}
+		items = append(items, item)
+	}
+	if items = wire.FitActivity(items); len(items) < len(page.Items) {
+		page.Next = page.Items[len(items)-1].Position
+	}
+	next := base64.RawURLEncoding.EncodeToString(page.Next)
+	return &wire.Activity{Re: f.ID, Items: items, Next: next, Incomplete: page.IsIncomplete}, nil
+}

@@ -1,0 +1,199 @@
+package state
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// A user's activity is not stored. A query merges their lists in the activity index with the threads that they follow,
+// and checks each candidate against the events, their read marks and their memberships.
+
+// The kinds of activity.
+const (
+	activityMention  = "mention"
+	activityReply    = "reply"
+	activityReaction = "reaction"
+)
+
+const (
+	// maxActivityCandidates is how many candidates one query examines.
+	maxActivityCandidates = 500
+	// maxActivityBytes ends a page of large messages early.
+	maxActivityBytes = 256 << 10
+)
+
+// activityCandidate is the next event of a list in the index, or the latest reply of a thread.
+type activityCandidate struct {
+	in       *activityConversation
+	kind     string
+	position []byte
+	prefix   []byte // of the list; nil for a thread
+	first    []byte // the list ends before this position
+}
+
+// activityMerge has the next candidate of each list, and yields the latest.
+type activityMerge struct {
+	query      *logpb.ActivityQuery
+	after      []byte // the page has the positions before this one
+	index      *pebble.Iterator
+	candidates []activityCandidate // the latest last
+}
+
+func (m *activityMerge) add(c activityCandidate) {
+	i, _ := slices.BinarySearchFunc(m.candidates, c, func(a, b activityCandidate) int {
+		return bytes.Compare(a.position, b.position)
+	})
+	m.candidates = slices.Insert(m.candidates, i, c)
+}
+
+// addNext adds the entry of a list that precedes c.position, if there is one.
+func (m *activityMerge) addNext(c activityCandidate) error {
+	if !m.index.SeekLT(slices.Concat(c.prefix, c.position)) {
+		return m.index.Error()
+	}
+	if position, ok := bytes.CutPrefix(m.index.Key(), c.prefix); ok && bytes.Compare(position, c.first) >= 0 {
+		c.position = bytes.Clone(position)
+		m.add(c)
+	}
+	return nil
+}
+
+// take removes and returns the candidates with the latest position. They are all the same event.
+func (m *activityMerge) take() (same []activityCandidate, err error) {
+	for n := len(m.candidates); n > 0; n = len(m.candidates) {
+		c := m.candidates[n-1]
+		if len(same) > 0 && !bytes.Equal(c.position, same[0].position) {
+			break
+		}
+		same, m.candidates = append(same, c), m.candidates[:n-1]
+		if c.prefix != nil {
+			err = errors.Join(err, m.addNext(c))
+		}
+	}
+	return same, err
+}
+
+// Activity returns a page of a user's activity, or nil if the log has no activity index yet.
+func (r Reader) Activity(q *logpb.ActivityQuery) (page *logpb.ActivityPage, err error) {
+	r, done := r.pinned() // otherwise the result could include messages from after the user was removed
+	defer func() { err = errors.Join(err, done()) }()
+	meta, err := r.Meta()
+	if err != nil || meta.GetVersion() < versionActivity {
+		return nil, err
+	}
+	views, err := r.Conversations(q.GetUser(), 0)
+	if err != nil {
+		return nil, err
+	}
+	bounds := &pebble.IterOptions{LowerBound: []byte{tableActivity}, UpperBound: []byte{tableActivity + 1}}
+	index, err := r.r.NewIter(bounds)
+	if err != nil {
+		return nil, fmt.Errorf("read the activity of %q: %w", q.GetUser(), err)
+	}
+	defer func() { err = errors.Join(err, index.Close()) }()
+	merge := &activityMerge{query: q, index: index, after: q.GetAfter()}
+	if len(merge.after) == 0 {
+		merge.after = []byte{0xff}
+	}
+	page = &logpb.ActivityPage{Incomplete: bytes.HasPrefix(meta.GetUnindexed(), []byte{tableActivity})}
+	convs := make(map[event.Conv]*activityConversation, len(views))
+	for _, v := range views {
+		isNamed := func(conv []byte) bool { return bytes.Equal(conv, v.ID[:]) }
+		if len(q.GetConvs()) > 0 && !slices.ContainsFunc(q.GetConvs(), isNamed) {
+			continue
+		}
+		in, err := r.activityConversation(v.ID, q)
+		if in != nil && err == nil {
+			convs[v.ID], page.Incomplete = in, page.GetIncomplete() || v.NeedsBackfill
+			err = merge.addLists(in)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	if err := merge.addThreads(r, convs); err != nil {
+		return nil, err
+	}
+	return page, merge.fill(page)
+}
+
+func (m *activityMerge) includes(kind string) bool {
+	return m.query.GetKind() == "" || m.query.GetKind() == kind
+}
+
+// addLists adds the first candidates that the index has in a conversation.
+func (m *activityMerge) addLists(in *activityConversation) (err error) {
+	for _, c := range []activityCandidate{
+		{kind: activityMention, prefix: activityPrefix(in.c.id, in.user, listMentions)},
+		{kind: activityMention, prefix: activityPrefix(in.c.id, event.MentionRoom, listMentions), first: in.joined},
+		{kind: activityReaction, prefix: activityPrefix(in.c.id, in.user, listReactions)},
+		{kind: activityReaction, prefix: activityPrefix(in.c.id, unknownUser, listReactions)},
+	} {
+		if c.in, c.position = in, m.after; m.includes(c.kind) {
+			err = errors.Join(err, m.addNext(c))
+		}
+	}
+	return err
+}
+
+// addThreads adds the threads that the user follows in some conversations.
+func (m *activityMerge) addThreads(r Reader, convs map[event.Conv]*activityConversation) error {
+	if !m.includes(activityReply) {
+		return nil
+	}
+	threads, err := r.followedThreads(&logpb.ThreadsQuery{User: m.query.GetUser(), OnlyConvs: m.query.GetConvs()})
+	if err != nil {
+		return err
+	}
+	for _, x := range threads {
+		in := convs[x.conv.id]
+		if in == nil {
+			continue
+		}
+		e, err := in.latestReply(logpb.ToID(x.mark.GetRoot()))
+		if err != nil {
+			return err
+		}
+		if e != nil && bytes.Compare(positionOf(e.Conv, e.Stamp, e.ID()), m.after) < 0 {
+			m.add(activityCandidate{in: in, kind: activityReply, position: positionOf(e.Conv, e.Stamp, e.ID())})
+		}
+	}
+	return nil
+}
+
+// fill adds items to a page until it is full, or enough candidates were examined.
+func (m *activityMerge) fill(page *logpb.ActivityPage) error {
+	limit := int(m.query.GetLimit())
+	for examined, size := 0, 0; len(m.candidates) > 0; examined++ {
+		if len(page.GetItems()) >= limit || examined == maxActivityCandidates || size > maxActivityBytes {
+			return nil
+		}
+		same, err := m.take()
+		if err != nil {
+			return err
+		}
+		page.Next = same[0].position
+		// A reply that mentions the user is listed once, as a mention.
+		slices.SortFunc(same, func(a, b activityCandidate) int { return strings.Compare(a.kind, b.kind) })
+		for _, c := range same {
+			item, err := c.in.item(c.kind, c.position)
+			if err != nil {
+				return err
+			}
+			if item != nil {
+				page.Items, size = append(page.GetItems(), item), size+item.SizeVT()
+				break
+			}
+		}
+	}
+	page.Next = nil
+	return nil
+}

@@ -1,0 +1,135 @@
+package state
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// The activity index lists the mentions of each user in a conversation, and the reactions to their messages. Each
+// region derives it from its own events, so it needs no replication, and follows a user to a new home or a standby with
+// their conversations. An entry only names a candidate: readers check it against the events.
+
+// versionActivity is the first version of entries that maintain the activity index.
+const versionActivity = 4
+
+// The lists that the index has for each user in a conversation.
+const (
+	listMentions  = 'm'
+	listReactions = 'r'
+)
+
+// unknownUser has the reactions that arrived before their message, as they do in a backfill.
+const unknownUser = ""
+
+func activityPrefix(conv event.Conv, user string, list byte) []byte {
+	return slices.Concat([]byte{tableActivity}, conv[:], []byte(user), []byte{0, list})
+}
+
+// positionOf returns the position of an event among those of all conversations, by time. It ignores epochs, which only
+// compare within a conversation.
+func positionOf(conv event.Conv, at event.Stamp, id event.ID) []byte {
+	position := binary.BigEndian.AppendUint64(nil, uint64(at.TS)) //nolint:gosec // never negative
+	return appendID(append(binary.BigEndian.AppendUint16(position, at.N), conv[:]...), id)
+}
+
+// positionBytes is the size of a position without the event's ID.
+const positionBytes = placeBytes + len(event.Conv{})
+
+// IsActivityPosition reports whether some bytes have the form of a position in a user's activity.
+func IsActivityPosition(position []byte) bool {
+	_, err := decodeID(position, positionBytes)
+	return err == nil
+}
+
+// activityKeys returns the keys of an event in the index. Most events have none.
+func (r Reader) activityKeys(e *event.Event) (keys [][]byte, err error) {
+	users, list := e.Mentions, byte(listMentions)
+	switch {
+	case e.IsDeleted():
+		return nil, nil
+	case e.Kind == event.KindReaction && !e.Ref.IsZero():
+		message, err := r.originalOf(e.Conv, e.Ref)
+		if err != nil {
+			return nil, err
+		}
+		if users, list = []string{unknownUser}, listReactions; message != nil {
+			users[0] = message.From
+		}
+	case e.Kind != event.KindMessage && e.Kind != event.KindEdit:
+		return nil, nil
+	}
+	for _, user := range users {
+		if user != e.From {
+			keys = append(keys, activityKey(e, user, list))
+		}
+	}
+	return keys, nil
+}
+
+func activityKey(e *event.Event, user string, list byte) []byte {
+	return append(activityPrefix(e.Conv, user, list), positionOf(e.Conv, e.Stamp, e.ID())...)
+}
+
+// indexActivity adds an event to the index.
+func (t *txn) indexActivity(e *event.Event) error {
+	if t.version < versionActivity {
+		return nil
+	}
+	keys, err := t.activityKeys(e)
+	for _, key := range keys {
+		err = errors.Join(err, t.set(key, nil))
+	}
+	return err
+}
+
+// unindexActivity removes an event from the index, before the event loses its content or is removed. It misses a
+// reaction whose message was removed first: that entry goes with the replica or the room.
+func (t *txn) unindexActivity(e *event.Event) error {
+	if t.version < versionActivity {
+		return nil
+	}
+	keys, err := t.activityKeys(e)
+	if e.Kind == event.KindReaction {
+		keys = append(keys, activityKey(e, unknownUser, listReactions)) // its message may have arrived since
+	}
+	for _, key := range keys {
+		err = errors.Join(err, t.delete(key))
+	}
+	return err
+}
+
+// indexEarlierActivity adds events from before versionActivity to the index. from is the key of the first one, with
+// tableActivity in place of its table. The result is as for indexEarlier.
+func (t *txn) indexEarlierActivity(from []byte) (Result, error) {
+	var examined uint64
+	var events []*event.Event
+	from = append([]byte{tableEvent}, from[1:]...)
+	err := t.scan(from, []byte{tableEvent + 1}, func(key, value []byte) (bool, error) {
+		if examined == maxIndexed {
+			t.s.meta.Unindexed = bytes.Clone(key)
+			t.s.meta.Unindexed[0] = tableActivity
+			return false, nil
+		}
+		examined++
+		var x logpb.Event
+		if err := x.UnmarshalVT(value); err != nil {
+			return false, fmt.Errorf("read key %x: %w", key, err)
+		}
+		e, err := x.Event()
+		events = append(events, e)
+		return true, err
+	})
+	if err != nil {
+		return Result{}, err
+	}
+	for _, e := range events {
+		err = errors.Join(err, t.indexActivity(e))
+	}
+	return Result{Progress: examined}, err
+}

@@ -1,0 +1,158 @@
+package state
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// activityConversation turns the events of a conversation into items of a member's activity.
+type activityConversation struct {
+	Reader
+
+	c             *conversation
+	user          string
+	isUnreadOnly  bool
+	read          event.Cursor
+	joined        []byte // the position at which the user joined
+	expiredBefore int64
+}
+
+// activityConversation returns nil for a direct conversation that the user has left, or in which they block the other
+// user.
+func (r Reader) activityConversation(conv event.Conv, q *logpb.ActivityQuery) (*activityConversation, error) {
+	c, err := r.conversation(conv)
+	if err != nil || c == nil {
+		return nil, err
+	}
+	mark, err := r.readMark(conv, q.GetUser())
+	if err != nil || mark.GetDmSettings().GetBlocks() || c.isHiddenFor(mark) {
+		return nil, err
+	}
+	membership, err := r.membership(conv, q.GetUser())
+	if err != nil {
+		return nil, err
+	}
+	v := &View{}
+	err = r.addRetention(v, c)
+	return &activityConversation{
+		Reader:        r,
+		c:             c,
+		user:          q.GetUser(),
+		isUnreadOnly:  q.GetUnread(),
+		read:          logpb.ToCursor(mark.GetUpto()),
+		joined:        positionOf(conv, membershipPlace(membership).Stamp, event.ID{}),
+		expiredBefore: v.ExpiredBefore,
+	}, err
+}
+
+// isShown reports whether an event exists, and is neither deleted nor expired.
+func (in *activityConversation) isShown(e *event.Event) bool {
+	return e != nil && !e.IsDeleted() && e.Stamp.TS >= in.expiredBefore
+}
+
+// latestReply returns the latest reply of another user in a thread, or nil.
+func (in *activityConversation) latestReply(root event.ID) (latest *event.Event, err error) {
+	th, err := in.findThread(in.c.id, root)
+	if err != nil {
+		return nil, err
+	}
+	err = in.eachReply(in.c, th, nil, func(e *event.Event) bool {
+		if e.From != in.user {
+			latest = e
+		}
+		return latest == nil
+	})
+	return latest, err
+}
+
+// item returns the item of a candidate, or nil if it is none for this user and query.
+func (in *activityConversation) item(kind string, position []byte) (item *logpb.ActivityItem, err error) {
+	id, err := decodeID(position, positionBytes)
+	if err != nil {
+		return nil, err
+	}
+	cause, err := in.Event(in.c.id, id)
+	e := cause
+	if cause != nil && cause.Kind == event.KindEdit {
+		e, err = in.originalOf(in.c.id, cause.Ref)
+	}
+	if err != nil || !in.isShown(cause) || !in.isShown(e) || e.From == in.user {
+		return nil, err
+	}
+	unread, err := in.unreadOf(kind, e)
+	if err != nil || unread == 0 && in.isUnreadOnly {
+		return nil, err
+	}
+	parentID := e.Root()
+	if kind == activityReaction {
+		parentID = e.Ref
+	}
+	parent, err := in.message(parentID)
+	if err != nil || kind == activityReaction && (parent == nil || parent.From != in.user) {
+		return nil, err
+	}
+	edit, err := in.LatestEdit(in.c.id, e.ID())
+	if err != nil || kind == activityMention && !in.isMentionedBy(cause, e, edit) {
+		return nil, err
+	}
+	item = &logpb.ActivityItem{Kind: kind, Position: position, Ts: cause.Stamp.TS, Unread: unread}
+	item.Event, item.Edit = logpb.FromEvent(e), optionalEvent(edit)
+	if parent != nil {
+		edit, err = in.LatestEdit(in.c.id, parent.ID())
+		item.Parent, item.ParentEdit = logpb.FromEvent(parent), optionalEvent(edit)
+	}
+	return item, err
+}
+
+func optionalEvent(e *event.Event) *logpb.Event {
+	if e == nil {
+		return nil
+	}
+	return logpb.FromEvent(e)
+}
+
+// message returns the message with an ID, or nil if it isn't shown.
+func (in *activityConversation) message(id event.ID) (*event.Event, error) {
+	e, err := in.originalOf(in.c.id, id)
+	if !in.isShown(e) || e.Kind != event.KindMessage {
+		return nil, err
+	}
+	return e, err
+}
+
+// isMentionedBy reports whether the latest text of a message mentions the user, and cause stands for that mention: the
+// message itself if it had the mention from the start, and otherwise its latest edit.
+func (in *activityConversation) isMentionedBy(cause, message, edit *event.Event) bool {
+	mentions := func(e *event.Event) bool {
+		return slices.Contains(e.Mentions, in.user) ||
+			!message.InThread && slices.Contains(e.Mentions, event.MentionRoom)
+	}
+	latest := cmp.Or(edit, message)
+	if mentions(message) {
+		edit = message
+	}
+	return message.Kind == event.KindMessage && mentions(latest) && cause.ID() == edit.ID()
+}
+
+// unreadOf returns the unread replies in the thread of a reply. For the other kinds it returns 1 if e is unread.
+func (in *activityConversation) unreadOf(kind string, e *event.Event) (uint32, error) {
+	if kind == activityReply {
+		th, err := in.findThread(in.c.id, e.Root())
+		if err != nil {
+			return 0, err
+		}
+		v, err := in.threadFor(in.c, th, in.user)
+		return v.GetUnread(), err
+	}
+	if ThreadMarks(nil).HasRead(e, in.read) { // as most are
+		return 0, nil
+	}
+	marks, err := in.ThreadMarks(in.c.id, in.user, []*event.Event{e})
+	if err != nil || marks.HasRead(e, in.read) {
+		return 0, err
+	}
+	return 1, nil
+}
