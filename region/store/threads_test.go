@@ -2,6 +2,7 @@ package store
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -43,7 +44,12 @@ func TestRecoveredLogGetsItsThreadsFromTheDatabase(t *testing.T) {
 		us.dir = t.TempDir()
 		us.restart()
 		st = us.open()
-		us.restored(st)
+		bootstrap, err := us.ShardOf(room).Bootstrap(ctx)
+		require.NoError(t, err)
+		require.Eventually(t, func() bool { // the other shard has nothing to restore
+			at, err := st.position(ctx, room.Shard(len(us.Shards())))
+			return err == nil && at.origin == bootstrap.GetOrigin()
+		}, time.Minute, 5*time.Millisecond)
 		for user, unread := range map[string]uint32{"ben": 0, "cem": 1, "eve": 0} {
 			q := &logpb.ThreadsQuery{Conv: room[:], User: user, Events: []*logpb.Pos{logpb.FromID(root)}}
 			views, err := us.ShardOf(room).Threads(ctx, q)

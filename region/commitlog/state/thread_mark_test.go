@@ -293,3 +293,31 @@ func TestThreadMarksAreBounded(t *testing.T) {
 	require.Empty(t, aa.followers(room, idle, "a1"))
 	require.NotEmpty(t, aa.followers(room, active, "a1"))
 }
+
+// A client asks for its unread threads after each welcome. This user has read all of theirs.
+func BenchmarkUnreadThreads(b *testing.B) {
+	rs := newTestRegions(b, "aa")
+	defer rs.close()
+	aa := rs.at("aa")
+	room := aa.room("a0", "a1")
+	seq := uint64(1)
+	for range maxThreadMarks {
+		seq++
+		root := event.ID{Origin: aa.origin, Seq: seq}
+		commands := []*logpb.Command{{PostEvent: &logpb.Event{
+			Conv: room[:], From: "a0", Key: root.String(), Kind: event.KindMessage,
+		}}}
+		for range 10 {
+			seq++
+			commands = append(commands, hiddenReply(room, "a1", strconv.FormatUint(seq, 10), root))
+		}
+		read := markThread(room, "a0", root, nil, event.ID{Origin: aa.origin, Seq: seq})
+		aa.apply(&logpb.Entry{Commands: append(commands, read)})
+	}
+	b.ReportAllocs()
+	for b.Loop() {
+		views, err := aa.Threads(&logpb.ThreadsQuery{User: "a0", OnlyUnread: true, Limit: 50})
+		require.NoError(b, err)
+		require.Empty(b, views)
+	}
+}
