@@ -21,13 +21,14 @@ const (
 
 // content is what a device receives, as JSON. docs/reference/protocol.md describes it.
 type content struct {
-	Conv  string `json:"conv"`
-	Title string `json:"title,omitempty"`
-	From  string `json:"from,omitempty"`
-	Text  string `json:"text,omitempty"`
-	Event string `json:"event,omitempty"` // the latest message; devices recognise a repeated notification by it
-	Count int    `json:"count,omitempty"`
-	Read  bool   `json:"read,omitempty"` // the user has read the conversation elsewhere
+	Conv   string `json:"conv"`
+	Title  string `json:"title,omitempty"`
+	From   string `json:"from,omitempty"`
+	Text   string `json:"text,omitempty"`
+	Event  string `json:"event,omitempty"`  // the latest message; devices recognise a repeated notification by it
+	Thread string `json:"thread,omitempty"` // the root, if Event stays in its thread
+	Count  int    `json:"count,omitempty"`
+	Read   bool   `json:"read,omitempty"` // the user has read the conversation elsewhere
 
 	subject string // the latest message, or what was read
 }
@@ -37,6 +38,9 @@ func (w *worker) contentOf(n *notification, names map[string]string) content {
 	latest := n.latest()
 	id := latest.ID().String()
 	c := content{Conv: n.chat.ID.String(), Event: id, Count: min(len(n.unread), MaxCount), subject: id}
+	if latest.InThread {
+		c.Thread = latest.Root().String()
+	}
 	if w.hidesContentOf(n.chat) {
 		return c
 	}

@@ -147,6 +147,10 @@ func (w *worker) findUnread(l commitlog.LeaderView, q *question, members []strin
 	if err != nil {
 		return nil, err
 	}
+	followers, err := l.AllThreadMarks(q.conv, messages)
+	if err != nil {
+		return nil, err
+	}
 	for _, user := range members {
 		read, err := l.ReadUpTo(q.conv, user)
 		if err != nil {
@@ -157,11 +161,15 @@ func (w *worker) findUnread(l commitlog.LeaderView, q *question, members []strin
 			return nil, err
 		}
 		x := &notification{settings: settings[user], chat: chat, notice: notice}
-		known, err := withLatest(messages, notice, read, w.cfg.Now(), messageReader(l, q.conv))
+		known, err := withLatest(messages, notice, w.cfg.Now(), messageReader(l, q.conv))
+		threads := followers[user]
+		if err == nil && len(known) > len(messages) {
+			threads, err = l.ThreadMarks(q.conv, user, known)
+		}
 		if err != nil {
 			return nil, err
 		}
-		x.unread = unreadBy(settings[user], chat, known, read)
+		x.unread = unreadBy(settings[user], chat, known, read, threads)
 		if notified := logpb.ToCursor(q.dueNotice.GetNotified()); len(q.dueNotice.GetDevices()) > 0 {
 			x.unread = slices.DeleteFunc(x.unread, func(e *event.Event) bool { return notified.Get(e.Origin) < e.Seq })
 		}

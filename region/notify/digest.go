@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -188,7 +189,7 @@ func (w *worker) fillDigest(ctx context.Context, d *digest, x *logpb.Notificatio
 			if chat == nil {
 				continue
 			}
-			done, now := chat.Read.Max(logpb.ToCursor(n.GetMailed())), w.cfg.Now()
+			done, now := logpb.ToCursor(n.GetMailed()), w.cfg.Now()
 			messages, err := latestMessages(func(upto event.Cursor) ([]*event.Event, bool, error) {
 				q := history.Query{Upto: upto, Limit: MaxCount, LocalOnly: true, Member: d.user}
 				page, err := w.region.History.Page(ctx, conv, q)
@@ -197,14 +198,19 @@ func (w *worker) fillDigest(ctx context.Context, d *digest, x *logpb.Notificatio
 			if err != nil {
 				return nil, err
 			}
-			messages, err = withLatest(messages, n, done, now, func(id event.ID) ([]*event.Event, error) {
+			messages, err = withLatest(messages, n, now, func(id event.ID) ([]*event.Event, error) {
 				page, err := w.region.History.Page(ctx, conv, history.Query{Messages: []event.ID{id}, LocalOnly: true})
 				return page.Events, err
 			})
 			if err != nil {
 				return nil, err
 			}
-			unread := unreadBy(x, chat, messages, done)
+			messages = slices.DeleteFunc(messages, func(e *event.Event) bool { return done.Get(e.Origin) >= e.Seq })
+			threads, err := shard.ThreadMarks(ctx, conv, d.user, messages)
+			if err != nil {
+				return nil, err
+			}
+			unread := unreadBy(x, chat, messages, chat.Read, threads)
 			if len(unread) == 0 {
 				continue
 			}

@@ -104,15 +104,20 @@ func (w *worker) withoutUnread(ctx context.Context, notices []*logpb.Notice, set
 			if err != nil {
 				return err
 			}
-			messages, err := latestMessages(pageReader(l, conv), chat.Head, upto, w.cfg.Now(), time.Time{})
+			messages, err := latestMessages(pageReader(l, conv), chat.Head, nil, w.cfg.Now(), time.Time{})
 			if err != nil {
 				return err
 			}
-			messages, err = withLatest(messages, n, upto, w.cfg.Now(), messageReader(l, conv))
+			messages, err = withLatest(messages, n, w.cfg.Now(), messageReader(l, conv))
 			if err != nil {
 				return err
 			}
-			unread, notified := unreadBy(settings[n.GetUser()], chat, messages, upto), logpb.ToCursor(n.GetNotified())
+			threads, err := l.ThreadMarks(conv, n.GetUser(), messages)
+			if err != nil {
+				return err
+			}
+			unread := unreadBy(settings[n.GetUser()], chat, messages, upto, threads)
+			notified := logpb.ToCursor(n.GetNotified())
 			if !slices.ContainsFunc(unread, func(e *event.Event) bool {
 				return len(notified) == 0 || isDelayed(n) || notified.Get(e.Origin) >= e.Seq
 			}) {

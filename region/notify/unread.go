@@ -73,10 +73,10 @@ func messageReader(l commitlog.LeaderView, conv event.Conv) readMessage {
 	return func(id event.ID) ([]*event.Event, error) { return l.MessagesWithEdits(conv, []event.ID{id}) }
 }
 
-// withLatest adds the latest message of a notice to some messages, if it is older than these and was not read.
-func withLatest(messages []*event.Event, n *logpb.Notice, read event.Cursor, now time.Time, get readMessage) ([]*event.Event, error) {
+// withLatest adds the latest message of a notice to some messages, if it is older than these.
+func withLatest(messages []*event.Event, n *logpb.Notice, now time.Time, get readMessage) ([]*event.Event, error) {
 	id := logpb.ToID(n.GetLatest())
-	if id.Seq <= read.Get(id.Origin) || slices.ContainsFunc(messages, func(e *event.Event) bool { return e.ID() == id }) {
+	if id.IsZero() || slices.ContainsFunc(messages, func(e *event.Event) bool { return e.ID() == id }) {
 		return messages, nil
 	}
 	events, err := get(id)
@@ -114,13 +114,17 @@ func notifyingMessages(events []*event.Event, now time.Time) (messages []*event.
 }
 
 // unreadBy returns the messages that the user has not read, and of which their settings allow notifications.
-func unreadBy(x *logpb.NotificationSettings, chat *state.View, messages []*event.Event, read event.Cursor) (unread []*event.Event) {
+// threads has their marks in the threads of the messages.
+func unreadBy(
+	x *logpb.NotificationSettings, chat *state.View, messages []*event.Event, read event.Cursor, threads state.ThreadMarks,
+) (unread []*event.Event) {
 	level := state.NotificationLevel(x, chat.ID, chat.Kind)
 	for _, e := range messages {
-		if e.From == x.GetUser() || read.Get(e.Origin) >= e.Seq || level == state.NotifyNone {
+		if e.From == x.GetUser() || threads.HasRead(e, read) || level == state.NotifyNone {
 			continue
 		}
-		if level == state.NotifyAll || slices.Contains(e.Mentions, x.GetUser()) || slices.Contains(e.Mentions, event.MentionRoom) {
+		isForRoom := !e.InThread && (level == state.NotifyAll || slices.Contains(e.Mentions, event.MentionRoom))
+		if isForRoom || threads.Follows(e) || slices.Contains(e.Mentions, x.GetUser()) {
 			unread = append(unread, e)
 		}
 	}
