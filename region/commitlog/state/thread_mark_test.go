@@ -120,6 +120,31 @@ func TestOnlyAPlainMarkReadsRepliesThatStayInTheirThread(t *testing.T) {
 	require.Equal(t, "a1:1/0", aa.followers(room, root, "a1"), "a mark doesn't cover the future")
 }
 
+func TestThreadsAreListedByTheirLatestReply(t *testing.T) {
+	aa := newRetentionRegions(t, "aa").at("aa")
+	room := aa.room("a0", "a1")
+	old, young := aa.say(room, "a0", "old"), aa.say(room, "a0", "young")
+	aa.do(markThread(room, "a0", aa.say(room, "a0", "without replies"), new(true)))
+	for i, root := range []event.ID{old, young, old} {
+		aa.clock++
+		aa.do(hiddenReply(room, "a1", strconv.Itoa(i), root))
+	}
+	q := &logpb.ThreadsQuery{User: "a0", Limit: 1}
+	for _, want := range []event.ID{old, young} {
+		views, err := aa.Threads(q)
+		require.NoError(t, err)
+		require.Len(t, views, 1)
+		require.Equal(t, want, logpb.ToID(views[0].GetRoot()))
+		q.After = views[0].GetSortKey()
+	}
+	otherRoom := &logpb.ThreadsQuery{User: "a0", Limit: 1, OnlyConvs: [][]byte{rooms[0][:]}}
+	for _, q := range []*logpb.ThreadsQuery{q, otherRoom} {
+		views, err := aa.Threads(q)
+		require.NoError(t, err)
+		require.Empty(t, views)
+	}
+}
+
 func TestThreadSummaryFollowsEditsAndDeletions(t *testing.T) {
 	aa := newRetentionRegions(t, "aa").at("aa")
 	room := aa.room("a0", "a1", "a2")

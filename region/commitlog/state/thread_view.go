@@ -175,10 +175,10 @@ func (r Reader) Threads(q *logpb.ThreadsQuery) (views []*logpb.ThreadView, err e
 
 // followedThread is a candidate for a user's list.
 type followedThread struct {
-	conv    *conversation
-	mark    *logpb.ThreadMark
-	thread  thread
-	sortKey string
+	conv   *conversation
+	mark   *logpb.ThreadMark
+	thread thread
+	view   *logpb.ThreadView
 }
 
 // listThreads returns a page of the threads with replies that a user follows.
@@ -187,38 +187,40 @@ func (r Reader) listThreads(q *logpb.ThreadsQuery) (views []*logpb.ThreadView, e
 	if err != nil {
 		return nil, err
 	}
-	for i := range candidates {
-		x := &candidates[i]
-		if x.thread, err = r.findThread(x.conv.id, logpb.ToID(x.mark.GetRoot())); err != nil {
+	var listed []followedThread
+	for _, x := range candidates {
+		if err := r.placeInList(&x, q); err != nil {
 			return nil, err
 		}
-		err := r.eachReply(x.conv, x.thread, nil, func(e *event.Event) bool {
-			x.sortKey = fmt.Sprintf("%016d_%s_%s_%016d", e.Stamp.TS, x.conv.id, x.thread.id.Origin, x.thread.id.Seq)
-			return false
-		})
-		if err != nil {
-			return nil, err
+		if key := x.view.GetSortKey(); key != "" && (q.GetAfter() == "" || key < q.GetAfter()) {
+			listed = append(listed, x)
 		}
 	}
-	slices.SortFunc(candidates, func(a, b followedThread) int { return cmp.Compare(b.sortKey, a.sortKey) })
-	candidates = slices.CompactFunc(candidates, func(a, b followedThread) bool { return a.sortKey == b.sortKey })
-	for _, x := range candidates {
-		if x.sortKey == "" || len(views) == int(q.GetLimit()) {
-			break
-		}
-		if q.GetAfter() != "" && x.sortKey >= q.GetAfter() {
-			continue
-		}
-		v, err := r.threadFor(x.conv, x.thread, q.GetUser())
-		if err == nil && v.GetFollowing() && (v.GetUnread() > 0 || !q.GetOnlyUnread()) {
-			v.SortKey, views = x.sortKey, append(views, v)
-			err = r.summarize(x.conv, x.thread, v)
-		}
-		if err != nil {
+	compare := func(a, b followedThread) int { return cmp.Compare(b.view.GetSortKey(), a.view.GetSortKey()) }
+	slices.SortFunc(listed, compare)
+	listed = slices.CompactFunc(listed, func(a, b followedThread) bool { return compare(a, b) == 0 }) // of dups
+	for _, x := range listed[:min(len(listed), int(q.GetLimit()))] {
+		if err := r.summarize(x.conv, x.thread, x.view); err != nil {
 			return nil, err
 		}
+		views = append(views, x.view)
 	}
 	return views, nil
+}
+
+// placeInList sets the thread and the view of a candidate. The view has a sort key only if it belongs in the list.
+func (r Reader) placeInList(x *followedThread, q *logpb.ThreadsQuery) (err error) {
+	if x.thread, err = r.findThread(x.conv.id, logpb.ToID(x.mark.GetRoot())); err != nil {
+		return err
+	}
+	x.view, err = r.threadFor(x.conv, x.thread, q.GetUser())
+	if err != nil || !x.view.GetFollowing() || q.GetOnlyUnread() && x.view.GetUnread() == 0 {
+		return err
+	}
+	return r.eachReply(x.conv, x.thread, nil, func(e *event.Event) bool {
+		x.view.SortKey = fmt.Sprintf("%016d_%s_%s_%016d", e.Stamp.TS, x.conv.id, x.thread.id.Origin, x.thread.id.Seq)
+		return false
+	})
 }
 
 // followedThreads returns the candidates for a list, with only their conversations and marks.
