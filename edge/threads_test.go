@@ -58,7 +58,8 @@ func TestThreadHasItsOwnUnreadState(t *testing.T) {
 	thread := answer[*wire.Thread](ben, 2)
 	require.Equal(t, root, thread.Root)
 	require.Zero(t, thread.Unread)
-	require.Equal(t, &wire.ThreadMark{Conv: conv, Root: root, Following: true, Read: c.Head}, next[*wire.ThreadMark](phone))
+	read := &wire.ThreadMark{Conv: conv, Root: root, Following: true, Read: c.Head}
+	require.Equal(t, read, next[*wire.ThreadMark](phone))
 	ben.send(&wire.UpdateThread{ID: 3, Conv: conv, Root: root, Follow: new(false)})
 	require.False(t, nextOfType[*wire.ThreadMark](phone).Following)
 
@@ -97,6 +98,10 @@ func TestFollowedThreadsAreListedAcrossConversations(t *testing.T) {
 	require.ElementsMatch(t, []string{"one", "two", "three"}, list(ann, "&unread=true"))
 	require.Empty(t, list(ben, "&unread=true"))
 
+	bot := ann.bot(`{"name":"reader","convs":["` + strings.TrimPrefix(rooms[0], "/v1/conversations/") + `"]}`)
+	status, _, _ := bot.call("GET", threads[1], "")
+	require.Equal(t, http.StatusForbidden, status)
+
 	head := ann.must("GET", rooms[0], "")["head"].(string)
 	ann.must("PUT", threads[0], `{"upto":"`+head+`"}`)
 	require.Nil(t, ann.must("PUT", threads[1], `{"follow":false}`)["following"])
@@ -106,7 +111,7 @@ func TestFollowedThreadsAreListedAcrossConversations(t *testing.T) {
 	ann.must("DELETE", rooms[0]+"/members/ben", "")
 	require.ElementsMatch(t, []string{"two", "three"}, list(ben, ""))
 
-	status, _, _ := ann.call("GET", "/v1/threads?after=nonsense", "")
+	status, _, _ = ann.call("GET", "/v1/threads?after=nonsense", "")
 	require.Equal(t, http.StatusBadRequest, status)
 	status, _, _ = ann.call("POST", rooms[0]+"/messages", `{"text":"no ref","in_thread":true}`)
 	require.Equal(t, http.StatusBadRequest, status)

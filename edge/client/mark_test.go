@@ -43,3 +43,14 @@ func TestReadMarkIsSentUntilConfirmed(t *testing.T) {
 		require.Equal(t, cursor(4, 0), next[*wire.Mark](p).Upto)
 	})
 }
+
+func TestRoomMarkIsRepeatedAsOne(t *testing.T) {
+	play(t, nil, func(t *testing.T, s *server, c *Client, _ *record) {
+		require.NoError(t, c.MarkRoom(convA, cursor(1, 0)))
+		for range 2 {
+			p, _ := s.welcome(wire.Welcome{})
+			require.Equal(t, &wire.Mark{Conv: convA, Upto: cursor(1, 0), RoomOnly: true}, next[*wire.Mark](p))
+			p.cut()
+		}
+	})
+}

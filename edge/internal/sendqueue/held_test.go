@@ -56,6 +56,22 @@ func TestPresenceForASlowClient(t *testing.T) {
 	}
 }
 
+func TestSlowClientGetsLatestThreadMark(t *testing.T) {
+	t.Parallel()
+	r := &reader{read: make(chan struct{}), got: make(chan *Message, 32)}
+	q, room := newTestQueue(t, newTestGroup(16), "ann", r), event.NewRoom()
+	fill(q)
+	q.PushThreadMark(&wire.ThreadMark{Conv: room})
+	q.PushThreadMark(&wire.ThreadMark{Conv: room, Following: true})
+	close(r.read)
+	for {
+		if f, ok := (<-r.got).Frame.(*wire.ThreadMark); ok {
+			require.True(t, f.Following)
+			return
+		}
+	}
+}
+
 // A slow client receives the latest read marks after its queue is empty, and not the earlier ones.
 func TestSlowClientGetsLatestReadMarks(t *testing.T) {
 	t.Parallel()
