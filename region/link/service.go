@@ -323,7 +323,8 @@ func (s *Service) Page(ctx context.Context, q *linkpb.PageRequest) (*linkpb.Page
 	if err != nil {
 		return nil, toStatus(err)
 	}
-	if len(page.Events)+len(page.Threads) > 0 { // a region outside the zone has none, and says so to a region that asks all others
+	// A region outside the zone has none, and says so to a region that asks all others.
+	if len(page.Events)+len(page.Threads) > 0 {
 		if err := s.checkRequester(ctx, q, conv); err != nil {
 			return nil, err
 		}
@@ -331,7 +332,8 @@ func (s *Service) Page(ctx context.Context, q *linkpb.PageRequest) (*linkpb.Page
 	reply := &linkpb.PageReply{
 		More: page.More, BeforeTs: page.BeforeAt.Stamp.Packed(), BeforeN: uint32(page.BeforeAt.Stamp.N), BeforeOrigin: page.BeforeAt.Origin,
 		Events:       make([]*logpb.Event, len(page.Events)),
-		ThreadOrigin: page.Thread.Origin, ThreadSeq: page.Thread.Seq, Replies: page.ReplyCounts(), Threads: page.Threads,
+		ThreadOrigin: page.Thread.Origin, ThreadSeq: page.Thread.Seq, Replies: page.ReplyCounts(),
+		Threads: page.Threads,
 	}
 	for i, e := range page.Events {
 		reply.Events[i] = logpb.FromEvent(e)

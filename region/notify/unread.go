@@ -116,7 +116,8 @@ func notifyingMessages(events []*event.Event, now time.Time) (messages []*event.
 // unreadBy returns the messages that the user has not read, and of which their settings allow notifications.
 // threads has their marks in the threads of the messages.
 func unreadBy(
-	x *logpb.NotificationSettings, chat *state.View, messages []*event.Event, read event.Cursor, threads state.ThreadMarks,
+	x *logpb.NotificationSettings, chat *state.View, messages []*event.Event, read event.Cursor,
+	threads state.ThreadMarks,
 ) (unread []*event.Event) {
 	level := state.NotificationLevel(x, chat.ID, chat.Kind)
 	for _, e := range messages {

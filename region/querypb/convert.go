@@ -22,8 +22,9 @@ func FromViews(views []*state.View) []*View {
 		x.RetentionDays, x.ExpiredBefore = v.RetentionDays, v.ExpiredBefore
 		if u := v.Unread; u != nil {
 			x.Unread = &Unread{Messages: uint32(u.Messages), Mentions: uint32(u.Mentions), More: u.More} //nolint:gosec // counts
-			x.Unread.InThreads = uint32(u.InThreads)                                                     //nolint:gosec // a count
-			x.Unread.MentionsInThreads = uint32(u.MentionsInThreads)                                     //nolint:gosec // a count
+
+			x.Unread.InThreads = uint32(u.InThreads)                 //nolint:gosec // a count
+			x.Unread.MentionsInThreads = uint32(u.MentionsInThreads) //nolint:gosec // a count
 		}
 		if v.Last != nil {
 			x.Last = logpb.FromEvent(v.Last)

@@ -67,7 +67,9 @@ func examples(f *fixture) []example {
 		call(shard.Shard.Members, f.room, "ben", "ann", 1),
 		call(shard.Shard.Invitations, f.room),
 		call(shard.Shard.Pins, f.room, "ben"),
-		call(shard.Shard.Threads, &logpb.ThreadsQuery{Conv: f.room[:], User: "ann", Events: []*logpb.Pos{logpb.FromID(f.first)}}),
+		call(shard.Shard.Threads, &logpb.ThreadsQuery{
+			Conv: f.room[:], User: "ann", Events: []*logpb.Pos{logpb.FromID(f.first)},
+		}),
 		call(shard.Shard.ThreadMarks, f.room, "ann", []*event.Event{{Ref: f.first}}),
 		call(shard.Shard.Rooms, &logpb.RoomsQuery{Scope: logpb.RoomsQuery_ALL, Text: "tea", Limit: 5}),
 

@@ -47,7 +47,9 @@ var threadMarksQuery = register(query[messagesArgs, state.ThreadMarks]{
 	read: func(l leader, q messagesArgs) (state.ThreadMarks, error) {
 		return l.ThreadMarksAt(q.conv, q.user, q.ids)
 	},
-	encodeReply: func(marks state.ThreadMarks) *reply { return &reply{ThreadMarks: slices.Collect(maps.Values(marks))} },
+	encodeReply: func(marks state.ThreadMarks) *reply {
+		return &reply{ThreadMarks: slices.Collect(maps.Values(marks))}
+	},
 	decodeReply: func(a *reply) (state.ThreadMarks, error) {
 		marks := make(state.ThreadMarks)
 		for _, m := range a.GetThreadMarks() {

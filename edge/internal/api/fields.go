@@ -44,7 +44,8 @@ func requestFields(r *http.Request, t *FrameRoute, user string) (frameFields, *w
 	}
 	for name, values := range r.URL.Query() {
 		switch value := values[0]; {
-		case name == "limit" && isNumber(value), (name == "partial" || name == "unread") && (value == "true" || value == "false"):
+		case name == "limit" && isNumber(value),
+			(name == "partial" || name == "unread") && (value == "true" || value == "false"):
 			fields[name] = json.RawMessage(value)
 		case name == "user":
 			fields.set("users", values)

@@ -29,7 +29,8 @@ func TestReadMarksAreBatched(t *testing.T) {
 				w.add(readMarkKey{conv: a, user: guest(i)}, readMark{upto: event.Cursor{{Origin: "x.1", Seq: seq + 1}}})
 			}
 		}
-		w.add(readMarkKey{conv: a, user: guest(1)}, readMark{upto: event.Cursor{{Origin: "w.1", Seq: 2}, {Origin: "x.1", Seq: 50}}})
+		w.add(readMarkKey{conv: a, user: guest(1)},
+			readMark{upto: event.Cursor{{Origin: "w.1", Seq: 2}, {Origin: "x.1", Seq: 50}}})
 		w.add(readMarkKey{conv: b, user: guest(1)}, readMark{upto: event.Cursor{{Origin: "x.1", Seq: 7}}})
 		require.Empty(t, written)
 		pass()

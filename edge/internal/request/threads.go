@@ -34,7 +34,8 @@ func updateThread(ctx context.Context, s *Session, f *wire.UpdateThread) (wire.S
 	}
 	sh, id := s.Region.ShardOf(f.Conv), logpb.FromID(f.Root)
 	if f.Follow != nil || len(f.Upto) > 0 {
-		x := &logpb.MarkThread{Conv: f.Conv[:], User: s.User, Event: id, Upto: logpb.FromCursor(f.Upto), Follow: f.Follow}
+		x := &logpb.MarkThread{Conv: f.Conv[:], User: s.User, Event: id, Follow: f.Follow}
+		x.Upto = logpb.FromCursor(f.Upto)
 		if _, err := sh.Execute(ctx, &logpb.Command{MarkThread: x}); err != nil {
 			return nil, err
 		}

@@ -99,7 +99,8 @@ func (c *conversation) mayHave(id event.ID, th thread) bool {
 
 // followsByDefault reports whether a member follows a thread unless they have unfollowed it.
 func (c *conversation) followsByDefault(th thread, user string) bool {
-	return c.kind == event.ConvDM || th.root != nil && th.root.From == user && isReply(th.root)
+	return c.kind == event.ConvDM || th.root != nil && th.root.From == user &&
+		th.root.Kind == event.KindMessage && !th.root.IsDeleted()
 }
 
 // followThread makes users follow the thread of a new reply, or of an edit that mentions them in one.
