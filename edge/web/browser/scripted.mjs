@@ -89,12 +89,13 @@ export class Scripted {
 
   // send appends an event and delivers it. late is how long ago it was accepted. With at, it has that time, and
   // sorts before later events.
-  send(from, id, { kind = 'message', text, ref, key = randomUUID(), late = 0, at, forward, data }) {
+  send(from, id, { kind = 'message', text, ref, key = randomUUID(), late = 0, at, forward, data, thread, in_thread, mentions }) {
     const conv = this.conversations.get(id);
     const origin = `${this.homes[from]}.k3f9ab`;
     const seq = (conv.heads.get(origin) ?? 0) + 1;
     this.ts = Math.max(this.ts + 1, this.now() - late);
     const event = { conv: id, origin, seq, ts: at ?? this.ts, n: at ? seq : 0, from, key, kind, text, data, ref, forwarded: forward && this.#author(forward) };
+    Object.assign(event, { thread, in_thread, mentions });
     conv.heads.set(origin, seq);
     conv.events.splice(conv.events.findLastIndex(({ ts }) => ts <= event.ts) + 1, 0, event);
     for (const s of this.sessions) {

@@ -225,10 +225,10 @@ test('marks go out once in a while, and again where they were lost', async () =>
   await t.socket.frame(event(US, 4, 40));
   t.client.seen(t.conv);
   await t.time.pass(1000);
-  assert.deepEqual(t.socket.take('mark'), [{ t: 'mark', conv: CONV, upto: `${US}:4` }]);
+  assert.deepEqual(t.socket.take('mark'), [{ t: 'mark', conv: CONV, upto: `${US}:4`, room_only: true }]);
   await t.again({ conversations: [conversation({ read: `${US}:2` })] });
   await t.time.pass(1000);
-  assert.deepEqual(t.socket.take('mark'), [{ t: 'mark', conv: CONV, upto: `${US}:4` }]);
+  assert.deepEqual(t.socket.take('mark'), [{ t: 'mark', conv: CONV, upto: `${US}:4`, room_only: true }]);
 });
 
 test('whether others are there is known while the server tells', async () => {

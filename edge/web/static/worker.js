@@ -59,17 +59,18 @@ addEventListener('push', (event) => {
   event.waitUntil(show(content).then(() => closeRead(content.conv)));
 });
 
-async function show({ conv, read, title, from, text, event, count }) {
+async function show({ conv, read, title, from, text, event, thread, count }) {
   const shown = await registration.getNotifications({ tag: conv });
   if (read) {
     for (const notification of shown) notification.close();
     return;
   }
   const more = count > 1 ? ` (${count} new messages)` : '';
-  const body = text ? `${from === title ? '' : `${from}: `}${text}${more}` : count > 1 ? `${count} new messages` : 'New message';
+  const by = thread ? `${from} replied in a thread: ` : from === title ? '' : `${from}: `;
+  const body = text ? `${by}${text}${more}` : count > 1 ? `${count} new messages` : 'New message';
   const icon = (await caches.open(CACHE).then((cache) => cache.keys())).find(({ url }) => url.endsWith('/icon-192.png'))?.url;
   const isRepeat = event !== undefined && shown.some(({ data }) => data.event === event); // a page has shown it, or the server repeats it
-  await registration.showNotification(title || 'Parley', { body, icon, tag: conv, renotify: !isRepeat, data: { conv, event } });
+  await registration.showNotification(title || 'Parley', { body, icon, tag: conv, renotify: !isRepeat, data: { conv, event, ...(thread && { thread }) } });
 }
 
 /** @typedef {{user: string, key: string, secret: string}} Subscriber */
@@ -132,15 +133,15 @@ async function renew(renewed) {
 }
 
 addEventListener('notificationclick', (event) => {
-  const { conv } = event.notification.data;
+  const { conv, thread } = event.notification.data;
   event.notification.close();
   event.waitUntil((async () => {
     const [window] = await clients.matchAll({ type: 'window' });
     if (!window) {
-      await clients.openWindow(`/#conv=${conv}`);
+      await clients.openWindow(`/#conv=${conv}${thread ? `&thread=${thread}` : ''}`);
       return;
     }
     await window.focus();
-    window.postMessage({ open: conv });
+    window.postMessage({ open: conv, thread });
   })());
 });

@@ -70,7 +70,7 @@ await bob.act('Mumbai starts at two. @alice, can you watch the dashboards?', 'Re
 for (const text of ['I can, until five', 'And the alerts go to the on-call phone anyway']) {
   await bob.page.getByRole('textbox', { name: 'Reply' }).fill(text);
   await bob.page.getByRole('textbox', { name: 'Reply' }).press('Enter');
-  await alice.receives(text);
+  await page.locator('.replies', { hasText: text }).waitFor();
 }
 await room('Website');
 await chat([carol, 'The new mockups are ready']);

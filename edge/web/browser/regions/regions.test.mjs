@@ -86,13 +86,13 @@ async function thread() {
   await alice.message('Which day, @bob?').getByRole('button', { name: '1 reply' }).click();
   await beside(alice).getByText('Friday', { exact: true }).waitFor();
   await reply(alice, 'Friday it is');
-  await beside(bob).getByText('Friday it is').waitFor();
+  await beside(bob).getByText('Friday it is', { exact: true }).waitFor();
   await carol.message('Which day, @bob?').getByRole('button', { name: '2 replies' }).waitFor();
   for (const p of [alice, bob]) {
     await p.page.getByRole('button', { name: 'Close thread' }).click();
     await beside(p).waitFor({ state: 'hidden' });
   }
-  await agree('Friday it is');
+  assert.ok(!(await agree('Which day, @bob?')).includes('Friday'), 'replies stay in their thread');
 }
 
 // cut: a region that is cut off continues, and the messages of both sides are merged afterwards.

@@ -205,32 +205,33 @@ function start(token) {
   });
 
   // The address names the conversation in view: a reload opens it again, Back leads to the one before, and on a phone to the list.
-  const open = (id, message = null) => {
+  const open = (id, message = null, thread = null) => {
     const now = parseAddress(location.hash);
     if (id !== now.conv || now.thread) history.pushState({ within: true }, '', location.pathname + addressOf(id));
-    show(id, message);
+    if (thread) history.pushState({ within: true, thread: true }, '', location.pathname + addressOf(id, null, thread));
+    show(id, message, thread);
   };
-  const show = (id, message = null) => {
+  const show = (id, message = null, thread = null) => {
     if (!consoleIn(location.hash)) admin?.update(); // closes it: a hidden chat can't scroll or take the focus
     const scrolled = conversation.leave();
     shell.dataset.pane = id ? 'conversation' : 'list';
     client.select(id, scrolled);
-    conversation.show(message);
+    conversation.show(message, thread);
     if (!id) list.focus();
-    else if (!message && !matchMedia('(pointer: coarse)').matches) conversation.composer.focus();
+    else if (!message && !thread && !matchMedia('(pointer: coarse)').matches) conversation.composer.focus();
   };
   // openThread shows the thread of a message beside the conversation, or closes it. On a phone, Back closes it.
-  const openThread = (id) => {
+  const openThread = (id, message = null) => {
     const address = location.pathname + addressOf(client.open, null, id);
-    if (id && !conversation.thread.thread) history.pushState({ within: true, thread: true }, '', address);
+    if (id && !parseAddress(location.hash).thread) history.pushState({ within: true, thread: true }, '', address);
     else if (!id && history.state?.thread) {
       history.back();
       return;
     } else history.replaceState(history.state, '', address);
-    conversation.thread.show(client.get(client.open), id);
+    conversation.thread.show(client.get(client.open), id, message);
   };
-  const go = async (id, message) => {
-    if (await client.directory.find(id)) open(id, message);
+  const go = async (id, message, thread) => {
+    if (await client.directory.find(id)) open(id, message, thread);
     else notice('Couldn’t open this conversation. Check your connection, or ask a member to add you.');
   };
   // write opens the direct conversation with a user.
@@ -323,9 +324,8 @@ function start(token) {
     const { conv, message, thread } = parseAddress(location.hash);
     if (!conv || client.open || following === conv) return;
     if (client.get(conv)) {
-      if (message) history.replaceState(history.state, '', location.pathname + addressOf(conv));
-      show(conv, message);
-      if (thread) conversation.thread.show(client.get(conv), thread);
+      if (message) history.replaceState(history.state, '', location.pathname + addressOf(conv, null, thread));
+      show(conv, message, thread);
       return;
     }
     if (client.connection.state !== 'online') return;
@@ -404,7 +404,7 @@ function start(token) {
     conversation.update();
     if (panel?.box.isConnected) panel.update();
     const current = client.get(client.open);
-    alerts.count(client.list().filter((c) => client.isUnread(c) && (!client.notify.isMuted(c) || c.isCalled || client.notify.isMarkedUnread(c))), current ? client.title(current) : admin?.title);
+    alerts.count(client.list().filter((c) => client.isUnread(c) && (!client.notify.isMuted(c) || c.isCalled || client.threads.unreadIn(c).length > 0 || client.notify.isMarkedUnread(c))), current ? client.title(current) : admin?.title);
   }
 
   const stopped = new AbortController();
@@ -419,12 +419,14 @@ function start(token) {
     }
     const { conv, message, thread } = parseAddress(location.hash);
     const leavesAdmin = admin?.title && !consoleIn(location.hash);
-    if (conv && message) go(conv, message);
-    else if (conv !== client.open || leavesAdmin) show(client.get(conv) ? conv : null);
-    if (client.open) conversation.thread.show(client.get(client.open), thread);
+    if (conv && message) {
+      history.replaceState(history.state, '', location.pathname + addressOf(conv)); // or Back would follow the link again
+      go(conv, message, thread);
+    } else if (conv !== client.open || leavesAdmin) show(client.get(conv) ? conv : null, null, client.get(conv) && thread);
+    else if (client.open) conversation.thread.show(client.get(client.open), thread);
     changed();
   });
-  if (navigator.serviceWorker) listen(navigator.serviceWorker, 'message', ({ data }) => go(data.open)); // a notification was clicked
+  if (navigator.serviceWorker) listen(navigator.serviceWorker, 'message', ({ data }) => go(data.open, null, data.thread)); // a notification was clicked
   listen(window, 'pagehide', save);
   listen(window, 'beforeunload', (event) => {
     if (client.files.isBusy || (client.outbox.items.length > 0 && !store.isLasting)) event.preventDefault(); // it would be lost

@@ -63,6 +63,7 @@ const BY_ACTION = {
   edit: { not_found: MESSAGE_GONE, forbidden: 'You can only edit messages that you wrote.' },
   delete: { not_found: MESSAGE_GONE, forbidden: 'Only the author or a room owner can delete a message.' },
   reaction: { not_found: MESSAGE_GONE },
+  thread: { not_found: MESSAGE_GONE },
   history: { not_found: 'The messages are no longer available.' },
   create: {
     not_found: ({ members = [] }, message) => unknownUser(members, message),

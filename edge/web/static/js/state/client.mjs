@@ -15,11 +15,12 @@ import { Outbox } from './outbox.mjs';
 import { Pages } from './pages.mjs';
 import { Pins } from './pins.mjs';
 import { Profiles } from './profiles.mjs';
-import { countReply } from './replies.mjs';
 import { Rooms } from './rooms.mjs';
 import { Search } from './search.mjs';
 import { Sender } from './sender.mjs';
 import { Signals } from './signals.mjs';
+import { countReply } from './summaries.mjs';
+import { Threads } from './threads.mjs';
 
 const MOST = 600; // events held of a conversation whose past is not in view; beyond,
 const KEPT = 300; // so many stay
@@ -61,6 +62,7 @@ export class Client {
     this.search = new Search(this);
     this.notify = new Notify(this);
     this.pins = new Pins(this);
+    this.threads = new Threads(this);
     this.rooms = new Rooms(this);
     this.connection = new Connection({
       url,
@@ -103,6 +105,7 @@ export class Client {
 
   stop() {
     this.marks.send();
+    this.threads.flush();
     this.connection.close();
   }
 
@@ -169,7 +172,7 @@ export class Client {
 
   // trim lets go of the past of c. History has it. A page that is on its way must find its place.
   trim(c) {
-    if (!c.loading && c.log.events.length > MOST) c.log.trim(KEPT);
+    if (!c.loading && c.log.size > MOST) c.log.trim(KEPT);
   }
 
   // request sends a frame, such as {t: 'rename', conv, name}, and resolves with the answer. It repeats the frame as the server says
@@ -222,11 +225,11 @@ export class Client {
   }
 
   // send sends an event: a message, or a change of one. It throws if too many are waiting to be sent.
-  send(conv, { text, kind = 'message', ref, thread, files }) {
+  send(conv, { text, kind = 'message', ref, thread, inThread, files }) {
     const { people, count } = this.get(conv);
     const nameOf = (user) => this.profiles.known.get(user)?.name ?? '';
     const mentions = WORDED.has(kind) ? addressed(text, people, people.length >= count, nameOf) : undefined;
-    this.outbox.add({ conv, text, kind, ref, thread, mentions, files });
+    this.outbox.add({ conv, text, kind, ref, thread, inThread, mentions, files });
     this.signals.onSent(conv);
     this.sender.flush();
   }
@@ -265,13 +268,25 @@ export class Client {
   markRead(c) {
     this.notify.markUnread(c, false);
     c.readTo(Cursor.max(c.head, c.log.cursor), this.me);
+    for (const root of this.threads.unreadIn(c)) this.threads.markRead(c, root);
     this.marks.add(c);
     this.on.changed();
   }
 
-  // isUnread reports whether lists show c as unread: it has unread messages, or the user has marked it.
+  // isUnread reports whether lists show c as unread: it has unread messages or followed threads, or the user has
+  // marked it.
   isUnread(c) {
-    return c.isUnread || this.notify.isMarkedUnread(c);
+    return c.isUnread || this.notify.isMarkedUnread(c) || this.threads.unreadIn(c).length > 0;
+  }
+
+  /**
+   * Returns the numbers for badges: the unread messages of a conversation and of its followed threads.
+   * @param {Conversation} c
+   */
+  countsOf(c) {
+    if (!c.member) return { messages: 0, mentions: 0, more: false };
+    const [room, threads] = [c.counter.total, this.threads.totalOf(c)];
+    return { messages: room.messages + threads.replies, mentions: room.mentions + threads.mentions, more: room.more };
   }
 
   // create makes a conversation, or finds the one that there is. The same key is the same room. zone pins a room.
@@ -448,6 +463,7 @@ export class Client {
       const cursor = Cursor.parse(mark.upto);
       if (mark.from === this.me) {
         c.readTo(cursor, this.me);
+        this.threads.onRoomRead(c);
         if (!c.counter.isExact) this.directory.refresh(c);
       } else if (c.direct) c.seen = Cursor.max(c.seen, cursor);
     }

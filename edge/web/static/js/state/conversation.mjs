@@ -3,9 +3,11 @@
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { compare, idOf, Log } from './log.mjs';
 import { Reading } from './reading.mjs';
+import { ThreadMark } from './thread_mark.mjs';
 import { Unread } from './unread.mjs';
 
 const LISTED = new Set(['message', 'join', 'leave']); // what the list shows
+const ARCHIVED = 500; // events at most, with those that stay in threads
 const NO_CONTENT = { text: undefined, data: undefined, files: undefined, mentions: undefined };
 
 export class Conversation {
@@ -20,6 +22,7 @@ export class Conversation {
     this.counter = new Unread();
     this.reading = new Reading(this);
     this.people = []; // the members: of a direct one always, of a room once it has been opened, 200 at most
+    this.threads = new Map(); // first message -> ThreadMark
     this.pins = []; // the pinned messages, once it has been opened
     this.loading = false;
     this.waiting = []; // called when it ends
@@ -36,23 +39,27 @@ export class Conversation {
     const { id, kind, name, topic, zone, people, count, role, blocked, last, log } = this;
     const settings = { public: this.isPublic, announcement: this.isAnnouncement, archived: this.isArchived };
     const loaded = log.loaded && !log.ahead;
-    const held = loaded ? log.events.slice(-most) : [];
+    const held = loaded ? log.latest(most).slice(-ARCHIVED) : [];
     const deleted = new Set(held.filter((event) => event.kind === 'delete').map(({ ref }) => ref));
-    const events = held.map((event) => (deleted.has(idOf(event)) ? { ...event, text: undefined, data: undefined, files: undefined } : event));
+    const events = held.map((event) => (deleted.has(idOf(event)) ? { ...event, text: undefined, data: undefined, files: undefined } : event))
+      .map((event) => (event.summary ? { ...event, summary: undefined } : event)); // it quotes a reply
+    const threads = [...this.threads].filter(([, mark]) => mark.following || mark.isUnsent)
+      .map(([root, mark]) => [root, mark.record()]);
     const [read, cursor] = [Cursor.format(this.read), Cursor.format(log.cursor)];
     const unread = { ...this.counter.total, upto: Cursor.format(Cursor.max(this.head, log.cursor)) };
     return {
       id, kind, name, topic, zone, members: people, member_count: count, role, blocked, last, head: Cursor.format(this.head), read, unread,
-      cursor, events, more: log.more || held.length < log.events.length, loaded, ...settings,
+      cursor, events, more: log.more || held.length < log.events.length, loaded, threads, ...settings,
       retention_days: this.retentionDays, expired_before: this.expiredBefore,
       mark: [read, cursor, events.length, name, topic, count, role, people.length, last && `${idOf(last)} ${last.text?.length}`]
-        .concat(Object.values(settings), this.retentionDays, this.expiredBefore).join(' '),
+        .concat(Object.values(settings), this.retentionDays, this.expiredBefore, JSON.stringify(threads)).join(' '),
     };
   }
 
   // restore takes up the events of a record.
-  restore({ cursor, events, more, loaded }) {
+  restore({ cursor, events, more, loaded, threads = [] }) {
     this.restored = true;
+    for (const [root, record] of threads) this.threads.set(root, new ThreadMark(this).restore(record, Cursor.parse(cursor)));
     if (!loaded) return;
     this.log = new Log(cursor);
     this.log.ask();
@@ -60,7 +67,8 @@ export class Conversation {
   }
 
   update(frame) {
-    const { kind, name, topic = '', zone = '', members, member_count: count, head, last, role, blocked } = frame;
+    const { kind, name, topic = '', zone = '', members, member_count: count, head, role, blocked } = frame;
+    const last = frame.last_in_room ?? frame.last;
     this.counter.count(frame);
     this.blocked = Boolean(blocked); // this user has blocked the other one
     this.role = role; // this user's, in a room
@@ -109,7 +117,7 @@ export class Conversation {
     const { last } = this;
     if (last && event.ref === idOf(last) && event.kind === 'edit') this.last = { ...last, text: event.text };
     else if (last && event.ref === idOf(last) && event.kind === 'delete') this.last = { ...last, text: '', data: undefined, files: undefined };
-    else if (LISTED.has(event.kind) && (!last || compare(last, event) < 0)) this.last = event;
+    else if (LISTED.has(event.kind) && (!last || (!event.in_thread && (last.in_thread || compare(last, event) < 0)))) this.last = event;
   }
 
   get direct() {

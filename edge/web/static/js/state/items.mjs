@@ -7,7 +7,7 @@ import { dayAt } from '../shared/format.mjs';
 import { idOf } from './log.mjs';
 import { plain } from '../shared/markdown.mjs';
 import { withNames } from '../shared/mentions.mjs';
-import { repliesTo } from './replies.mjs';
+import { repliesTo } from './summaries.mjs';
 
 const GROUP_WITHIN = 5 * 60_000;
 const NOTICES = new Set(['join', 'leave', 'rename', 'topic', 'role', 'pin']); // what the server makes to say who is in a room, and what it is
@@ -98,7 +98,7 @@ export function itemsOf(events, nameOf, direct = false) {
 
 // unsentEvent is an item of the outbox as the event that it will be: it shows at once.
 export function unsentEvent(item, me) {
-  return { origin: 'unsent', seq: item.key, ts: item.at, from: me, key: item.key, kind: item.kind, text: item.text, ref: item.ref, thread: item.thread, mentions: item.mentions, files: item.files, forwarded: item.forwarded, unsent: item };
+  return { origin: 'unsent', seq: item.key, ts: item.at, from: me, key: item.key, kind: item.kind, text: item.text, ref: item.ref, thread: item.thread, in_thread: item.inThread, mentions: item.mentions, files: item.files, forwarded: item.forwarded, unsent: item };
 }
 
 // arrange puts days between items, and a line above the first that is new to me: beyond the

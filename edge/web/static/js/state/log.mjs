@@ -11,6 +11,12 @@ import { compare, idOf } from '../../../../client/js/order.mjs';
 
 export { compare, idOf };
 
+/**
+ * Reports whether an event is a reply that stays in its thread, or a change of a reply.
+ * @param {{kind: string, thread?: string, in_thread?: boolean}} event
+ */
+export const isAside = ({ kind, thread, in_thread: isInThread }) => Boolean(kind === 'message' ? isInThread : thread);
+
 export class Log {
   // A log begins after head, with no events: they are paged when somebody looks.
   constructor(head) {
@@ -20,6 +26,7 @@ export class Log {
     this.asked = false; // the first page is asked for, or here
     this.loaded = false; // it is here
     this.more = false; // there are older events than those held
+    this.skipped = 0; // events of the oldest pages, if all of them stay in threads
     this.ahead = false; // there are newer ones than those held
     this.end = null; // cursor of all events up to the last one held, if there are newer ones
     this.newest = null; // newer ones that came while the next page was on its way
@@ -50,6 +57,7 @@ export class Log {
     const known = this.events[at];
     if (known && idOf(known) === idOf(event)) {
       if (known.took === undefined) Object.assign(known, { took: event.took, own: event.own });
+      if (known.hasGuessedPlace) Object.assign(known, { in_thread: event.in_thread, hasGuessedPlace: event.hasGuessedPlace });
       if (known.hasGuessedFiles) Object.assign(known, { files: event.files, hasGuessedFiles: event.hasGuessedFiles });
     } else this.events.splice(at, 0, event);
   }
@@ -77,9 +85,25 @@ export class Log {
     for (const event of delivered) this.put(event);
   }
 
-  // drop forgets the newest events beyond a number, while the user looks at older ones.
-  drop(most) {
-    if (!this.loaded || this.events.length <= most) return;
+  /** The number of events held, without those that stay in threads: they may outnumber what fills the screen. */
+  get size() {
+    return this.events.reduce((n, event) => (isAside(event) ? n : n + 1), 0);
+  }
+
+  /**
+   * Returns the latest events, as many as have a size.
+   * @param {number} size
+   */
+  latest(size) {
+    let n = 0;
+    return this.events.slice(Math.max(0, this.events.findLastIndex((event) => !isAside(event) && ++n === size)));
+  }
+
+  // drop forgets the newest events beyond a size, while the user looks at older ones.
+  drop(size) {
+    let n = 0;
+    const most = this.events.findIndex((event) => !isAside(event) && ++n > size);
+    if (!this.loaded || most < 0) return;
     if (!this.ahead) this.end = new Map(this.cursor);
     for (const { origin, seq } of this.events.splice(most)) if (this.end.get(origin) >= seq) this.end.set(origin, seq - 1);
     this.ahead = true;
@@ -120,10 +144,10 @@ export class Log {
     return start;
   }
 
-  // trim forgets the oldest events beyond a number; history has them.
-  trim(most) {
-    if (!this.loaded || this.events.length <= most) return;
-    this.events = this.events.slice(-most);
+  // trim forgets the oldest events beyond a size; history has them.
+  trim(size) {
+    if (!this.loaded || this.size <= size) return;
+    this.events = this.latest(size);
     this.more = true;
   }
 }

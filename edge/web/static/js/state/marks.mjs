@@ -100,7 +100,8 @@ export class Marks {
   // send: what cannot be told now is told when the next welcome shows that it is not known.
   send() {
     for (const c of this.waiting) {
-      if (c.member) this.client.connection.post({ t: 'mark', conv: c.id, upto: Cursor.format(c.read) });
+      if (c.member) this.client.connection.post({ t: 'mark', conv: c.id, upto: Cursor.format(c.read), room_only: true });
+      this.client.threads.onRoomRead(c);
     }
     this.waiting.clear();
   }

@@ -2,7 +2,7 @@
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { explain } from '../shared/errors.mjs';
-import { compare, idOf } from './log.mjs';
+import { compare, idOf, isAside } from './log.mjs';
 
 const PAGE = 60; // events, at first, or more if more are unread
 const FURTHER = 200; // events of each further page
@@ -26,8 +26,10 @@ export class Pages {
     if (log.loaded) frame.before = idOf(log.events[0]);
     else log.ask();
     try {
-      const { events, more } = await client.connection.request(frame);
+      const { events, more, threads } = await client.connection.request(frame);
       log.page(events, more);
+      log.skipped = events.every(isAside) ? log.skipped + events.length : 0;
+      client.threads.onPage(c, events, threads);
       c.expire();
       for (const event of events) {
         c.updateLast(event); // the list may have an older wording
@@ -53,8 +55,9 @@ export class Pages {
     c.loading = true;
     log.askNext();
     try {
-      const { events, more } = await client.connection.request({ t: 'history', conv: c.id, after: Cursor.format(log.end), limit: FURTHER });
+      const { events, more, threads } = await client.connection.request({ t: 'history', conv: c.id, after: Cursor.format(log.end), limit: FURTHER });
       log.next(events, more);
+      client.threads.onPage(c, events, threads);
       c.recount(client.me);
     } catch (error) {
       if (error.retry_ms !== undefined) {
@@ -73,11 +76,12 @@ export class Pages {
     const [origin, seq] = [id.slice(0, at), Number(id.slice(at + 1))];
     c.loading = true;
     try {
-      const { events, more } = await client.request({ t: 'history', conv: c.id, before: id, limit: AROUND });
+      const { events, more, threads } = await client.request({ t: 'history', conv: c.id, before: id, limit: AROUND });
       const end = new Map([[origin, seq - 1]]);
       for (const event of events) end.set(event.origin, event.seq);
       if (more) for (const other of Cursor.max(c.head, c.log.cursor).keys()) if (!end.has(other)) end.set(other, await this.#countBefore(c, other, events.at(-1)));
       c.log.replace(events, more, end);
+      client.threads.onPage(c, events, threads);
       c.expire();
     } catch {
       return false;

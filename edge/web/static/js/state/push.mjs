@@ -69,10 +69,12 @@ export async function unsubscribe(client) {
  */
 export async function closeRead(client, worker) {
   for (const notification of await worker?.getNotifications() ?? []) {
-    const { conv, event } = notification.data ?? {};
+    const { conv, event, thread } = notification.data ?? {};
     const c = conv && await client.directory.find(conv); // null for that of another user of this browser
     if (!c) continue;
     const [origin, seq] = event?.split('/') ?? [];
-    if (!c.member || (event ? Cursor.has(c.read, { origin, seq: Number(seq) }) : !c.isUnread)) notification.close();
+    if (thread && !client.threads.isKnown(c, thread)) await client.threads.load(c, thread);
+    const read = thread ? client.threads.markOf(c, thread).read : c.read;
+    if (!c.member || (event ? Cursor.has(read, { origin, seq: Number(seq) }) : !c.isUnread)) notification.close();
   }
 }

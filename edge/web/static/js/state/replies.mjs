@@ -1,37 +1,55 @@
-// Replies: the thread of a message, which is the message and all that refers to it, also through others; and how many reply to it.
+// Replies: the thread of a message, which is the message and all that refers to it, also through others.
 
 import { idOf, Log } from './log.mjs';
 
+/** @import { Conversation } from './conversation.mjs' */
+/** @import { ChatEvent, Item } from './summaries.mjs' */
+
 const PAGE = 100; // events
 
-// countReply counts an event that arrives after the page with the first message of its thread: pages say how many replies there were.
-export function countReply({ events }, event) {
-  const { kind, ref } = event;
-  const root = ref && events.find((e) => idOf(e) === (event.thread ?? ref));
-  if (!root) return;
-  if (kind === 'message') (root.came ??= new Set()).add(idOf(event));
-  const reply = kind === 'delete' && ref !== idOf(root) && events.find((e) => idOf(e) === ref);
-  if (reply?.kind === 'message' && !root.came?.delete(ref)) (root.gone ??= new Set()).add(ref);
+/**
+ * Returns the events of a thread that its conversation holds: the latest ones, without a gap.
+ * @param {Conversation} c
+ * @param {string} root
+ * @returns {ChatEvent[]}
+ */
+export function eventsOf({ log }, root) {
+  if (!log.loaded || log.ahead) return [];
+  const ids = new Set([root]);
+  return log.events.filter((event) => {
+    const isPart = idOf(event) === root || ids.has(event.thread) || ids.has(event.ref);
+    if (isPart) ids.add(idOf(event));
+    return isPart;
+  });
 }
 
-// repliesTo returns how many replies a message has.
-export function repliesTo({ replies = 0, came, gone }) {
-  return replies + (came?.size ?? 0) - (gone?.size ?? 0);
-}
-
-// Thread loads the thread of one message, and takes what arrives for it.
+// Thread loads the thread of one message, takes what arrives for it, and moves its mark over what the user sees.
 export class Thread {
   constructor(client, c, id) {
     Object.assign(this, { client, c, id });
+    this.seen = new Set(); // ids of the replies that were on screen
     this.restart();
   }
 
-  // restart begins anew, where events were missed.
+  // restart begins anew, where events were missed. What the conversation holds shows at once, also offline.
   restart() {
+    const { c, id } = this;
     this.log = new Log('');
     this.error = '';
     this.loading = null; // the log into which a page is loaded
-    this.load();
+    const held = eventsOf(c, id);
+    if (held.length > 0) {
+      this.log.ask();
+      this.log.page(held, idOf(held[0]) !== id);
+    }
+    this.resume();
+  }
+
+  /** Requests what is missing for the first view of the thread. */
+  resume() {
+    const { client, c, id, log } = this;
+    if (!log.loaded || (log.more && log.events.length < PAGE)) this.load();
+    else if (!this.mark.isCurrent) client.threads.load(c, id);
   }
 
   // load asks for the latest page, or the one before.
@@ -43,8 +61,10 @@ export class Thread {
     const before = log.loaded ? idOf(log.events[0]) : undefined;
     log.ask();
     try {
-      const { events, more } = await client.request({ t: 'history', conv: c.id, thread: id, limit: PAGE, before });
+      const { events, more, threads } = await client.request({ t: 'history', conv: c.id, thread: id, limit: PAGE, before });
       log.page(events, more);
+      this.id = threads?.[0]?.root ?? id; // a link may name any event of the thread
+      client.threads.onPage(c, events, threads);
     } catch (error) {
       log.unanswered();
       if (error.code !== 'lost') this.error = error.message; // of a lost one, welcome takes it up again
@@ -56,5 +76,64 @@ export class Thread {
   // add adds a new event of the conversation, if it belongs to the thread.
   add(event) {
     if (event.thread === this.id || event.ref === this.id || this.log.events.some((e) => idOf(e) === event.ref)) this.log.put(event);
+  }
+
+  get mark() {
+    return this.client.threads.markOf(this.c, this.id);
+  }
+
+  /**
+   * Returns the replies that are unread in a thread that the user follows, or may follow.
+   * @param {Item[]} items
+   */
+  #unread(items) {
+    const { client: { threads }, c, id: root } = this;
+    if (!this.mark.following && threads.isKnown(c, root)) return [];
+    return items.filter(({ type, id, event, deleted }) => (
+      type === 'message' && id !== root && !deleted && threads.isUnread(c, event)));
+  }
+
+  /**
+   * Returns the unread replies that haven't been on screen.
+   * @param {Item[]} items
+   */
+  unseen(items) {
+    return this.mark.following ? this.#unread(items).filter(({ id }) => !this.seen.has(id)) : [];
+  }
+
+  /**
+   * Reports whether there may be unread replies above the loaded ones.
+   * @param {Item[]} items
+   */
+  hasUnloaded(items) {
+    const { client: { threads }, c, id, log } = this;
+    if (!log.more) return false;
+    const { replies, more } = this.mark.unread;
+    return more || replies > this.#unread(items).length || !threads.isKnown(c, id);
+  }
+
+  /**
+   * Records which replies are on screen. An unread one that hasn't been holds back the mark of its origin.
+   * @param {Item[]} items
+   * @param {string[]} visible
+   */
+  look(items, visible) {
+    const { client, c, seen } = this;
+    const known = seen.size;
+    for (const id of visible) seen.add(id);
+    if (seen.size > known) client.on.changed();
+    if (this.hasUnloaded(items)) return;
+    const unread = new Set(this.#unread(items));
+    // All unread replies are loaded, so the count can follow the mark without the server.
+    if (this.mark.counted.replies > 0) this.mark.recount([...unread], c.log.cursor, client.me);
+    const heldBack = new Set();
+    const upto = new Map();
+    for (const item of items) {
+      const { origin, seq, from } = item.event;
+      if (item.id === this.id || from === client.me || heldBack.has(origin)) continue;
+      if (seen.has(item.id)) upto.set(origin, seq);
+      else if (unread.has(item)) heldBack.add(origin);
+    }
+    client.threads.readTo(c, this.id, upto);
   }
 }

@@ -21,6 +21,7 @@ export class Sender {
       const { origin, seq, ts, n } = await client.connection.request({ t, ...said });
       const event = { ...said, files, forwarded, origin, seq, ts, n, from: client.me, own: true, took: client.outbox.acknowledge(said.key) };
       if (files) event.hasGuessedFiles = true; // until the server's event brings their types and sizes
+      if (said.in_thread) event.hasGuessedPlace = true; // a server of an earlier version posts it in the room
       const c = client.get(said.conv);
       if (c) {
         c.log.put(event);

@@ -7,7 +7,9 @@ import { calls } from '../shared/mentions.mjs';
 const MOST = 200; // messages whose IDs are known
 
 // isMessage reports whether an event is a message of another user that was not deleted, as far as the event says.
-export const isMessage = ({ kind, from, text, data, files }, me) => kind === 'message' && from !== me && Boolean(text || data || files);
+// Replies that stay in their thread are counted there.
+export const isMessage = ({ kind, from, text, data, files, in_thread: isInThread = false }, me) => (
+  kind === 'message' && from !== me && !isInThread && Boolean(text || data || files));
 
 export class Unread {
   constructor() {
@@ -25,6 +27,8 @@ export class Unread {
     const [all, seen] = [Cursor.parse(head), Cursor.parse(read)];
     const { messages, mentions = 0, more = false, upto } = unread ?? { messages: 0, more: !Cursor.covers(seen, all) };
     Object.assign(this, { messages, mentions, more, upto: upto === undefined ? all : Cursor.parse(upto), isExact: true });
+    this.messages -= unread?.in_threads ?? 0;
+    this.mentions -= unread?.mentions_in_threads ?? 0;
     this.counted = seen;
     this.#forget(this.upto);
   }

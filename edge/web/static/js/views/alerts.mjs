@@ -8,12 +8,13 @@ import { plain } from '../shared/markdown.mjs';
 import { calls, withNames } from '../shared/mentions.mjs';
 import { closeRead, subscribe } from '../state/push.mjs';
 import * as settings from '../state/settings.mjs';
+import { rootOf } from '../state/summaries.mjs';
 
 const WAIT = 1000; // ms in which another tab or device may show the message
 const SIZE = 64; // px of the icon with a number
 
 export class Alerts {
-  // looking(conv) says whether a conversation is in view; open(conv) opens it.
+  // looking(conv) says whether a conversation is in view; open(conv, message, thread) opens it.
   constructor(client, { looking, open }) {
     Object.assign(this, { client, looking, open, shown: null });
     this.latest = new Map(); // conversation -> its messages that may notify
@@ -32,7 +33,7 @@ export class Alerts {
 
   // onMessage notifies the user of a new message of another user, if their settings say so.
   onMessage(c, event) {
-    if (!this.#isDue(c, event)) return;
+    if (!this.#isDue(c, event) && !rootOf(event)) return; // that the user follows a thread may be known only later
     const waiting = this.latest.get(c);
     if (waiting) { // after a time without a connection, one notification tells of many messages
       waiting.push(event);
@@ -43,7 +44,8 @@ export class Alerts {
       const { me } = this.client;
       // In the conversation in view, only a message above the screen would go unnoticed.
       const missed = this.looking(c.id) ? new Set(c.reading.missed.map(idOf)) : null;
-      const due = this.latest.get(c).filter((e) => this.#isDue(c, e) && (!missed || missed.has(idOf(e))));
+      const due = this.latest.get(c).filter((e) => (
+        (this.#isDue(c, e) && (!missed || missed.has(idOf(e)))) || this.#isDueInThread(c, e)));
       this.latest.delete(c);
       const shown = due.findLast((e) => calls(e, me)) ?? due.at(-1);
       if (shown) once(`parley.alert.${c.id}`, () => this.#alert(c, shown));
@@ -52,8 +54,18 @@ export class Alerts {
 
   #isDue(c, event) {
     const level = this.client.notify.level(c, settings.get('alerts'));
-    return c.member && !c.reading.has(event) && !this.client.notify.isQuiet(new Date())
+    return c.member && !event.in_thread && !c.reading.has(event) && !this.client.notify.isQuiet(new Date())
       && (level === 'all' || (level === 'mentions' && c.isCalled));
+  }
+
+  /** Reports whether a reply is unseen, and mentions the user by name or is in a thread that they follow. */
+  #isDueInThread(c, event) {
+    const { me, notify: preferences, thread, threads } = this.client;
+    const root = rootOf(event);
+    if (!root || !c.member || !threads.isSupported || !threads.isUnread(c, event)) return false;
+    if (thread?.c === c && thread.seen.has(idOf(event))) return false;
+    if (preferences.level(c) === 'none' || preferences.isQuiet(new Date())) return false;
+    return Boolean(c.threads.get(root)?.following || event.mentions?.includes(me));
   }
 
   #alert(c, event) {
@@ -63,16 +75,19 @@ export class Alerts {
     if (settings.get('notify') !== 'on' || !allowed()) return;
     const words = clip(text ? withNames(plain(text, event.forwarded || from), mentions, nameOf) : contentOf(event), 200);
     const title = this.client.title(c);
+    const thread = event.in_thread && rootOf(event);
+    const body = thread ? `${nameOf(from)} replied in a thread: ${words}` : c.direct ? words : `${nameOf(from)}: ${words}`;
+    const data = { conv: c.id, event: idOf(event), ...(thread && { thread }) };
     this.notified.add(c.id);
-    notify(title, { body: c.direct ? words : `${nameOf(from)}: ${words}`, tag: c.id, renotify: true, silent: true, icon: icon(), data: { conv: c.id, event: idOf(event) } }, () => this.open(c.id));
+    notify(title, { body, tag: c.id, renotify: true, silent: true, icon: icon(), data }, () => this.open(c.id, null, thread));
   }
 
   /**
    * Closes pushed notifications that were read, whenever that may have changed.
-   * @param {{id: string}[]} unread
+   * @param {import('../state/conversation.mjs').Conversation[]} unread
    */
   #closePushed(unread) {
-    const state = [document.visibilityState, ...unread.map(({ id }) => id)].join();
+    const state = [document.visibilityState, ...unread.flatMap((c) => [c.id, ...this.client.threads.unreadIn(c)])].join();
     if (state === this.checked || !allowed() || this.client.connection.state !== 'online') return;
     this.checked = state;
     navigator.serviceWorker?.getRegistration().then((worker) => closeRead(this.client, worker)).catch(() => {});
@@ -87,7 +102,7 @@ export class Alerts {
       closeAll(conv);
     }
     this.#closePushed(unread);
-    const totals = unread.map((c) => ({ ...c.counter.total, isMuted: this.client.notify.isMuted(c) }));
+    const totals = unread.map((c) => ({ ...this.client.countsOf(c), isMuted: this.client.notify.isMuted(c) }));
     const n = totals.reduce((sum, { messages, mentions, isMuted }) => sum + Math.max(1, isMuted ? mentions : messages), 0);
     const title = `${n > 0 ? `(${few(n, totals.some(({ more, isMuted }) => more && !isMuted))}) ` : ''}${name && `${clip(name, 60)} – `}Parley`;
     if (document.title !== title) document.title = title;

@@ -68,9 +68,10 @@ export class Actions {
       canPost && ['Reply', () => view.composer.reply(item)],
       view.openThread && (canPost || item.replies > 0 || (can && item.root))
         && [item.replies > 0 || item.root ? 'View thread' : 'Reply in thread', () => view.openThread(id)],
+      view.openThread && c.member && (item.replies > 0 || !mine) && this.#follow(item),
       can && (item.text || item.files) && client.pins.isSupported && ['Forward…', () => forward(client, c, item)], // a server without pins does not forward either
       item.text && ['Copy text', () => this.#copy(item.text)],
-      ['Copy link', () => this.#copy(`${location.origin}/${addressOf(c.id, id)}`)],
+      ['Copy link', () => this.#copy(`${location.origin}/${addressOf(c.id, id, item.event.in_thread && item.root)}`)],
       can && client.pins.may(c) && this.#pin(item),
       !c.direct && !mine && [`Message ${client.profiles.name(item.event.from)}`, () => view.write(item.event.from)],
       canPost && mine && item.text && !item.forwarded && ['Edit message', () => view.composer.edit(item)],
@@ -81,6 +82,13 @@ export class Actions {
     ].filter(Boolean);
     const quick = can && c.isActive ? [...REACTIONS.map((text) => [text, () => this.react(id, text), `React with ${text}`]), [icon('plus'), () => this.#choose(item), 'Add reaction']] : [];
     menu(beside, { quick, entries, details: details(item), after: () => view.update() });
+  }
+
+  /** Returns the entry that follows the thread of a message, or stops following it. */
+  #follow({ id, root = id }) {
+    const { client: { threads }, view: { conversation: c } } = this;
+    const isFollowing = Boolean(c.threads.get(root)?.following);
+    return threads.isSupported && [isFollowing ? 'Unfollow thread' : 'Follow thread', () => threads.follow(c, root, !isFollowing)];
   }
 
   // pin is the entry that pins a message, or ends that.

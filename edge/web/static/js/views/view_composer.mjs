@@ -26,7 +26,7 @@ export function tooLong(text, most, what = 'message') {
 }
 
 export class ComposerView {
-  // id and label are of the field. on: { sent(), editLast(), leave() }
+  // id and label are of the field. on: { sent(), editLast(), leave(), staysInThread?() }
   constructor(client, store, { id, label, ...on }) {
     Object.assign(this, { client, store, on });
     this.conv = null;
@@ -196,6 +196,7 @@ export class ComposerView {
     this.field.value = text;
     this.about = about;
     this.aboutLine.hidden = about === null;
+    this.el.classList.toggle('editing', about?.kind === 'edit');
     if (about) this.aboutText.replaceChildren(about.kind === 'edit' ? 'Editing: ' : `Replying to ${this.client.profiles.name(about.from)}: `, h('bdi', {}, clip(plain(about.text, about.author), 120)));
     this.#size();
   }
@@ -239,7 +240,8 @@ export class ComposerView {
       this.problem.textContent = tooLong(text, this.#most);
       if (this.problem.textContent) return;
       const { ref = this.thread ?? undefined, root = this.thread ?? undefined } = this.about ?? {};
-      this.client.send(this.conv, { text, kind: editing ? 'edit' : 'message', ref, thread: root === ref ? undefined : root, files: uploads.length > 0 ? this.client.files.take(this.#draft()) : undefined });
+      const inThread = (!editing && this.on.staysInThread?.()) || undefined;
+      this.client.send(this.conv, { text, kind: editing ? 'edit' : 'message', ref, thread: root === ref ? undefined : root, inThread, files: uploads.length > 0 ? this.client.files.take(this.#draft()) : undefined });
       this.problem.textContent = '';
       this.completion.close();
       if (!editing) this.store.set(this.#draft(), null);
@@ -259,7 +261,7 @@ export class ComposerView {
     this.completion.update();
     setText(this.problem, tooLong(this.field.value.trim(), this.#most));
     this.#keep();
-    if (this.field.value.trim()) this.client.typing(this.conv);
+    if (this.field.value.trim() && !this.on.staysInThread?.()) this.client.typing(this.conv); // the room would wait in vain
   }
 
   #key(event) {

@@ -7,6 +7,7 @@ import { count, day, when, writing } from '../shared/format.mjs';
 import { Keys } from './keys.mjs';
 import { arrange, itemsOf, listed, unsentEvent } from '../state/items.mjs';
 import { idOf } from '../state/log.mjs';
+import { roomItems, rootOf } from '../state/summaries.mjs';
 import { VirtualList } from './virtual_list.mjs';
 import { Actions } from './view_actions.mjs';
 import { ComposerView } from './view_composer.mjs';
@@ -15,6 +16,7 @@ import { MissedView } from './view_missed.mjs';
 import { chooseLevel } from './view_notify.mjs';
 import { pinned } from './view_pins.mjs';
 import { roomSettings } from './view_room_settings.mjs';
+import { UnreadThreadsView } from './view_summary.mjs';
 import { ThreadView } from './view_thread.mjs';
 
 const NEAR = 2000; // px from the oldest message held where older ones are fetched
@@ -23,6 +25,7 @@ const LEGIBLE = 80; // px of a message that must be in view for it to be seen, u
 const FIRST_NEW = 1000; // events that are loaded at most to show the first new message
 const HELD = 1600; // events held at most while the user scrolls back; beyond, the newest are let go but for
 const NEARBY = 1200; // so many
+const MAX_SKIPPED = 2000; // events in threads that are paged through in a row, before the user has to ask for more
 const SEEN_EVERY = 300; // ms between checks of what is in view
 const DATE_FOR = 1500; // ms after scrolling
 
@@ -44,6 +47,7 @@ export class ConversationView {
     const configure = () => roomSettings(client, this.conversation);
     this.settings = iconButton('sliders', 'Room settings', configure, { class: 'room-settings' });
     this.mute = iconButton('bell', 'Mute', () => chooseLevel(client, this.conversation, this.mute), { class: 'mute' });
+    this.unreadThreads = new UnreadThreadsView(client, onThread);
     this.find = iconButton('search', 'Search this conversation', onSearch);
     this.pins = iconButton('pin', 'Pinned messages', () => { this.pinned = pinned(client, this.conversation, onGo); });
     this.pinned = null; // the dialog with them
@@ -62,12 +66,13 @@ export class ConversationView {
     this.date = h('p', { class: 'date', 'aria-hidden': 'true', hidden: true }); // of the first message in view, while the user scrolls
     this.composer = new ComposerView(client, store, { id: 'message', label: 'Message', sent: () => this.toEnd(), editLast: () => this.actions.editLast(), leave: onBack });
     this.openThread = (id) => onThread(this.items.find((item) => item.id === id)?.root ?? id);
+    this.openReply = (event) => onThread(rootOf(event), idOf(event));
     this.actions = new Actions(client, store, this);
     const link = (label, onclick) => h('button', { class: 'link', type: 'button', onclick }, label);
     this.none = h('p', { class: 'none' },
       'Select a conversation, ', link('start a new one', onNew), ', or ', link('find a room to join', onBrowse), '.');
     this.body = h('div', { class: 'conversation-body' },
-      h('header', {}, iconButton('back', 'Back to conversations', onBack, { class: 'back' }), h('div', { class: 'conversation-title', onclick: () => { if (!this.people.hidden) onMembers(); } }, this.title, this.subtitle), this.pins, this.find, this.mute, this.people, this.settings),
+      h('header', {}, iconButton('back', 'Back to conversations', onBack, { class: 'back' }), h('div', { class: 'conversation-title', onclick: () => { if (!this.people.hidden) onMembers(); } }, this.title, this.subtitle), this.unreadThreads.el, this.pins, this.find, this.mute, this.people, this.settings),
       h('div', { class: 'scroll-area' },
         this.missed.bar, this.scroller, this.date, this.jump, this.announcer.el, this.missed.status),
       this.outage,
@@ -112,15 +117,24 @@ export class ConversationView {
   }
 
   // show is called when another conversation is opened: at a message, or where the user has left it, or at the first new
-  // message, or at the end.
-  show(message = null) {
+  // message, or at the end. With a thread, the message is one of its replies.
+  show(message = null, thread = null) {
     const c = this.conversation;
-    this.thread.show(null, null);
-    this.wanted = message ? { message } : this.places.get(c?.id) ?? (c?.newAfter ? { new: true } : null);
+    const reply = message && !thread && this.#replyInThread(message);
+    if (reply) this.openReply(reply); // first: what a thread covers isn't seen
+    else this.thread.show(c, thread, thread && message);
+    this.wanted = message && !this.thread.thread ? { message } : this.places.get(c?.id) ?? (c?.newAfter ? { new: true } : null);
     this.stick = true;
     this.announcer.clear();
     this.virtualList.clear();
     this.update();
+  }
+
+  /** Returns a message by its ID, if it is known to stay in its thread. */
+  #replyInThread(id) {
+    const { conversation: c, client } = this;
+    const found = client.search.results.map(({ event }) => event).filter(({ conv }) => conv === c.id);
+    return [...c.log.events, ...c.pins, ...found].find((event) => event.in_thread && idOf(event) === id);
   }
 
   // arrive brings what is wanted into view, once it is there.
@@ -171,8 +185,9 @@ export class ConversationView {
     setText(this.outage, this.client.isUnavailable(c) ? 'This conversation is temporarily unavailable. Your messages will be sent when it’s back.' : '');
     if (!(this.#looking && this.stick) && !c.newAfter && c.isUnread) c.newAfter = c.read;
     if (this.stick) this.client.trim(c);
-    this.items = itemsOf([...c.unexpired, ...(c.log.ahead ? [] : outbox.of(c.id).map((item) => unsentEvent(item, me)))], (user) => this.client.profiles.name(user), c.direct);
-    this.context = { me, room: !c.direct, users: new Set(c.people.map(({ user }) => user).concat(me)), seenId: this.#seenId(c), online: connection.state === 'online', profiles: this.client.profiles };
+    const items = itemsOf([...c.unexpired, ...(c.log.ahead ? [] : outbox.of(c.id).map((item) => unsentEvent(item, me)))], (user) => this.client.profiles.name(user), c.direct);
+    this.items = roomItems(items, !c.log.ahead);
+    this.context = { me, room: !c.direct, threads: c.threads, users: new Set(c.people.map(({ user }) => user).concat(me)), seenId: this.#seenId(c), online: connection.state === 'online', profiles: this.client.profiles };
     this.hasEnd = !c.log.ahead;
     const shown = c.log.loaded || !c.member ? arrange(this.items, me, c.newAfter) : [];
     this.#hold(() => this.#edge(c), shown);
@@ -258,6 +273,7 @@ export class ConversationView {
     setText(this.retention, c.retentionDays ? `${c.retentionDays}-day history` : '');
     setText(this.where, other && !this.client.signals.isUnreachable(other.user) ? other.home : '');
     this.people.hidden = !c.member;
+    this.unreadThreads.update(c);
     this.pins.hidden = !c.member || c.pins.length === 0;
     this.pins.title = count(c.pins.length, 'pinned message');
     if (this.pinned?.box.isConnected) this.pinned.update();
@@ -292,10 +308,21 @@ export class ConversationView {
     if (c.error) this.edge.replaceChildren(`Couldn’t load messages. ${c.error} `, again);
     else if (!c.member) setText(this.edge, 'You’re no longer a member. You can read these messages until you close or reload the page.');
     else if (!c.log.loaded) setText(this.edge, this.client.connection.state === 'online' ? 'Loading…' : 'Messages will load when you’re back online.');
+    else if (c.log.more && c.log.skipped >= MAX_SKIPPED) this.#offerOlder();
     else if (c.log.more) setText(this.edge, 'Loading…');
     else if (c.retentionDays) setText(this.edge, `Messages are deleted after ${count(c.retentionDays, 'day')}.`);
     else if (c.expiredBefore) setText(this.edge, 'Earlier messages were deleted by a retention policy.');
     else setText(this.edge, this.items.length === 0 ? 'No messages yet' : 'This is the beginning of the conversation.');
+  }
+
+  #offerOlder() {
+    const load = () => {
+      this.conversation.log.skipped = 0;
+      this.scroller.focus({ preventScroll: true });
+      this.update();
+    };
+    const label = 'Show earlier messages';
+    if (this.edge.textContent !== label) this.edge.replaceChildren(h('button', { class: 'link', type: 'button', onclick: load }, label));
   }
 
   // jump says how much there is below what is in view.
@@ -372,11 +399,11 @@ export class ConversationView {
 
   #older(c) {
     if (!c.log.loaded || c.error) return;
-    if (this.scroller.scrollTop < NEAR) {
-      if (!this.stick && !c.loading && c.log.more && c.log.events.length > HELD) c.log.drop(NEARBY);
+    if (this.scroller.scrollTop < NEAR && c.log.more && c.log.skipped < MAX_SKIPPED) {
+      if (!this.stick && !c.loading && c.log.size > HELD) c.log.drop(NEARBY);
       this.client.pages.load(c);
     } else if (c.log.ahead && this.#below < NEAR) {
-      if (!c.loading && c.log.events.length > HELD) c.log.trim(NEARBY);
+      if (!c.loading && c.log.size > HELD) c.log.trim(NEARBY);
       this.client.pages.next(c);
     }
   }
@@ -411,11 +438,18 @@ export class ConversationView {
     const isElsewhere = () => this.conversation !== c;
     if (found() < 0) {
       await this.client.pages.idle(c);
-      if (!isElsewhere() && found() < 0) {
+      const isMissing = !isElsewhere() && found() < 0 && !this.#replyInThread(id);
+      if (isMissing) {
         this.stick = false;
         await this.client.pages.around(c, id);
       }
       if (isElsewhere()) return;
+      const reply = this.#replyInThread(id);
+      if (reply) {
+        this.openReply(reply);
+        if (isMissing) this.toEnd(); // the room has nothing to show at that place
+        return;
+      }
       this.update();
     }
     if (found() < 0) {

@@ -247,9 +247,9 @@ export class ListView {
     const typing = c.direct && c.typing.size > 0 ? 'Typing…' : writing([...c.typing.keys()].map(nameOf));
     const draft = c.id !== open && this.client.store.get(`draft.${me}/${c.id}`)?.text;
     const line = c.member ? typing || (draft && `Draft: ${draft}`) || (c.last && !c.hasExpired(c.last) && lastWords(c.last, me, c.direct, nameOf)) : 'You’re no longer a member';
-    const { messages, more } = c.counter.total;
+    const { messages, mentions, more } = this.client.countsOf(c);
     return {
-      key: c.id, title, direct: c.direct, there: other ? this.client.signals.statusOf(other) : '', user: other ?? c.title(me), picture: other ? profiles.of(other).picture : '', line: clip(line || '', 120), typing: typing !== '', at: c.last ? when(c.last.ts) : '', unread: this.client.isUnread(c), news: c.isUnread ? few(messages, more) : '', called: c.isCalled, muted: this.client.notify.isMuted(c), open: c.id === open, stop: c === this.stop,
+      key: c.id, title, direct: c.direct, there: other ? this.client.signals.statusOf(other) : '', user: other ?? c.title(me), picture: other ? profiles.of(other).picture : '', line: clip(line || '', 120), typing: typing !== '', at: c.last ? when(c.last.ts) : '', unread: this.client.isUnread(c), news: few(messages, more), called: mentions > 0, muted: this.client.notify.isMuted(c), open: c.id === open, stop: c === this.stop,
     };
   }
 }

@@ -7,13 +7,14 @@ import { authorOf, plain } from '../shared/markdown.mjs';
 import { calls, mentioned, withNames } from '../shared/mentions.mjs';
 import { files } from './view_files.mjs';
 import { laidOut } from './view_layout.mjs';
+import { drawSummary, summaryFace } from './view_summary.mjs';
 import { written } from './view_text.mjs';
 
 const JUMBO = /^[\p{Extended_Pictographic}\p{Emoji_Modifier}\p{Regional_Indicator}\u200d\ufe0f]{1,9}$/u; // a few emoji alone
 const REACTION = 24; // characters shown of a reaction
 
 // face is all that an item shows: what its node is made of, and when it must be made again. thread is the message whose thread is shown.
-export function face(item, { me, room, users, seenId, online, thread, profiles }) {
+export function face(item, { me, room, users, seenId, online, thread, threads, sharedLabel, profiles }) {
   const nameOf = (user) => profiles.name(user);
   const { type, key, event } = item;
   if (type === 'day') return { type, key, text: day(item.ts) };
@@ -27,7 +28,8 @@ export function face(item, { me, room, users, seenId, online, thread, profiles }
     quoted: item.replyTo && !item.group && !item.deleted ? { id: item.replyTo, from: item.quoted && profiles.name(item.quoted.event.from), text: item.quoted ? clip(brief(item.quoted, nameOf), 240) : 'View original message' } : null,
     data: item.edited ? undefined : event.data,
     author: authorOf(item),
-    replies: item.id === thread ? 0 : item.replies,
+    summary: item.replies > 0 && !thread ? summaryFace(item, threads?.get(item.id), profiles) : null,
+    shared: item.root && !event.in_thread && !item.deleted ? sharedLabel : undefined,
     reactions: item.deleted ? [] : [...item.reactions].map(([text, users]) => [text, clip(text, REACTION), [...users.keys()].map(nameOf), users.has(me)]),
     at: time(item.ts), edited: item.edited && !item.deleted, changing: item.changing, seen: item.id === seenId, delayed: event.delayed,
     region: event.unsent ? '' : regionOf(event.origin), took: event.took === undefined ? '' : duration(event.took), own: event.own,
@@ -36,7 +38,7 @@ export function face(item, { me, room, users, seenId, online, thread, profiles }
 }
 
 function failed({ unsent: { key: id, kind, text, error } }) {
-  const what = { edit: 'save your edit', delete: 'delete that', reaction: 'add your reaction' }[kind];
+  const what = { message: 'send your reply', edit: 'save your edit', delete: 'delete that', reaction: 'add your reaction' }[kind];
   return { id, error, what, text: text && clip(text, 240) };
 }
 
@@ -77,8 +79,8 @@ export function draw(f, on) {
         type: 'button', class: 'chip', tabindex: -1, title: users.join(', '), 'aria-pressed': String(own),
         'aria-label': `${shown} ${count(users.length, 'reaction')} from ${users.join(', ')}`, onclick: () => on.react(f.id, text),
       }, h('span', { class: 'reaction', dir: 'auto' }, shown), ' ', h('span', {}, users.length)))),
-      h('div', { class: `meta${unsent || f.edited || f.seen || f.delayed || f.replies > 0 ? '' : ' quiet'}` }, unsent ? sending(f, on) : facts(f),
-        f.replies > 0 && h('button', { type: 'button', class: 'link replies', tabindex: -1, onclick: () => on.thread(f.id) }, count(f.replies, 'reply', 'replies')))));
+      h('div', { class: `meta${unsent || f.edited || f.seen || f.delayed || f.shared ? '' : ' quiet'}` }, unsent ? sending(f, on) : facts(f)),
+      f.summary && drawSummary(f.summary, () => on.thread(f.id))));
 }
 
 // touched: a finger has no pointer that would show the button of a message.
@@ -97,6 +99,7 @@ function facts(f) {
   const took = f.own ? 'Time to send' : 'Delivery time';
   return [h('time', {}, f.at), h('span', { class: 'net' }, region(f.region), f.took && h('span', { class: 'took', title: took }, f.took)),
     f.delayed && h('span', { class: 'delayed', title: 'Arrived late, and appears where it was sent' }, 'Delayed'),
+    f.shared && h('span', {}, f.shared),
     f.edited && h('span', {}, 'Edited'), f.seen && h('span', {}, 'Seen')];
 }
 

@@ -1,15 +1,23 @@
 // The thread of a message, beside its conversation: the message, the replies to it, and a composer for more.
 
-import { h, iconButton, Rows, setText } from '../shared/dom.mjs';
+import { Announcer } from './announcer.mjs';
+import { h, icon, iconButton, mark, Rows, setText } from '../shared/dom.mjs';
 import { count } from '../shared/format.mjs';
 import { arrange, itemsOf, unsentEvent } from '../state/items.mjs';
 import { Keys } from './keys.mjs';
 import { Thread } from '../state/replies.mjs';
+import { rootOf } from '../state/summaries.mjs';
 import { Actions } from './view_actions.mjs';
 import { ComposerView } from './view_composer.mjs';
 import { draw, face } from './view_message.mjs';
+import { MissedView } from './view_missed.mjs';
 
 const AT_END = 48; // px from the end that count as being there
+const MAX_LOADED = 2000; // events that are loaded without a click, to reach a linked or an unread reply
+const EDGE = 20; // px at the top and the bottom of the view in which a reply doesn't count as seen
+
+/** @param {{direct: boolean}} c */
+const destinationOf = (c) => (c.direct ? 'as a direct message' : 'to the room');
 
 export class ThreadView {
   // place is the element in which it is shown. on is what draw needs (view_message.mjs), write(user) and close().
@@ -17,25 +25,54 @@ export class ThreadView {
     Object.assign(this, { client, store, place, write: on.write });
     this.thread = null; // what is shown
     this.items = [];
+    this.wanted = null; // what is to be brought into view: {message}, or {} for the first unread reply
+    this.firstNew = null; // id of the reply below the line "New replies"
     this.list = h('ol', {});
-    this.more = h('button', { class: 'link', type: 'button', onclick: () => this.thread.load() }, 'Show earlier replies');
+    this.more = h('button', { class: 'link', type: 'button', onclick: () => this.thread.load() });
     this.state = h('p', { class: 'edge', role: 'status' });
-    this.scroller = h('div', { class: 'scroller', role: 'log', 'aria-live': 'off', 'aria-label': 'Replies', tabindex: 0, onscroll: () => { this.stick = this.#atEnd; } },
+    this.scroller = h('div', { class: 'scroller', role: 'log', 'aria-live': 'off', 'aria-label': 'Replies', tabindex: 0, onscroll: () => this.#scrolled() },
       this.more, this.state, this.list);
-    this.composer = new ComposerView(client, store, {
-      id: 'reply', label: 'Reply', sent: () => this.toEnd(), editLast: () => this.actions.editLast(), leave: on.close,
+    this.missed = new MissedView({
+      jump: () => this.#jumpTo(this.thread.unseen(this.items)[0]?.id),
+      dismiss: () => {
+        client.threads.markRead(this.conversation, this.thread.id);
+        this.scroller.focus({ preventScroll: true });
+      },
     });
+    this.jump = h('button', { class: 'jump', type: 'button', hidden: true, onclick: () => this.toEnd() },
+      icon('down'), h('span', {}));
+    this.announcer = new Announcer();
+    this.alsoSend = h('input', { type: 'checkbox', onclick: (event) => { if (event.detail > 0) this.composer.focus(); } });
+    this.choice = h('label', { class: 'also-send' }, this.alsoSend, h('span', {}));
+    this.composer = new ComposerView(client, store, {
+      id: 'reply',
+      label: 'Reply',
+      staysInThread: () => client.threads.isSupported && !this.alsoSend.checked,
+      sent: () => {
+        this.alsoSend.checked = false;
+        this.toEnd();
+      },
+      editLast: () => this.actions.editLast(),
+      leave: on.close,
+    });
+    this.composer.el.append(this.choice);
     this.actions = new Actions(client, store, this);
-    this.title = h('h2', {}, 'Thread');
-    this.about = h('p', { class: 'meta' });
+    const showInRoom = () => on.go(this.conversation.id, this.thread.id);
+    this.where = h('button', { class: 'link', type: 'button', title: 'View in conversation', onclick: showInRoom });
+    const follow = () => client.threads.follow(this.conversation, this.thread.id, !this.thread.mark.following);
+    this.follow = h('button', { class: 'secondary follow', type: 'button', onclick: follow });
     this.el = h('aside', { class: 'thread', 'aria-label': 'Thread' },
-      h('header', {}, h('div', { class: 'conversation-title' }, this.title, this.about), iconButton('close', 'Close thread', on.close)),
-      this.scroller, this.composer.el);
+      h('header', {}, h('h2', {}, 'Thread'), this.where, this.follow, iconButton('close', 'Close thread', on.close)),
+      h('div', { class: 'scroll-area' }, this.missed.bar, this.missed.status, this.scroller, this.jump, this.announcer.el),
+      this.composer.el);
     const own = {
       ...on, get me() { return client.me; }, menu: (id, el) => this.actions.menu(id, el), react: (id, text) => this.actions.react(id, text),
-      jump: (id) => this.#row(id)?.focus(),
+      jump: (id) => this.#jumpTo(id),
     };
-    this.rows = new Rows(this.list, { face: (item) => face(item, this.context), make: (f) => draw(f, own) });
+    this.rows = new Rows(this.list, {
+      face: (item) => (item.type === 'line' ? item : face(item, this.context)),
+      make: (f) => (f.type === 'line' ? h('li', { class: f.key }, f.text) : draw(f, own)),
+    });
     this.keys = new Keys(this.scroller, this.list, {
       beginning: () => this.list.querySelector('[data-id]')?.focus(),
       end: () => this.toEnd(),
@@ -44,51 +81,156 @@ export class ThreadView {
       edit: (id) => this.actions.edit(id),
       leave: () => this.composer.focus(),
     });
-    new ResizeObserver(() => this.#stay()).observe(this.scroller);
-    client.onFrame('welcome', () => this.thread?.load());
+    new ResizeObserver(() => {
+      this.#stay();
+      this.#look();
+    }).observe(this.scroller);
+    client.onFrame('welcome', () => this.thread?.resume());
   }
 
   get conversation() {
     return this.thread.c;
   }
 
-  // show opens the thread of a message, or closes it if id is null.
-  show(c, id) {
-    if (id === (this.thread?.id ?? null)) return;
+  // show opens the thread of a message, or closes it if id is null. It begins at a reply, or else at the first unread
+  // one, or at the end.
+  show(c, id, message = null) {
+    const { client, thread: before } = this;
+    if (!message && (before ? id === before.id && c === before.c : !id)) return;
     const { activeElement } = document;
-    if (id && !this.thread) this.back = activeElement;
-    this.thread = id && new Thread(this.client, c, id);
-    this.client.thread = this.thread;
-    const focused = this.el.contains(activeElement);
-    if (id) this.place.append(this.el);
-    else this.el.remove();
-    this.stick = true;
+    const hadFocus = this.el.contains(activeElement);
+    if (id && !hadFocus) this.back = activeElement;
+    this.thread = id && new Thread(client, c, id);
+    client.thread = this.thread;
+    Object.assign(this, { stick: true, wanted: { message }, firstNew: null, items: [] });
+    this.alsoSend.checked = false;
+    this.announcer.clear();
     this.rows.update([]);
-    this.update({});
-    if (id) this.composer.focus();
-    else if (focused) (this.back?.isConnected ? this.back : this.place.querySelector('.scroller')).focus({ preventScroll: true });
+    client.on.changed();
+    if (!id) {
+      this.el.remove();
+      const root = this.place.querySelector(`[data-id="${CSS.escape(before?.id)}"]`);
+      const back = this.back?.isConnected && this.back !== document.body ? this.back : root;
+      if (hadFocus) (back ?? this.place.querySelector('.scroller')).focus({ preventScroll: true });
+      return;
+    }
+    this.place.append(this.el);
+    this.composer.show(c, id);
+    // A phone's keyboard would cover the replies.
+    const isEmpty = this.thread.log.loaded && !this.thread.log.events.some(({ kind, ref }) => kind === 'message' && ref);
+    if (isEmpty || !matchMedia('(pointer: coarse)').matches) this.composer.focus();
+    else this.scroller.focus({ preventScroll: true });
   }
 
   // update draws the thread with the context of its conversation (view_message.mjs).
   update(context = this.context) {
-    this.context = { ...context, thread: this.thread?.id };
-    if (!this.thread) return;
-    const { client, thread: { c, id, log, error } } = this;
-    const unsent = client.outbox.of(c.id).filter(({ ref, thread }) => thread === id || ref === id);
-    this.items = itemsOf([...log.events, ...unsent.map((item) => unsentEvent(item, client.me))], (user) => client.profiles.name(user));
+    if (!this.thread || !context) return;
+    const { client, thread } = this;
+    const { c, id, log } = thread;
+    const nameOf = (user) => client.profiles.name(user);
+    const unsent = client.outbox.of(c.id).filter((item) => rootOf(item) === id).map((item) => unsentEvent(item, client.me));
+    this.items = itemsOf([...log.events.filter((event) => !c.hasExpired(event)), ...unsent], nameOf);
     for (const item of this.items) if (item.replyTo === id) item.replyTo = undefined; // the list itself says so
-    const replies = this.items.filter((item) => item.type === 'message' && item.id !== id && !item.deleted).length;
-    setText(this.about, log.loaded && !log.more ? count(replies, 'reply', 'replies') : '');
-    setText(this.state, error ? `Couldn’t load this thread. ${error}` : log.loaded ? '' : client.connection.state === 'online' ? 'Loading…' : 'Replies will load when you’re back online.');
-    this.more.hidden = !log.loaded || !log.more;
+    // Where all replies went to the room, as those of earlier clients do, none needs a label.
+    const sharedLabel = this.items.some(({ event }) => event.in_thread) && `Also sent ${destinationOf(c)}`;
+    this.context = { ...context, thread: id, sharedLabel };
+    if (this.wanted || !this.stick || !this.#isLooking) this.firstNew ??= thread.unseen(this.items)[0]?.id;
     this.composer.show(c, id);
-    this.rows.update(log.loaded ? arrange(this.items, client.me, null) : []);
-    this.#stay();
+    this.#hold(() => {
+      this.#frame();
+      this.rows.update(this.#arranged());
+    });
+    if (this.wanted) for (const event of log.events) event.fresh = false; // they arrived while it was closed
+    this.announcer.announce(this.items, nameOf);
+    this.#arrive();
+    this.#look();
+  }
+
+  /** Draws what surrounds the replies. */
+  #frame() {
+    const { client, thread: { c, log, error, mark: { following, isCurrent } } } = this;
+    const { threads } = client;
+    setText(this.where, client.title(c));
+    this.follow.hidden = !threads.isSupported || !c.member || !(following || isCurrent);
+    setText(this.follow, following ? 'Unfollow' : 'Follow');
+    this.follow.title = following ? 'Turn off notifications for replies' : 'Get notified about new replies';
+    this.choice.hidden = !threads.isSupported;
+    setText(this.choice.lastChild, `Also send ${destinationOf(c)}`);
+    const isOnline = client.connection.state === 'online';
+    const isWhole = log.loaded && !log.more;
+    if (error) setText(this.state, `Couldn’t load this thread. ${error}`);
+    else if (!isOnline && !isWhole) setText(this.state, `${log.loaded ? 'Earlier replies' : 'Replies'} will load when you’re back online.`);
+    else if (isWhole && this.items.length === 0) setText(this.state, 'The messages are no longer available.');
+    else setText(this.state, log.loaded ? '' : 'Loading…');
+    this.more.hidden = !isOnline || isWhole || (!log.loaded && !error);
+    setText(this.more, error ? 'Retry' : 'Show earlier replies');
+  }
+
+  /** Returns the rows: the messages, the number of replies below the first one, and a line above the new ones. */
+  #arranged() {
+    const { id: root, log } = this.thread;
+    const rows = log.loaded || this.client.connection.state !== 'online' ? arrange(this.items, this.client.me, null) : [];
+    const addLine = (at, key, text) => {
+      if (rows[at - 1]) rows[at - 1].followed = false;
+      if (rows[at]) rows[at].group = false;
+      rows.splice(at, 0, { type: 'line', key, text });
+    };
+    const replies = this.items.filter(({ type, id, deleted }) => type === 'message' && id !== root && !deleted).length;
+    const first = rows.findIndex(({ id }) => id === root);
+    if (first >= 0) addLine(first + 1, 'reply-count', replies > 0 ? count(replies, 'reply', 'replies') : 'No replies yet');
+    const news = this.firstNew ? rows.findIndex(({ id }) => id === this.firstNew) : -1;
+    if (news >= 0) addLine(news, 'new', 'New replies');
+    return rows;
+  }
+
+  /** Loads the replies that the user has to see, and then brings what is wanted into view. */
+  #arrive() {
+    const { client, thread, wanted } = this;
+    const { log } = thread;
+    const isMissing = thread.hasUnloaded(this.items) || (wanted?.message && !this.#row(wanted.message));
+    const canLoad = log.more && log.events.length < MAX_LOADED && !thread.error && client.connection.state === 'online';
+    if (isMissing && canLoad) {
+      if (wanted) this.firstNew = null;
+      thread.load();
+      return;
+    }
+    if (!wanted || !log.loaded) return;
+    this.wanted = null;
+    if (wanted.message) this.#jumpTo(wanted.message);
+    else this.list.querySelector('.new')?.scrollIntoView({ block: 'start' });
+    this.stick = this.#atEnd;
+  }
+
+  /** Reports the replies in view as seen, and offers the way to the unseen ones above and below. */
+  #look() {
+    const { client, thread } = this;
+    if (!thread) return;
+    const { top, bottom } = this.scroller.getBoundingClientRect();
+    const boxes = new Map([...this.list.querySelectorAll('[data-id]')].map((row) => [row.dataset.id, row.getBoundingClientRect()]));
+    const isAbove = (id) => boxes.get(id).bottom <= top + EDGE;
+    const isBelow = (id) => boxes.get(id).top >= bottom - EDGE;
+    if (this.#isLooking && !this.wanted) thread.look(this.items, [...boxes.keys()].filter((id) => !isAbove(id) && !isBelow(id)));
+    const unseen = this.wanted ? [] : thread.unseen(this.items).filter(({ id }) => boxes.has(id));
+    const missed = unseen.filter(({ id }) => isAbove(id)).map(({ event }) => event);
+    this.missed.update({ member: thread.c.member, reading: { missed, hasUnknown: thread.hasUnloaded(this.items) } }, client.me);
+    const below = unseen.filter(({ id }) => isBelow(id)).length;
+    this.jump.hidden = this.stick;
+    setText(this.jump.lastChild, below > 0 ? count(below, 'new reply', 'new replies') : 'Jump to latest');
+  }
+
+  get #isLooking() {
+    return document.visibilityState === 'visible' && document.hasFocus();
   }
 
   toEnd() {
     this.stick = true;
     this.update();
+  }
+
+  #scrolled() {
+    if (this.wanted) return;
+    this.stick = this.#atEnd;
+    this.#look();
   }
 
   get #atEnd() {
@@ -98,6 +240,31 @@ export class ThreadView {
 
   #stay() {
     if (this.stick && !document.querySelector('.menu')) this.scroller.scrollTop = this.scroller.scrollHeight;
+  }
+
+  /** Makes a change, and keeps the end or else the first reply in view where it is. */
+  #hold(change) {
+    const { top } = this.scroller.getBoundingClientRect();
+    const topOf = (row) => row.getBoundingClientRect().top;
+    const anchor = !this.stick && [...this.list.querySelectorAll('[data-id]')].find((row) => topOf(row) >= top);
+    const before = anchor && topOf(anchor);
+    change();
+    const row = anchor && this.#row(anchor.dataset.id);
+    if (row && topOf(row) !== before) this.scroller.scrollTop += topOf(row) - before;
+    this.#stay();
+  }
+
+  #jumpTo(id) {
+    const row = this.#row(id);
+    if (!row) {
+      this.client.on.notice('Couldn’t find this reply. It may be further up, or may have been deleted.');
+      return;
+    }
+    row.scrollIntoView({ block: 'center' });
+    this.stick = this.#atEnd;
+    row.focus({ preventScroll: true });
+    row.classList.add('flash');
+    mark(row.querySelector('.bubble'), this.client.search.wordsOf(id));
   }
 
   #row(id) {

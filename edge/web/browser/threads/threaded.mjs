@@ -1,0 +1,93 @@
+// A scripted server that also has marks for threads.
+
+import * as Cursor from '../../../client/js/cursor.mjs';
+import { idOf } from '../../../client/js/order.mjs';
+import { Scripted } from '../scripted.mjs';
+
+const rootOf = ({ thread, ref }) => thread ?? ref;
+
+export class Threaded extends Scripted {
+  /** Whether it knows the frames of threads. */
+  hasThreads = true;
+  #marks = new Map();
+
+  markOf(user, conv, root) {
+    const key = `${user} ${conv} ${root}`;
+    if (!this.#marks.has(key)) this.#marks.set(key, { user, conv, root, following: false, read: '' });
+    return this.#marks.get(key);
+  }
+
+  connect({ send, ...options }) {
+    let user;
+    const session = super.connect({
+      ...options,
+      send: (frame) => {
+        if (frame.t === 'welcome') ({ user } = frame);
+        send(this.hasThreads ? this.#extend(user, frame) : frame);
+      },
+    });
+    const receive = (frame) => {
+      const answer = this.hasThreads && this.#answer(user, frame);
+      if (answer) send({ re: frame.id, ...answer });
+      else session.receive(frame);
+    };
+    return { ...session, receive };
+  }
+
+  send(from, conv, fields) {
+    const event = super.send(from, conv, fields);
+    const root = event.kind === 'message' && rootOf(event);
+    if (!root) return event;
+    const author = this.conversations.get(conv).events.find((e) => idOf(e) === root).from;
+    const named = [from, ...event.mentions ?? []];
+    for (const user of [...named, author]) {
+      const mark = this.markOf(user, conv, root);
+      if (!mark.following && (named.includes(user) || !mark.hasLeft)) this.#change(mark, { following: true });
+    }
+    return event;
+  }
+
+  #change(mark, fields) {
+    const { user, conv, root, following, read } = Object.assign(mark, fields);
+    for (const s of this.sessions) if (s.user === user) s.send({ t: 'thread_mark', conv, root, following, read });
+  }
+
+  #describe(user, conv, root) {
+    const { events, reads } = this.conversations.get(conv);
+    const { following, read } = this.markOf(user, conv, root);
+    const unread = events.filter((e) => e.kind === 'message' && rootOf(e) === root && e.from !== user
+      && !Cursor.has(Cursor.parse(read), e) && (e.in_thread || !Cursor.has(Cursor.parse(reads.get(user)), e)));
+    return { conv, root, following, read, unread: following ? unread.length : 0 };
+  }
+
+  #answer(user, { t, conv, root, thread, follow, upto, before, limit }) {
+    if (t === 'threads') {
+      const followed = [...this.#marks.values()].filter((mark) => mark.user === user && mark.following);
+      return { t, threads: followed.map((mark) => this.#describe(user, mark.conv, mark.root)).filter(({ unread }) => unread) };
+    }
+    if (t === 'thread') {
+      const mark = this.markOf(user, conv, root);
+      const head = follow && !mark.following ? this.conversations.get(conv).heads : Cursor.parse(upto);
+      const read = Cursor.format(Cursor.max(Cursor.parse(mark.read), head));
+      if (follow !== undefined) this.#change(mark, { following: follow, hasLeft: !follow, read });
+      else if (read !== mark.read) this.#change(mark, { read });
+      return { t, ...this.#describe(user, conv, root) };
+    }
+    if (t !== 'history' || !thread) return null;
+    const all = this.conversations.get(conv).events.filter((e) => [idOf(e), rootOf(e)].includes(thread));
+    const end = before ? all.findIndex((e) => idOf(e) === before) : all.length;
+    const events = all.slice(Math.max(0, end - limit), end);
+    return { t: 'page', conv, events, more: end > limit, threads: [this.#describe(user, conv, thread)] };
+  }
+
+  #extend(user, frame) {
+    const count = (c) => {
+      const hidden = this.conversations.get(c.id).events
+        .filter((e) => e.in_thread && e.from !== user && !Cursor.has(Cursor.parse(c.read), e));
+      const mentions = hidden.filter(({ text }) => text.includes(`@${user}`)).length;
+      return { ...c, unread: { ...c.unread, in_threads: hidden.length, mentions_in_threads: mentions } };
+    };
+    if (frame.t === 'welcome') return { ...frame, conversations: frame.conversations.map(count) };
+    return frame.t === 'conversation' ? count(frame) : frame;
+  }
+}

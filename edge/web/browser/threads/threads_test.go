@@ -1,0 +1,14 @@
+// Package threads tests the threads of the web client in a browser.
+package threads
+
+import (
+	"testing"
+
+	"github.com/parley-chat/parley/config/slowtest"
+	"github.com/parley-chat/parley/edge/web/browser"
+)
+
+func TestThreads(t *testing.T) {
+	slowtest.Mark(t, "check-web")
+	browser.RunWithPage(t, "threads.test.mjs")
+}

@@ -1,0 +1,201 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Conversation } from '../static/js/state/conversation.mjs';
+import { itemsOf, unsentEvent } from '../static/js/state/items.mjs';
+import { closeRead } from '../static/js/state/push.mjs';
+import { Thread } from '../static/js/state/replies.mjs';
+import { roomItems } from '../static/js/state/summaries.mjs';
+import { CONV, conversation, EU, event, Tab, US } from './fake.mjs';
+
+const ROOT = `${US}/3`;
+const root = () => event(US, 3, 30);
+const reply = (origin, seq, ts, more) => event(origin, seq, ts, { ref: ROOT, in_thread: true, ...more });
+const change = (kind, seq, ref, text) => event(US, seq, 100 + seq, { kind, ref, thread: ROOT, text });
+const followed = (more) => ({ conv: CONV, root: ROOT, following: true, ...more });
+const shown = ({ conv: { log } }) => roomItems(itemsOf(log.events), !log.ahead);
+const unread = (t) => t.client.threads.unreadOf(t.conv, ROOT);
+
+/** Signs in alice, who has read the conversation and follows some threads. */
+async function start(threads = [], list = {}) {
+  const t = await Tab.start({ conversations: [conversation({ read: `${US}:3` })] });
+  await t.socket.answer('threads', { t: 'threads', threads, ...list });
+  return t;
+}
+
+function openThread(t) {
+  const thread = new Thread(t.client, t.conv, ROOT);
+  t.client.thread = thread;
+  return { thread, look: (...ids) => thread.look(itemsOf(thread.log.events), ids) };
+}
+
+async function synced(t, answer = followed()) {
+  await t.time.pass(500);
+  return t.socket.answer('thread', { t: 'thread', ...answer });
+}
+
+test('a room shows a summary in place of the replies, and follows their edits and deletions', async () => {
+  const t = await start();
+  await t.open([root(), reply(US, 4, 40)]);
+  await t.socket.frame(event(US, 4, 40, { ref: ROOT, in_thread: true })); // the page had it already
+  await t.socket.frame(reply(EU, 1, 50, { from: 'carol', text: 'Friday' }));
+  const summary = () => shown(t).map((item) => [item.replies, item.summary.participants, item.summary.last.text]);
+  assert.deepEqual(summary(), [[2, ['carol', 'bob'], 'Friday']]);
+  await t.socket.frame({ ...change('edit', 5, `${EU}/1`, 'Monday'), from: 'carol' });
+  assert.deepEqual(summary(), [[2, ['carol', 'bob'], 'Monday']]);
+  await t.socket.frame(change('delete', 6, `${EU}/1`));
+  assert.deepEqual(summary(), [[1, ['bob'], `${US}/4`]]);
+  await t.socket.frame(event(US, 7, 200, { ref: ROOT }));
+  assert.deepEqual(shown(t).map(({ id, replies }) => [id, replies]), [[ROOT, 2], [`${US}/7`, 0]]);
+});
+
+test('far back in the history, summaries come with the page, and lose a deleted text', async () => {
+  const t = await start();
+  const last = { id: `${EU}/1`, from: 'carol', ts: 50, text: 'secret' };
+  const events = [event(US, 3, 30, { replies: 4 })];
+  t.conv.log.replace(events, true, new Map([[US, 3]]));
+  t.client.threads.onPage(t.conv, events, [{ root: ROOT, participants: ['carol'], last_reply: last }]);
+  await t.socket.frame(change('delete', 4, `${EU}/1`));
+  assert.deepEqual([shown(t)[0].replies, shown(t)[0].summary.last.text], [3, undefined]);
+  await t.socket.frame(reply(US, 5, 200));
+  assert.deepEqual([shown(t)[0].replies, shown(t)[0].summary.participants], [4, ['bob', 'carol']]);
+});
+
+test('replies in threads are neither the room’s unread messages nor its last one', async () => {
+  const counts = { messages: 5, mentions: 1, in_threads: 5, mentions_in_threads: 1 };
+  const frame = conversation({ unread: counts, last: reply(US, 3, 30), last_in_room: event(US, 2, 20) });
+  const t = await Tab.start({ conversations: [frame] });
+  await t.socket.frame(reply(US, 4, 40, { mentions: ['alice'] }));
+  assert.deepEqual([t.client.isUnread(t.conv), t.conv.isCalled, t.conv.last.seq], [false, false, 2]);
+});
+
+test('a followed thread counts its replies, each once, and only mentions by name', async () => {
+  const t = await start([followed({ unread: 2, last_reply: { id: `${US}/4`, ts: 40 } })]);
+  await t.socket.frame(reply(US, 4, 40));
+  await t.socket.frame(reply(US, 5, 50, { mentions: ['@room'] }));
+  await t.socket.frame(reply(US, 6, 60, { mentions: ['alice'] }));
+  await t.socket.frame(reply(US, 7, 70, { from: 'alice' }));
+  await t.socket.frame(reply(US, 8, 80, { ref: `${US}/1` }));
+  await t.socket.frame(event(US, 9, 90, { ref: ROOT })); // also in the room
+  assert.equal(unread(t), 5);
+  assert.deepEqual(t.client.countsOf(t.conv), { messages: 5, mentions: 1, more: false });
+  t.conv.readTo(new Map([[US, 9]]), 'alice');
+  assert.equal(unread(t), 4, 'the room’s mark reads only the reply that the room shows');
+  await t.time.pass(500);
+  assert.deepEqual(t.socket.take('thread').map((frame) => frame.root), [`${US}/1`], 'only the unknown thread is requested');
+  t.client.markRead(t.conv);
+  assert.equal(t.client.isUnread(t.conv), false);
+  assert.equal((await synced(t)).upto, `${US}:9`);
+});
+
+test('a thread from before the connection is requested at its next reply, and a later one isn’t', async () => {
+  const t = await start();
+  await t.socket.frame(event(US, 4, 40));
+  await t.socket.frame(reply(US, 5, 50, { ref: `${US}/4` }));
+  await t.socket.frame(reply(US, 6, 60));
+  assert.equal((await synced(t, followed({ unread: 1 }))).root, ROOT);
+  assert.equal(unread(t), 1);
+});
+
+test('the list is paged, requested again after an outage, and drops what was read meanwhile', async () => {
+  const t = await start([], { incomplete: true });
+  await t.time.pass(10_000);
+  await t.socket.answer('threads', { t: 'threads', threads: [], next: 'x' });
+  const { after } = await t.socket.answer('threads', { t: 'threads', threads: [followed({ unread: 1 })] });
+  assert.deepEqual([after, unread(t)], ['x', 1]);
+  await t.again();
+  await t.socket.answer('threads', { t: 'threads', threads: [] });
+  assert.equal(unread(t), 0);
+});
+
+test('another device’s mark, and following by a mention, change the count', async () => {
+  const t = await start();
+  await t.open([root()]);
+  for (const seq of [4, 5]) await t.socket.frame(reply(US, seq, seq * 10));
+  assert.equal(unread(t), 0);
+  await t.socket.frame({ t: 'thread_mark', ...followed() });
+  assert.equal(unread(t), 2);
+  await t.socket.frame({ t: 'thread_mark', ...followed({ read: `${US}:4` }) });
+  assert.equal(unread(t), 1);
+  await t.socket.frame(change('delete', 6, `${US}/5`));
+  assert.equal(unread(t), 0);
+});
+
+test('an unseen reply holds back its origin’s mark, which is sent again after a lost connection', async () => {
+  const t = await start([followed()]);
+  await t.open([root()]);
+  const { look } = openThread(t);
+  assert.deepEqual(t.socket.take('history'), [], 'the room has the whole thread');
+  for (const frame of [reply(US, 4, 60), reply(EU, 1, 40), reply(EU, 2, 70)]) await t.socket.frame(frame);
+  look(`${US}/4`, `${EU}/2`);
+  assert.equal((await synced(t)).upto, `${US}:4`);
+  look(`${EU}/1`);
+  assert.equal(unread(t), 0);
+  await t.time.pass(500);
+  await t.again();
+  await t.socket.answer('threads', { t: 'threads', threads: [followed({ read: `${US}:4`, unread: 2 })] });
+  assert.equal(unread(t), 0);
+  assert.equal((await synced(t)).upto, `${EU}:2,${US}:4`);
+});
+
+test('unread replies above the loaded ones hold back the mark', async () => {
+  const t = await start();
+  const { thread, look } = openThread(t);
+  const page = (events) => ({ t: 'page', conv: CONV, events, more: true, threads: [followed({ unread: 2 })] });
+  await t.socket.answer('history', page([reply(EU, 9, 90)]));
+  look(`${EU}/9`);
+  assert.equal(thread.mark.read.size, 0);
+  thread.load();
+  await t.socket.answer('history', page([reply(EU, 8, 80)]));
+  look(`${EU}/8`);
+  assert.deepEqual([[...thread.mark.read], unread(t)], [[[EU, 9]], 0]);
+  assert.equal(thread.hasUnloaded(itemsOf(thread.log.events)), false);
+});
+
+test('a reply shows in the room if the server has put it there, and a refused one as a notice', async () => {
+  const t = await start();
+  await t.open([root()]);
+  t.client.send(CONV, { text: 'mine', ref: ROOT, inThread: true });
+  const sent = await t.socket.answer('send', { t: 'sent', conv: CONV, origin: US, seq: 4, ts: 40, n: 0 });
+  assert.deepEqual([sent.in_thread, shown(t).length], [true, 1]);
+  await t.socket.frame(event(US, 4, 40, { from: 'alice', key: sent.key, ref: ROOT }));
+  assert.equal(shown(t).length, 2);
+  t.client.send(CONV, { text: 'refused', ref: ROOT, inThread: true });
+  await t.socket.answer('send', { t: 'error', code: 'forbidden', message: 'no' });
+  const items = roomItems(itemsOf([root(), unsentEvent(t.client.outbox.items[0], 'alice')]), true);
+  assert.deepEqual(items.map(({ type, replies }) => [type, replies]), [['message', 0], ['failed', undefined]]);
+});
+
+test('a server without threads is asked again once it sends a reply that stays in one', async () => {
+  const t = await Tab.start();
+  await t.socket.answer('threads', { t: 'error', code: 'unsupported', message: 'no' });
+  assert.deepEqual([t.client.threads.isSupported, t.notices], [false, []]);
+  await t.socket.frame(reply(US, 4, 40));
+  await t.socket.answer('threads', { t: 'threads', threads: [followed({ unread: 1 })] });
+  assert.deepEqual([t.client.threads.isSupported, unread(t)], [true, 1]);
+});
+
+test('a long thread doesn’t push the room’s messages out of memory or out of the archive', async () => {
+  const t = await start([followed()]);
+  await t.open([root(), ...Array.from({ length: 300 }, (_, i) => reply(EU, i + 1, 40 + i))]);
+  await t.socket.frame({ t: 'thread_mark', ...followed({ read: `${EU}:298` }) });
+  const record = structuredClone(t.conv.record(100));
+  const restored = new Conversation(record);
+  restored.restore(record);
+  assert.deepEqual([restored.log.events.length, restored.threads.get(ROOT).unread.replies], [301, 2]);
+  for (let seq = 4; seq < 400; seq++) t.conv.log.deliver(reply(US, seq, 1000 + seq));
+  t.client.trim(t.conv);
+  assert.equal(shown(t)[0].replies, 696);
+});
+
+test('the notification of a reply outlasts the room’s mark, until its thread is read', async () => {
+  const t = await start([followed()]);
+  await t.socket.frame(reply(US, 4, 40));
+  t.conv.readTo(new Map([[US, 4]]), 'alice');
+  const close = test.mock.fn();
+  const worker = { getNotifications: async () => [{ data: { conv: CONV, event: `${US}/4`, thread: ROOT }, close }] };
+  await closeRead(t.client, worker);
+  assert.equal(close.mock.callCount(), 0);
+  t.client.threads.markRead(t.conv, ROOT);
+  await closeRead(t.client, worker);
+  assert.equal(close.mock.callCount(), 1);
+});

@@ -1,0 +1,105 @@
+// The user's state in one thread: whether they follow it, how far they have read, and what is unread.
+
+import * as Cursor from '../../../../client/js/cursor.mjs';
+import { idOf } from './log.mjs';
+
+/** @import { ChatEvent, Item } from './summaries.mjs' */
+
+/** @typedef {Map<string, number>} Position a cursor */
+/** @typedef {{replies: number, mentions: number, more: boolean}} Counts more means that counting stopped early */
+
+/** @type {Counts} */
+export const NOTHING = Object.freeze({ replies: 0, mentions: 0, more: false });
+
+export class ThreadMark {
+  #c;
+  following = false;
+  /** @type {Position} */
+  read = new Map();
+  /** Whether the server has yet to confirm `read`. */
+  isUnsent = false;
+  /** Whether the server has described the thread on this connection. */
+  isCurrent = false;
+  /** Whether `counted` may include replies that are also in the room, and get read there. */
+  awaitsRoom = false;
+  /** The unread replies that the server has counted. */
+  counted = NOTHING;
+  /** @type {Position} what `counted` covers */
+  #upto = new Map();
+  /** @type {Map<string, {origin: string, seq: number, ts: number, in_thread?: boolean, isMention: boolean}>} by ID */
+  news = new Map();
+
+  /** @param {{reading: {has: (event: {origin: string, seq: number}) => boolean}}} c its conversation */
+  constructor(c) {
+    this.#c = c;
+  }
+
+  /**
+   * Reports whether a message of the thread was read, here or in the conversation.
+   * @param {{origin: string, seq: number, in_thread?: boolean}} event
+   */
+  has(event) {
+    return Cursor.has(this.read, event) || (!event.in_thread && this.#c.reading.has(event));
+  }
+
+  /** @returns {Counts} nothing unless the user follows the thread */
+  get unread() {
+    if (!this.following) return NOTHING;
+    const { replies, mentions, more } = this.counted;
+    const news = [...this.news.values()].filter((event) => !this.has(event));
+    return { replies: replies + news.length, mentions: mentions + news.filter((e) => e.isMention).length, more };
+  }
+
+  /**
+   * Sets the counts. Replies that are later than the last counted one stay on top of them.
+   * @param {Counts} counts
+   * @param {Position} upto
+   * @param {{id: string, ts: number}} [last]
+   */
+  count(counts, upto, last) {
+    this.counted = counts;
+    const [origin, seq] = last?.id.split('/') ?? [];
+    this.#upto = last ? Cursor.max(upto, new Map([[origin, Number(seq)]])) : upto;
+    for (const [id, { ts }] of this.news) if (!last || ts <= last.ts) this.news.delete(id);
+  }
+
+  /**
+   * Counts again, from all unread replies up to a cursor.
+   * @param {Item[]} replies
+   * @param {Position} upto
+   * @param {string} me
+   */
+  recount(replies, upto, me) {
+    this.count(NOTHING, new Map());
+    for (const { event, mentions } of replies) this.add({ ...event, mentions }, me);
+    this.#upto = new Map(upto);
+    this.awaitsRoom = false;
+  }
+
+  /**
+   * Counts a new reply. In a thread, only a mention by name counts as one.
+   * @param {ChatEvent} event
+   * @param {string} me
+   */
+  add(event, me) {
+    const { origin, seq, ts, from, mentions = [], in_thread: isInThread } = event;
+    if (from === me || this.has(event) || Cursor.has(this.#upto, event)) return;
+    this.news.set(idOf(event), { origin, seq, ts, in_thread: isInThread, isMention: mentions.includes(me) });
+  }
+
+  /** Returns what the archive keeps. */
+  record() {
+    const { following, isUnsent, unread } = this;
+    return { following, isUnsent, unread, read: Cursor.format(this.read) };
+  }
+
+  /**
+   * @param {ReturnType<ThreadMark['record']>} record
+   * @param {Position} upto the cursor of the archived conversation
+   */
+  restore({ following, isUnsent, unread, read }, upto) {
+    Object.assign(this, { following, isUnsent, read: Cursor.parse(read) });
+    this.count(unread, upto);
+    return this;
+  }
+}

@@ -1,0 +1,353 @@
+// Keeps the user's marks in threads (`Conversation.threads`) in step with the server and with new events.
+//
+// Unread replies are counted from the loaded events where those include the whole thread, and by the server otherwise.
+
+import * as Cursor from '../../../../client/js/cursor.mjs';
+import { itemsOf } from './items.mjs';
+import { idOf } from './log.mjs';
+import { eventsOf } from './replies.mjs';
+import { attachSummaries, rootOf } from './summaries.mjs';
+import { NOTHING, ThreadMark } from './thread_mark.mjs';
+
+/** @import { Client } from './client.mjs' */
+/** @import { Conversation } from './conversation.mjs' */
+/** @import { ChatEvent, Item, Preview } from './summaries.mjs' */
+/** @import { Position } from './thread_mark.mjs' */
+
+/**
+ * @typedef {object} ThreadFrame what the server says about a thread
+ * @property {string} conv
+ * @property {string} root
+ * @property {boolean} [following]
+ * @property {string} [read]
+ * @property {number} [unread]
+ * @property {number} [mentions]
+ * @property {boolean} [more]
+ * @property {string[]} [participants]
+ * @property {Preview} [last_reply]
+ */
+
+const SYNC_AFTER = 500; // ms in which changes are collected
+const RETRY_AFTER = 10_000; // ms after a failure
+const PAGE = 100; // threads
+const MAX_NEWS = 200; // new replies after which a thread is counted again
+
+export class Threads {
+  #client;
+  /** False while the server has no marks for threads. Replies then go to the room. */
+  isSupported = true;
+  /** @type {Map<string, Position>} by conversation. For later messages, the server has sent every change of a mark. */
+  #heads = new Map();
+  #turn = 0;
+  /** @type {Map<ThreadMark, {c: Conversation, root: string}>} to be sent to the server, or requested from it */
+  #waiting = new Map();
+
+  /** @param {Client} client */
+  constructor(client) {
+    this.#client = client;
+    client.onFrame('welcome', () => this.#list());
+    client.onFrame('gap', () => this.#listAfter(SYNC_AFTER));
+    client.onFrame('event', this.#onEvent.bind(this));
+    client.onFrame('thread_mark', this.#onMark.bind(this));
+  }
+
+  /**
+   * Returns the user's mark in a thread.
+   * @param {Conversation} c
+   * @param {string} root
+   * @returns {ThreadMark}
+   */
+  markOf(c, root) {
+    if (!c.threads.has(root)) c.threads.set(root, new ThreadMark(c));
+    return c.threads.get(root);
+  }
+
+  /**
+   * Reports whether it is known if the user follows a thread.
+   * @param {Conversation} c
+   * @param {string} root
+   */
+  isKnown(c, root) {
+    if (!this.isSupported || c.threads.get(root)?.isCurrent) return true;
+    const [heads, [origin, seq]] = [this.#heads.get(c.id), root.split('/')];
+    return heads !== undefined && !Cursor.has(heads, { origin, seq: Number(seq) });
+  }
+
+  /**
+   * Reports whether a message of another user is unread, by the marks of its thread and of its conversation.
+   * @param {Conversation} c
+   * @param {ChatEvent} event
+   */
+  isUnread(c, event) {
+    const mark = c.threads.get(rootOf(event) ?? idOf(event)) ?? new ThreadMark(c);
+    return event.from !== this.#client.me && !mark.has(event);
+  }
+
+  /**
+   * Returns the number of unread replies in a thread, if the user follows it.
+   * @param {Conversation} c
+   * @param {string} root
+   * @returns {number}
+   */
+  unreadOf(c, root) {
+    return c.threads.get(root)?.unread.replies ?? 0;
+  }
+
+  /**
+   * Returns the followed threads of a conversation that have unread replies.
+   * @param {Conversation} c
+   * @returns {string[]} their first messages
+   */
+  unreadIn(c) {
+    return c.member ? [...c.threads.keys()].filter((root) => this.unreadOf(c, root) > 0) : [];
+  }
+
+  /**
+   * Adds up the unread replies of a conversation, except those that it is known to count itself.
+   * @param {Conversation} c
+   * @returns {{replies: number, mentions: number}}
+   */
+  totalOf(c) {
+    const total = { replies: 0, mentions: 0 };
+    for (const root of this.unreadIn(c)) {
+      const mark = this.markOf(c, root);
+      const news = [...mark.news.values()].filter((event) => event.in_thread && !mark.has(event));
+      total.replies += mark.counted.replies + news.length;
+      total.mentions += mark.counted.mentions + news.filter(({ isMention }) => isMention).length;
+    }
+    return total;
+  }
+
+  /**
+   * Follows a thread, or stops following it.
+   * @param {Conversation} c
+   * @param {string} root
+   * @param {boolean} follow
+   */
+  async follow(c, root, follow) {
+    const client = this.#client;
+    try {
+      this.#take(c, await client.request({ t: 'thread', conv: c.id, root, follow }));
+    } catch (error) {
+      client.on.notice(/** @type {Error} */ (error).message);
+    }
+    client.on.changed();
+  }
+
+  /**
+   * Marks a whole thread as read.
+   * @param {Conversation} c
+   * @param {string} root
+   */
+  markRead(c, root) {
+    const head = Cursor.max(c.head, c.log.cursor);
+    this.readTo(c, root, head);
+    this.markOf(c, root).count(NOTHING, head);
+  }
+
+  /**
+   * Moves the mark of a thread.
+   * @param {Conversation} c
+   * @param {string} root
+   * @param {Position} upto
+   */
+  readTo(c, root, upto) {
+    const mark = this.markOf(c, root);
+    if (!this.isSupported || Cursor.covers(mark.read, upto)) return;
+    mark.read = Cursor.max(mark.read, upto);
+    mark.isUnsent = true;
+    this.#recount(c, root);
+    this.sync(c, root);
+    this.#client.on.changed();
+  }
+
+  /**
+   * Counts again after the mark of the conversation has moved.
+   * @param {Conversation} c
+   */
+  onRoomRead(c) {
+    if (c.isUnread) return;
+    for (const [root, mark] of c.threads) if (mark.awaitsRoom) this.#refresh(c, root);
+  }
+
+  /**
+   * Takes the threads of a page whose events are in their log.
+   * @param {Conversation} c
+   * @param {ChatEvent[]} events
+   * @param {ThreadFrame[]} [threads]
+   */
+  onPage(c, events, threads = []) {
+    attachSummaries(events, threads);
+    for (const thread of threads) this.#take(c, thread);
+  }
+
+  /**
+   * Soon sends the mark of a thread, if it has moved, and requests the thread's state.
+   * @param {Conversation} c
+   * @param {string} root
+   */
+  sync(c, root) {
+    if (!this.isSupported) return;
+    if (this.#waiting.size === 0) this.#client.after(() => this.flush(), SYNC_AFTER);
+    this.#waiting.set(this.markOf(c, root), { c, root });
+  }
+
+  /** Sends what waits. Without a connection, the next one does. */
+  flush() {
+    for (const { c, root } of this.#waiting.values()) this.load(c, root);
+    this.#waiting.clear();
+  }
+
+  /**
+   * Like `sync`, but at once.
+   * @param {Conversation} c
+   * @param {string} root
+   */
+  async load(c, root) {
+    const client = this.#client;
+    if (!this.isSupported || !c.member || client.connection.state !== 'online') return;
+    const mark = this.markOf(c, root);
+    const { read } = mark;
+    const upto = mark.isUnsent ? Cursor.format(read) : undefined;
+    try {
+      const thread = await client.request({ t: 'thread', conv: c.id, root, upto });
+      if (Cursor.covers(read, mark.read)) mark.isUnsent = false;
+      this.#take(c, thread);
+    } catch (error) {
+      const { code } = /** @type {{code: string}} */ (error);
+      if (code === 'unavailable') client.after(() => this.sync(c, root), RETRY_AFTER);
+      else if (code === 'not_found') c.threads.delete(root);
+    }
+    client.on.changed();
+  }
+
+  /** @param {number} ms */
+  #listAfter(ms) {
+    const turn = ++this.#turn;
+    this.#client.after(() => turn === this.#turn && this.#list(), ms);
+  }
+
+  /** Requests the followed threads that have unread replies. */
+  async #list() {
+    const client = this.#client;
+    const turn = ++this.#turn;
+    this.isSupported = true;
+    const listed = [...client.conversations.values()].filter((c) => !c.stale);
+    this.#heads = new Map(listed.map((c) => [c.id, Cursor.max(c.head, c.log.cursor)]));
+    for (const [c, root, mark] of this.#all()) {
+      mark.isCurrent = false;
+      if (mark.isUnsent) this.sync(c, root);
+    }
+    try {
+      const isWhole = await this.#takePages();
+      if (turn !== this.#turn) return;
+      if (isWhole) this.#clearUnlisted();
+      else this.#listAfter(RETRY_AFTER);
+    } catch (error) {
+      const { code } = /** @type {{code: string}} */ (error);
+      if (code === 'unsupported') {
+        this.isSupported = false;
+        for (const [, , mark] of this.#all()) mark.following = false;
+      } else if (code !== 'lost') this.#listAfter(RETRY_AFTER);
+    }
+    client.on.changed();
+  }
+
+  /** Returns false if an outage has left out some threads. */
+  async #takePages() {
+    const client = this.#client;
+    let isWhole = true;
+    let after;
+    do {
+      const page = await client.request({ t: 'threads', unread: true, after, limit: PAGE });
+      for (const thread of page.threads ?? []) {
+        const c = client.get(thread.conv) ?? await client.directory.find(thread.conv);
+        if (c) this.#take(c, thread);
+      }
+      isWhole &&= !page.incomplete;
+      after = page.next;
+    } while (after);
+    return isWhole;
+  }
+
+  #clearUnlisted() {
+    for (const [, , mark] of this.#all()) if (!mark.isCurrent) mark.count(NOTHING, new Map());
+  }
+
+  /** @returns {Generator<[Conversation, string, ThreadMark]>} */
+  * #all() {
+    for (const c of this.#client.conversations.values()) for (const [root, mark] of c.threads) yield [c, root, mark];
+  }
+
+  /**
+   * @param {Conversation} c
+   * @param {ThreadFrame} thread
+   */
+  #take(c, { root, following = false, read, unread = 0, mentions = 0, more = false, last_reply: last }) {
+    const mark = this.markOf(c, root);
+    const stored = Cursor.parse(read);
+    const isBehind = mark.isUnsent && !Cursor.covers(stored, mark.read); // its counts are too high
+    Object.assign(mark, { following, isCurrent: true, read: Cursor.max(mark.read, stored) });
+    if (this.#recount(c, root) || isBehind) return;
+    mark.count({ replies: unread, mentions, more }, Cursor.max(c.head, c.log.cursor), last);
+    mark.awaitsRoom = unread > 0 && c.isUnread;
+  }
+
+  /**
+   * Counts the unread replies from the loaded events. It returns false if those lack some of the thread.
+   * @param {Conversation} c
+   * @param {string} root
+   */
+  #recount(c, root) {
+    const { me, thread } = this.#client;
+    const mark = this.markOf(c, root);
+    const isOpen = thread?.c === c && thread.id === root;
+    /** @type {ChatEvent[]} */
+    const events = mark.following ? (isOpen ? thread.log.events : eventsOf(c, root)) : [];
+    if (mark.following && (c.stale || !events.some((event) => idOf(event) === root))) return false;
+    const items = /** @type {Item[]} */ (itemsOf(events, String));
+    const replies = items.filter(({ type, id, deleted }) => type === 'message' && id !== root && !deleted);
+    mark.recount(replies, c.log.cursor, me);
+    return true;
+  }
+
+  /**
+   * @param {Conversation} c
+   * @param {string} root
+   */
+  #refresh(c, root) {
+    if (!this.#recount(c, root)) this.sync(c, root);
+  }
+
+  /**
+   * @param {ChatEvent & {conv: string}} event
+   * @param {Conversation | null} known
+   */
+  async #onEvent(event, known) {
+    const root = rootOf(event);
+    if (!root || event.kind === 'reaction') return;
+    if (event.in_thread && !this.isSupported) this.#list(); // the region's upgrade was finalized
+    const c = known ?? await this.#client.directory.find(event.conv);
+    if (!c) return;
+    const mark = c.threads.get(root);
+    if (event.kind !== 'message') {
+      if (this.unreadOf(c, root) > 0) this.#refresh(c, root);
+      return;
+    }
+    if (mark?.following) mark.add(event, this.#client.me);
+    if (!this.isKnown(c, root)) this.sync(c, root);
+    else if (mark?.news.size === MAX_NEWS) this.#refresh(c, root);
+  }
+
+  /**
+   * @param {ThreadFrame} frame
+   * @param {Conversation | null} known
+   */
+  async #onMark({ conv, root, following = false, read }, known) {
+    const c = known ?? await this.#client.directory.find(conv);
+    if (!c) return;
+    const mark = this.markOf(c, root);
+    Object.assign(mark, { following, isCurrent: true, read: Cursor.max(mark.read, Cursor.parse(read)) });
+    this.#refresh(c, root);
+  }
+}

@@ -1,0 +1,82 @@
+// How threads appear in their conversation: a summary below each first message, and a button for the unread ones.
+
+import { avatar, h, icon, setText } from '../shared/dom.mjs';
+import { clip, count, few, when } from '../shared/format.mjs';
+import { plain } from '../shared/markdown.mjs';
+import { withNames } from '../shared/mentions.mjs';
+import { listed } from '../state/items.mjs';
+import { NOTHING } from '../state/thread_mark.mjs';
+
+/** @import { Client } from '../state/client.mjs' */
+/** @import { Conversation } from '../state/conversation.mjs' */
+/** @import { Profiles } from '../state/profiles.mjs' */
+/** @import { Item } from '../state/summaries.mjs' */
+/** @import { ThreadMark } from '../state/thread_mark.mjs' */
+
+const NEXT_UNREAD = 'Next unread thread';
+const PREVIEW = 120; // characters
+
+/**
+ * Returns all that the summary of a message shows.
+ * @param {Item} item
+ * @param {ThreadMark | undefined} mark
+ * @param {Profiles} profiles
+ */
+export function summaryFace({ replies, summary }, mark, profiles) {
+  const nameOf = (/** @type {string} */ user) => profiles.name(user);
+  const { participants = [], last } = summary ?? {};
+  const unread = mark?.unread ?? NOTHING;
+  const words = last?.text ? withNames(plain(last.text, last.from), last.mentions, nameOf) : last?.files?.[0].name;
+  return {
+    replies,
+    people: participants.map((user) => ({ user, name: nameOf(user), picture: profiles.of(user).picture })),
+    unread: few(unread.replies, unread.more),
+    isMention: unread.mentions > 0,
+    at: last ? when(last.ts) : '',
+    last: last && words && !last.isInRoom ? { by: nameOf(last.from), text: clip(words, PREVIEW) } : null,
+  };
+}
+
+/**
+ * @param {ReturnType<typeof summaryFace>} face
+ * @param {() => void} open
+ */
+export function drawSummary({ replies, people, unread, isMention, at, last }, open) {
+  const faces = people.map(({ user, ...profile }) => avatar(user, 'person', '', profile));
+  const names = listed(people.map(({ name }) => name));
+  return h('button', { type: 'button', class: 'replies', tabindex: -1, title: 'View thread', onclick: open },
+    names && h('span', { class: 'participants', title: names }, faces),
+    h('strong', {}, count(replies, 'reply', 'replies')),
+    names && h('span', { class: 'sr' }, ` from ${names}. `),
+    unread && h('span', { class: 'dot number' }, `${isMention ? '@ ' : ''}${unread} new`),
+    at && h('time', {}, h('span', { class: 'sr' }, ' Last reply '), at, ' '),
+    last && h('span', { class: 'last-reply' }, h('bdi', {}, last.by), ': ', h('bdi', {}, last.text)));
+}
+
+/** The button in a conversation's header that leads to its unread threads, however far up they began. */
+export class UnreadThreadsView {
+  #threads;
+  #next = '';
+  #badge = h('span', { class: 'dot number' });
+
+  /**
+   * @param {Client} client
+   * @param {(root: string) => void} open
+   */
+  constructor(client, open) {
+    this.#threads = client.threads;
+    this.el = h('button', { type: 'button', class: 'icon-button unread-threads', hidden: true, title: NEXT_UNREAD },
+      icon('thread'), h('span', { class: 'sr' }, `${NEXT_UNREAD}. New replies: `), this.#badge);
+    this.el.addEventListener('click', () => open(this.#next));
+  }
+
+  /** @param {Conversation} c */
+  update(c) {
+    const roots = this.#threads.unreadIn(c);
+    this.el.hidden = roots.length === 0;
+    if (roots.length === 0) return;
+    [this.#next] = roots;
+    const replies = roots.reduce((n, root) => n + this.#threads.unreadOf(c, root), 0);
+    setText(this.#badge, few(replies));
+  }
+}
