@@ -148,6 +148,7 @@ check-web: ## test the web client's accessibility, speed, offline use and three-
 	@.ci/deps
 	go test -count=1 -timeout 10m -run TestScreens -v ./edge/web/browser/screens
 	go test -count=1 -timeout 10m ./edge/web/browser/late
+	go test -count=1 -timeout 10m ./edge/web/browser/activity
 	go test -count=1 -timeout 10m ./edge/web/browser/rooms
 	go test -count=1 -timeout 10m ./edge/web/browser/threads
 	go test -count=1 -timeout 10m ./edge/web/browser/admin

@@ -41,7 +41,7 @@ var fixed = []string{"manifest.webmanifest", "reload.js", "worker.js"}
 
 // lazyFolders have the modules that the page imports on demand. It doesn't preload them, and so the service worker
 // doesn't either.
-var lazyFolders = []string{pageFolder + "js/account", pageFolder + "js/admin"}
+var lazyFolders = []string{pageFolder + "js/account", pageFolder + "js/activity", pageFolder + "js/admin"}
 
 // Cache-Control headers.
 const (

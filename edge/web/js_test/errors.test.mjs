@@ -12,7 +12,7 @@ const CODES = [
 
 test('every error is a sentence, and none repeats a message for developers', () => {
   const types = 'history create add remove rename topic role pin unpin invite uninvite join profile search push block'
-    + ' rooms join_room configure delete_room report ban unban bans';
+    + ' rooms join_room configure delete_room report ban unban bans activity';
   const requests = [
     ...types.split(' ').map((t) => ({ t })),
     ...['message', 'edit', 'delete', 'reaction'].map((kind) => ({ t: 'send', kind })),

@@ -5,6 +5,7 @@ import {
   consoleAddress, consoleIn, format as addressOf, invitationIn, oneTimeLinkIn, parse as parseAddress,
 } from './shared/address.mjs';
 import { call } from './state/accounts.mjs';
+import { ActivityLink } from './views/view_activity_link.mjs';
 import { Alerts } from './views/alerts.mjs';
 import { Archive } from './state/archive.mjs';
 import { Client } from './state/client.mjs';
@@ -217,7 +218,7 @@ function start(token) {
     shell.dataset.pane = id ? 'conversation' : 'list';
     client.select(id, scrolled);
     conversation.show(message, thread);
-    if (!id) list.focus();
+    if (!id) sidebar().focus();
     else if (!message && !thread && !matchMedia('(pointer: coarse)').matches) conversation.composer.focus();
   };
   // openThread shows the thread of a message beside the conversation, or closes it. On a phone, Back closes it.
@@ -247,7 +248,7 @@ function start(token) {
     show(null);
   };
   const back = () => {
-    if (list.el.checkVisibility()) list.focus();
+    if (list.el.checkVisibility()) sidebar().focus();
     else if (history.state?.within) history.back();
     else close();
   };
@@ -349,7 +350,14 @@ function start(token) {
   const browse = () => {
     panel = new RoomBrowser(client, { open: go, create: () => newConversation(client, open, true) });
   };
+  const activity = new ActivityLink(client, () => import('./activity/view.mjs').catch(failedToLoad), go);
+  const sidebar = () => (activity.isOpen ? activity : list);
+  const openActivity = () => {
+    if (!list.el.checkVisibility()) open(null);
+    activity.open();
+  };
   const list = new ListView(client, {
+    links: activity.el,
     onOpen: open,
     onGo: go,
     onNew: begin,
@@ -376,6 +384,7 @@ function start(token) {
       }, hasAccounts && account, () => download('/v1/export', `parley-${client.me}.zip`, token));
     },
   });
+  list.search.addEventListener('focus', () => activity.close()); // the results need its place
   const conversation = new ConversationView(client, store, { onBack: back, onNew: begin, onBrowse: browse, onGo: go, onThread: openThread, onSearch: () => find(client.open), onWrite: write, onMembers: () => { panel = members(client, client.get(client.open), { onLeft: close, onWrite: write }); } });
   const alerts = new Alerts(client, { looking: (conv) => document.visibilityState === 'visible' && document.hasFocus() && client.open === conv, open });
   const why = h('span', {});
@@ -401,6 +410,7 @@ function start(token) {
     admin?.update();
     follow();
     list.update();
+    activity.update();
     conversation.update();
     if (panel?.box.isConnected) panel.update();
     const current = client.get(client.open);
@@ -418,6 +428,7 @@ function start(token) {
       return;
     }
     const { conv, message, thread } = parseAddress(location.hash);
+    activity.onPopState();
     const leavesAdmin = admin?.title && !consoleIn(location.hash);
     if (conv && message) {
       history.replaceState(history.state, '', location.pathname + addressOf(conv)); // or Back would follow the link again
@@ -442,7 +453,8 @@ function start(token) {
       admin.onKey(event);
       return;
     }
-    const act = isControl(event) ? { k: find, '/': shortcuts }[event.key] : event.altKey && { ArrowUp: () => openNeighbour(-1, event.shiftKey), ArrowDown: () => openNeighbour(1, event.shiftKey) }[event.key];
+    const m = event.shiftKey && openActivity;
+    const act = isControl(event) ? { k: find, m, M: m, '/': shortcuts }[event.key] : event.altKey && { ArrowUp: () => openNeighbour(-1, event.shiftKey), ArrowDown: () => openNeighbour(1, event.shiftKey) }[event.key];
     if (!act || document.querySelector('dialog[open]')) return;
     event.preventDefault();
     act();

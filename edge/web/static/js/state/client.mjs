@@ -2,6 +2,7 @@
 // Views read it, call its methods, and redraw on `changed`. New kinds of frames need no change here: see request and onFrame.
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
+import { Activity } from './activity.mjs';
 import { Connection } from '../../../../client/js/connection.mjs';
 import { Conversation } from './conversation.mjs';
 import { Directory } from './directory.mjs';
@@ -60,6 +61,7 @@ export class Client {
     this.profiles = new Profiles(this);
     this.files = new Files(this, env);
     this.search = new Search(this);
+    this.activity = new Activity(this, env.random);
     this.notify = new Notify(this);
     this.pins = new Pins(this);
     this.threads = new Threads(this);

@@ -12,6 +12,7 @@ export const isControl = (event) => (isMac ? event.metaKey : event.ctrlKey);
 const KEYS = {
   Navigation: [
     [`${CTRL}K`, 'Find people, rooms, and messages'], ['Alt+↑ ↓', 'Previous or next conversation'],
+    [`${CTRL}Shift+M`, 'Show activity'],
     ['Alt+Shift+↑ ↓', 'Previous or next unread conversation'], [`${CTRL}/`, 'Show keyboard shortcuts'],
   ],
   Composing: [

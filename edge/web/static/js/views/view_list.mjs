@@ -17,7 +17,7 @@ const RESULTS = '.conv, .match, .result'; // what the arrow keys and Enter reach
 const HELD = 500; // ms that a finger rests on a conversation for its menu
 
 export class ListView {
-  constructor(client, { onOpen, onGo, onNew, onAdmin, onInvite, onBrowse, onWrite, onMe }) {
+  constructor(client, { links, onOpen, onGo, onNew, onAdmin, onInvite, onBrowse, onWrite, onMe }) {
     this.client = client;
     this.headings = ['Favorites', 'Conversations', 'Archived']
       .map((name, i) => h('h2', { id: `list-${i}`, hidden: true }, name));
@@ -60,6 +60,7 @@ export class ListView {
         onInvite && iconButton('invite', 'Invite people', onInvite),
         iconButton('hash', 'Browse rooms', onBrowse), iconButton('plus', 'New conversation', onNew)),
       h('div', { class: 'search' }, this.search, this.found.within),
+      links,
       h('div', { class: 'convs', onkeydown: (event) => this.#move(event) },
         this.list, this.empty, this.more, this.matches.el, this.found.el),
       this.outage,

@@ -1,0 +1,107 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { CONV, conversation, EU, event, settle, Tab, US } from './fake.mjs';
+
+const page = (items, more = {}) => ({ t: 'activity', items, ...more });
+const item = (kind, e, more = {}) => ({ kind, ts: e.ts, event: e, unread: 1, ...more });
+const mention = (seq, origin = US) => event(origin, seq, seq, { mentions: ['alice'] });
+const own = event(US, 1, 1, { from: 'alice' });
+const reaction = (seq, from, ref = `${US}/1`) => event(US, seq, seq, { kind: 'reaction', text: '👍', from, ref });
+
+/** Returns a tab that has loaded some unread items. */
+async function start(items, welcome) {
+  const t = await Tab.start(welcome);
+  await t.time.pass(250);
+  assert.equal((await t.socket.answer('activity', page(items))).unread, true);
+  return t;
+}
+
+/** Lets some seconds pass on a connection that stays alive. */
+async function passAnsweringPings(t, seconds) {
+  for (let i = 0; i < seconds; i++) {
+    await t.time.pass(1000);
+    for (const { id } of t.socket.take('ping')) await t.socket.frame({ t: 'pong', re: id });
+  }
+}
+
+/** Returns whether a frame makes the client ask for its activity within a second. */
+async function asksAfter(t, frame) {
+  await t.socket.frame(frame);
+  await t.time.pass(1000);
+  const asked = t.socket.take('activity');
+  for (const { id } of asked) await t.socket.frame({ re: id, ...page([item('mention', mention(2))]) });
+  return asked.length > 0;
+}
+
+test('the badge counts the reactions to a message once, and nothing that the user has read or cannot see', async () => {
+  const reactions = [reaction(3, 'carol'), reaction(2, 'bob')].map((e) => item('reaction', e, { parent: own }));
+  const t = await start([...reactions, item('mention', mention(1, EU)), item('poll', mention(2, EU))]);
+  const { activity } = t.client;
+  assert.deepEqual(activity.unread, { count: 2, more: false });
+  await t.socket.frame({ t: 'mark', conv: CONV, from: 'alice', upto: `${US}:3` });
+  assert.equal(activity.unread.count, 1, 'the late mention stays unread');
+  t.conv.member = false;
+  assert.equal(activity.unread.count, 0);
+});
+
+test('only frames that may change the activity cause a request', async () => {
+  const t = await start([item('mention', mention(2))]);
+  for (const [frame, expected] of [
+    [event(US, 4, 4), false],
+    [reaction(5, 'carol', `${US}/4`), false],
+    [reaction(6, 'carol'), true],
+    [reaction(7, 'alice'), false],
+    [mention(8), true],
+    [event(US, 9, 9, { kind: 'edit', ref: `${US}/4`, mentions: ['@room'] }), true],
+    [event(US, 10, 10, { kind: 'delete', ref: `${US}/4`, text: undefined }), false],
+    [event(US, 11, 11, { kind: 'delete', ref: `${US}/2`, text: undefined }), true],
+    [{ t: 'gap', conv: CONV, head: `${US}:2000` }, true],
+  ]) assert.equal(await asksAfter(t, frame), expected, JSON.stringify(frame));
+});
+
+test('the members of a large room spread their requests, unless they are mentioned by name', async () => {
+  const t = await start([], { conversations: [conversation({ kind: 'room', member_count: 10_000 })] });
+  assert.equal(await asksAfter(t, event(US, 4, 4, { mentions: ['@room'] })), false);
+  await passAnsweringPings(t, 15);
+  await t.socket.answer('activity', page([]));
+  assert.equal(await asksAfter(t, mention(5)), true);
+});
+
+test('a refresh covers all loaded pages, and a change during a request causes another', async () => {
+  const t = await start([]);
+  t.client.activity.show({ kind: 'mention' });
+  const feed = t.client.activity.shown;
+  const items = (from, n) => Array.from({ length: n }, (_, i) => item('mention', mention(from - i)));
+  await t.socket.answer('activity', page(items(100, 50), { next: 'a' }));
+  feed.loadMore();
+  feed.refresh();
+  assert.equal((await t.socket.answer('activity', page(items(50, 50)))).after, 'a');
+  await settle();
+  const { after, limit, kind } = await t.socket.answer('activity', page(items(101, 60), { next: 'b' }));
+  assert.deepEqual([after, limit, kind], [undefined, 100, 'mention']);
+  await t.socket.answer('activity', page(items(41, 41)));
+  assert.deepEqual([feed.items.length, feed.next], [101, undefined]);
+});
+
+test('marking an entry as read moves the mark of its thread, and not that of the conversation', async () => {
+  const t = await start([item('mention', mention(3)), item('mention', mention(2))]);
+  const { activity } = t.client;
+  activity.markRead(activity.rowsOf({ items: [item('mention', mention(3))] })[0]);
+  await t.time.pass(2000);
+  const [{ root, upto }] = t.socket.take('thread');
+  assert.deepEqual([root, upto, activity.unread.count], [`${US}/3`, `${US}:3`, 1]);
+  assert.deepEqual(t.socket.take('mark'), []);
+});
+
+test('an incomplete list is requested again, and a server without activity is left alone', async () => {
+  const t = await Tab.start();
+  assert.equal(t.client.activity.isSupported, false);
+  await t.time.pass(250);
+  await t.socket.answer('activity', page([], { incomplete: true }));
+  assert.equal(t.client.activity.isSupported, true);
+  await passAnsweringPings(t, 30);
+  await t.socket.answer('activity', { t: 'error', code: 'unsupported', message: 'no' });
+  assert.equal(t.client.activity.isSupported, false);
+  await passAnsweringPings(t, 30);
+  assert.deepEqual(t.socket.take('activity'), []);
+});

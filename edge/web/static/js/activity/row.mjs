@@ -1,0 +1,93 @@
+// One entry of the activity view: who did what and where, and an excerpt of the message.
+
+import { avatar, h, icon, iconButton } from '../shared/dom.mjs';
+import { clip, count, exactTime, time } from '../shared/format.mjs';
+import { plain } from '../shared/markdown.mjs';
+import { mentioned, mentions, ROOM } from '../shared/mentions.mjs';
+import { contentOf, reactionOf } from '../state/items.mjs';
+
+/** @import { Event } from '../../../../client/js/index.d.ts' */
+/** @import { Row } from '../state/activity.mjs' */
+/** @import { Client } from '../state/client.mjs' */
+
+const LONGEST = 240; // characters of an excerpt
+const MOST_EMOJI = 6;
+const ICONS = { mention: 'at', reply: 'thread', reaction: 'smile' };
+
+/**
+ * Returns a message as plain text in parts, with the names of those whom it mentions.
+ * @param {Client} client
+ * @param {Event & {files?: unknown}} event
+ */
+function excerptOf({ me, profiles }, event) {
+  const { text: source, forwarded, from, files, data } = event;
+  const text = clip(source ? plain(source, forwarded || from) : contentOf({ files, data }), LONGEST);
+  const people = new Map(mentioned(event, new Set(), (user) => profiles.name(user)));
+  return mentions(text, people).map(({ text: typed, user, name }) => (
+    { text: user ? `@${name}` : typed, isMe: user === me || user === ROOM }));
+}
+
+/**
+ * Returns the names of the users who have reacted, the latest first.
+ * @param {string[]} names
+ */
+function reactorsOf([first, ...others]) {
+  if (others.length === 0) return first;
+  return `${first} and ${others.length === 1 ? others[0] : count(others.length, 'other')}`;
+}
+
+/**
+ * Returns all that is shown of a row.
+ * @param {Client} client
+ * @param {Row} row
+ */
+export function faceOf(client, { key, items, unread }) {
+  const [{ kind, ts, event, parent }] = items;
+  const c = client.get(event.conv);
+  const byName = event.mentions?.includes(client.me);
+  const what = { mention: byName ? 'Mention' : '@room mention', reply: 'Thread', reaction: 'Reaction' }[kind];
+  const users = [...new Set(items.map((item) => item.event.from))];
+  const emoji = new Map();
+  if (kind === 'reaction') {
+    for (const { event: { text = '' } } of items) emoji.set(reactionOf(text), (emoji.get(reactionOf(text)) ?? 0) + 1);
+  }
+  return {
+    key,
+    kind,
+    ts,
+    unread,
+    where: `${what} in ${c.direct ? 'a direct message' : client.title(c)}`,
+    user: event.from,
+    profile: { name: client.profiles.name(event.from), picture: client.profiles.of(event.from).picture },
+    who: reactorsOf(users.map((user) => client.profiles.name(user))),
+    emoji: [...emoji].slice(0, MOST_EMOJI).map(([text, n]) => [clip(text, 16), n]),
+    text: excerptOf(client, (kind === 'reaction' && parent) || event),
+    root: kind !== 'reaction' && parent ? excerptOf(client, parent).map(({ text }) => text).join('') : '',
+  };
+}
+
+/**
+ * Returns the element of a row.
+ * @param {ReturnType<typeof faceOf> & {isCurrent: boolean}} face
+ * @param {{open: (key: string) => void, markRead: (key: string) => void}} on
+ */
+export function draw({ key, kind, ts, unread, where, user, profile, who, emoji, text, root, isCurrent }, on) {
+  const replies = kind === 'reply' && unread > 0 && count(unread, 'new reply', 'new replies');
+  return h('li', { class: `activity-row ${kind}-row${unread ? ' unread' : ''}`, 'data-key': key },
+    h('button', {
+      class: 'activity-item', type: 'button', 'aria-current': isCurrent && 'true', onclick: () => on.open(key),
+    },
+    unread > 0 && h('span', { class: 'sr' }, 'Unread. '),
+    h('span', { class: 'activity-where' }, icon(ICONS[kind]), h('span', {}, where),
+      h('time', { title: exactTime(ts) }, time(ts))),
+    avatar(user, 'person', '', profile),
+    h('span', { class: 'activity-main' },
+      h('bdi', { class: 'activity-who' }, who),
+      root && h('span', { class: 'activity-root' }, 'Replied to: ', h('bdi', {}, root)),
+      h('span', { class: 'excerpt', dir: 'auto' },
+        text.map((part) => (part.isMe ? h('span', { class: 'mention of-me' }, part.text) : part.text))),
+      emoji.length > 0 && h('span', { class: 'activity-emoji' },
+        emoji.map(([reaction, n]) => h('span', {}, `${reaction} ${n}`))),
+      replies && h('span', { class: 'activity-replies' }, replies))),
+    unread > 0 && iconButton('check', 'Mark as read', () => on.markRead(key), { class: 'activity-read' }));
+}

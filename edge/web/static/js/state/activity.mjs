@@ -1,0 +1,223 @@
+// The user's mentions, thread replies and reactions in all conversations. The server lists them. Frames only say when
+// to ask again, and what the user has read meanwhile.
+
+import { calls } from '../shared/mentions.mjs';
+import { Feed } from './activity_feed.mjs';
+import { idOf } from './log.mjs';
+import { rootOf } from './summaries.mjs';
+
+/** @import { ActivityItem, Event } from '../../../../client/js/index.d.ts' */
+/** @import { Filter } from './activity_feed.mjs' */
+/** @import { Client } from './client.mjs' */
+/** @import { Conversation } from './conversation.mjs' */
+
+/**
+ * @typedef {object} Row what the user sees as one entry: a mention, a thread, or all reactions to a message
+ * @property {string} key
+ * @property {ActivityItem[]} items the latest first
+ * @property {number} unread
+ */
+
+const COUNTED = 100; // unread items that the badge counts
+const SOON = 500; // ms in which changes are collected for one request
+const PER_MEMBER = 10; // ms; over so long the members of a room spread their requests after an event that all receive
+const RETRY = 30_000; // ms after which a failed or incomplete list is requested again
+const REMEMBERED = 1000; // messages of other users
+
+/**
+ * Returns the first message of an event's thread, which may be the event itself.
+ * @param {Event} event
+ */
+export const threadOf = (event) => rootOf(event) ?? idOf(event);
+
+/**
+ * Returns the key of an item's row.
+ * @param {ActivityItem} item
+ */
+function keyOf({ kind, event, parent }) {
+  const about = { mention: idOf(event), reply: threadOf(event), reaction: parent && idOf(parent) }[kind];
+  return about && `${kind} ${event.conv} ${about}`;
+}
+
+export class Activity {
+  /** @type {Feed | null} the list in view */
+  shown = null;
+  #client;
+  #unread;
+  #random;
+  /** @type {number | null} when the lists are requested again */
+  #due = null;
+  /** @type {Set<string>} recent messages whose reactions don't concern the user */
+  #others = new Set();
+
+  /**
+   * @param {Client} client
+   * @param {() => number} random
+   */
+  constructor(client, random) {
+    this.#client = client;
+    this.#random = random;
+    this.#unread = new Feed(client, { unread: true }, COUNTED);
+    client.onFrame('welcome', () => this.#refreshIn(SOON * random())); // after the requests of the first screen
+    client.onFrame('event', this.#onEvent.bind(this));
+    client.onFrame('thread_mark', this.#onThreadMark.bind(this));
+    for (const type of ['gap', 'conversation', 'outage']) client.onFrame(type, () => this.#refreshIn(SOON));
+    client.onFrame('mark', this.#onMark.bind(this));
+  }
+
+  /** Whether the server lists activity. Until it has answered, this is what it said last time. */
+  get isSupported() {
+    const { error, isLoaded } = this.#unread;
+    return error?.code !== 'unsupported' && (isLoaded || Boolean(error) || this.#client.store.get(this.#kept) === true);
+  }
+
+  get #kept() {
+    return `conversations.${this.#client.me}/activity`;
+  }
+
+  /** The number of unread rows, and whether there may be more. */
+  get unread() {
+    const count = this.rowsOf(this.#unread).filter((row) => row.unread > 0).length;
+    return { count, more: this.#unread.items.length >= COUNTED };
+  }
+
+  /**
+   * Starts to load and update a list, in place of the previous one.
+   * @param {Filter | null} filter null for none
+   */
+  show(filter) {
+    this.shown = filter && new Feed(this.#client, filter);
+    if (this.#client.connection.state === 'online') this.shown?.refresh();
+  }
+
+  /**
+   * Returns the rows of a list, without what the user can no longer see.
+   * @param {Feed} feed
+   * @returns {Row[]}
+   */
+  rowsOf({ items }) {
+    const rows = new Map();
+    for (const item of items) {
+      const c = this.#client.get(item.event.conv);
+      const key = keyOf(item); // kinds of a later version have none
+      const message = item.kind === 'reaction' ? item.parent : item.event;
+      if (!key || !c?.member || c.blocked || c.hasExpired(message)) continue;
+      if (!rows.has(key)) rows.set(key, { key, items: [], unread: 0 });
+      rows.get(key).items.push(item);
+      rows.get(key).unread += this.#unreadOf(c, item);
+    }
+    return [...rows.values()];
+  }
+
+  /**
+   * @param {Conversation} c
+   * @param {ActivityItem} item
+   */
+  #unreadOf(c, { kind, event, unread = 0 }) {
+    if (kind === 'reply') return unread && this.#client.threads.unreadOf(c, threadOf(event));
+    return unread && this.#client.threads.isUnread(c, event) ? 1 : 0;
+  }
+
+  /**
+   * Marks a row as read. That moves the mark of its thread, so the rest of the conversation stays unread.
+   * @param {Row} row
+   */
+  markRead({ items, unread }) {
+    const { threads } = this.#client;
+    for (const { kind, event } of unread > 0 ? items : []) {
+      const c = this.#client.get(event.conv);
+      if (kind === 'reply') threads.markRead(c, threadOf(event));
+      else threads.readTo(c, threadOf(event), new Map([[event.origin, event.seq]]));
+    }
+    threads.flush();
+  }
+
+  /**
+   * Marks all rows as read, also those that aren't loaded.
+   * @param {Filter['kind']} kind only the rows of this kind
+   */
+  async markAllRead(kind) {
+    const feed = new Feed(this.#client, { kind, unread: true }, COUNTED);
+    await feed.refresh();
+    while (feed.next && !feed.error && this.#client.connection.state === 'online') await feed.loadMore();
+    if (feed.error) throw feed.error;
+    for (const row of this.rowsOf(feed)) this.markRead(row);
+  }
+
+  /** @param {{from: string, dm_settings?: object}} frame */
+  #onMark({ from, dm_settings: settings }) {
+    if (settings || (from === this.#client.me && this.unread.more)) this.#refreshIn(SOON);
+  }
+
+  /** @param {{conv: string, root: string, following?: boolean}} frame */
+  #onThreadMark({ conv, root, following = false }) {
+    const isListed = this.#lists(conv, ({ kind, event }) => kind === 'reply' && threadOf(event) === root);
+    if (isListed !== following || this.unread.more) this.#refreshIn(SOON);
+  }
+
+  /**
+   * @param {Event} event
+   * @param {Conversation | null} c
+   */
+  #onEvent(event, c) {
+    const { me, threads } = this.#client;
+    const { conv, kind, from, ref, mentions, text } = event;
+    /** @param {ActivityItem} item */
+    const changes = ({ event: e, parent }) => idOf(e) === ref || (parent && idOf(parent) === ref);
+    if ((kind === 'edit' || kind === 'delete') && this.#lists(conv, changes)) this.#refreshIn(0);
+    if (from === me) return;
+    const spread = SOON + this.#random() * Math.min(RETRY, (c?.count ?? 0) * PER_MEMBER);
+    if (kind === 'message' || kind === 'edit') {
+      if (calls({ mentions, text }, me)) this.#refreshIn(mentions?.includes(me) ? SOON : spread);
+      if (kind === 'message' && ref) {
+        if (c?.threads.get(threadOf(event))?.following) this.#refreshIn(SOON);
+        else if (!c || !threads.isKnown(c, threadOf(event))) this.#refreshIn(spread);
+      }
+      this.#remember(event);
+    } else if (kind === 'reaction' && !this.#others.has(`${conv} ${ref}`)) {
+      const author = c?.log.events.find((e) => idOf(e) === ref)?.from;
+      if (!author || author === me) this.#refreshIn(author ? SOON : spread);
+    }
+  }
+
+  /** @param {Event} event */
+  #remember(event) {
+    this.#others.add(`${event.conv} ${idOf(event)}`);
+    const [oldest] = this.#others;
+    if (this.#others.size > REMEMBERED) this.#others.delete(oldest);
+  }
+
+  /**
+   * Reports whether a list has an item of a conversation with a property.
+   * @param {string} conv
+   * @param {(item: ActivityItem) => boolean | undefined} has
+   */
+  #lists(conv, has) {
+    return [...this.#unread.items, ...this.shown?.items ?? []].some((item) => item.event.conv === conv && has(item));
+  }
+
+  /**
+   * Requests the lists again, unless that is due earlier.
+   * @param {number} ms
+   */
+  #refreshIn(ms) {
+    const due = this.#client.now() + ms;
+    if (this.#due !== null && this.#due <= due) return;
+    this.#due = due;
+    this.#client.after(() => {
+      if (this.#due !== due) return;
+      this.#due = null;
+      this.refresh();
+    }, ms);
+  }
+
+  /** Requests the lists again. */
+  async refresh() {
+    const client = this.#client;
+    if (client.connection.state !== 'online') return;
+    const feeds = [this.#unread, this.shown].filter((feed) => feed !== null);
+    await Promise.all(feeds.map((feed) => feed.refresh()));
+    client.store.set(this.#kept, this.isSupported || null);
+    if (this.isSupported && feeds.some((feed) => feed.error || feed.isIncomplete)) this.#refreshIn(RETRY);
+  }
+}
