@@ -93,8 +93,6 @@ type Event struct {
 	Ref    ID
 	// Thread is the first event of the event's thread. It is zero if Ref is the first event. See Root.
 	Thread ID
-	// InThread marks a reply that stays in its thread: the room doesn't show it. It outlasts a deletion.
-	InThread bool
 	// Mentions are the users to whom the text refers, or MentionRoom. They stay in the log when the text is trimmed.
 	Mentions []string
 	// Forwarded is the author of the original message if this one was forwarded. It stays in the log like Mentions.
@@ -109,6 +107,8 @@ type Event struct {
 	Said uint64
 	// Stored is true if Text and Data are only in the region's database. Said then contains their hash.
 	Stored bool
+	// InThread marks a reply that stays in its thread: the room doesn't show it. It outlasts a deletion.
+	InThread bool
 }
 
 // Check returns an error if e is not valid. A log must accept only valid events: other regions would refuse an invalid
