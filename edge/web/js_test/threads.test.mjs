@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { runInNewContext } from 'node:vm';
 import { Conversation } from '../static/js/state/conversation.mjs';
 import { itemsOf, unsentEvent } from '../static/js/state/items.mjs';
 import { closeRead } from '../static/js/state/push.mjs';
@@ -81,7 +83,7 @@ test('a followed thread counts its replies, each once, and only mentions by name
   t.conv.readTo(new Map([[US, 9]]), 'alice');
   assert.equal(unread(t), 4, 'the room’s mark reads only the reply that the room shows');
   await t.time.pass(500);
-  assert.deepEqual(t.socket.take('thread').map((frame) => frame.root), [`${US}/1`], 'only the unknown thread is requested');
+  assert.deepEqual(t.socket.take('thread').map((frame) => frame.root), [`${US}/1`], 'only the unknown one');
   t.client.markRead(t.conv);
   assert.equal(t.client.isUnread(t.conv), false);
   assert.equal((await synced(t)).upto, `${US}:9`);
@@ -198,4 +200,26 @@ test('the notification of a reply outlasts the room’s mark, until its thread i
   t.client.threads.markRead(t.conv, ROOT);
   await closeRead(t.client, worker);
   assert.equal(close.mock.callCount(), 1);
+});
+
+test('a click on the push of a reply opens its thread, with or without an open page', async () => {
+  const [listeners, windows, opened] = [{}, [], []];
+  let notification;
+  runInNewContext(readFileSync(new URL('../static/worker.js', import.meta.url), 'utf8'), {
+    addEventListener: (type, f) => { listeners[type] = f; },
+    caches: { open: async () => ({ keys: async () => [] }) },
+    clients: { matchAll: async () => windows, openWindow: (url) => opened.push(url) },
+    registration: {
+      getNotifications: async () => [],
+      showNotification: (_, options) => { notification = { ...options, close: () => {} }; },
+    },
+  });
+  const dispatch = (type, fields) => new Promise((waitUntil) => { listeners[type]({ ...fields, waitUntil }); });
+  const push = { conv: CONV, title: 'Launch', from: 'Bob', text: 'Friday', event: `${US}/4`, thread: ROOT, count: 1 };
+  await dispatch('push', { data: { json: () => push } });
+  assert.equal(notification.body, 'Bob replied in a thread: Friday');
+  await dispatch('notificationclick', { notification });
+  windows.push({ focus: () => {}, postMessage: (message) => opened.push({ ...message }) });
+  await dispatch('notificationclick', { notification });
+  assert.deepEqual(opened, [`/#conv=${CONV}&thread=${ROOT}`, { open: CONV, thread: ROOT }]);
 });

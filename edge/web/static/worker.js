@@ -70,7 +70,8 @@ async function show({ conv, read, title, from, text, event, thread, count }) {
   const body = text ? `${by}${text}${more}` : count > 1 ? `${count} new messages` : 'New message';
   const icon = (await caches.open(CACHE).then((cache) => cache.keys())).find(({ url }) => url.endsWith('/icon-192.png'))?.url;
   const isRepeat = event !== undefined && shown.some(({ data }) => data.event === event); // a page has shown it, or the server repeats it
-  await registration.showNotification(title || 'Parley', { body, icon, tag: conv, renotify: !isRepeat, data: { conv, event, ...(thread && { thread }) } });
+  const data = { conv, event, ...(thread && { thread }) };
+  await registration.showNotification(title || 'Parley', { body, icon, tag: conv, renotify: !isRepeat, data });
 }
 
 /** @typedef {{user: string, key: string, secret: string}} Subscriber */

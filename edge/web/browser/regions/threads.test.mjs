@@ -49,7 +49,7 @@ test('a reply stays in its thread, and is unread for the author but not for a by
   await carol.receives('Anything else?');
   for (const person of [alice, carol]) assert.deepEqual(await inRoom(person), ['Which day?', 'Anything else?']);
   await onAnotherDevice(alice, async (device) => {
-    await device.conv('Launch').locator('.dot.number', { hasText: /^1$/ }).waitFor();
+    await device.conv('Launch').and(device.page.locator('.unread')).waitFor();
     await device.choose('Launch');
     await says(device, /1 new/);
     await button(device, /^Next unread thread/).click();

@@ -63,7 +63,8 @@ export class Threaded extends Scripted {
   #answer(user, { t, conv, root, thread, follow, upto, before, limit }) {
     if (t === 'threads') {
       const followed = [...this.#marks.values()].filter((mark) => mark.user === user && mark.following);
-      return { t, threads: followed.map((mark) => this.#describe(user, mark.conv, mark.root)).filter(({ unread }) => unread) };
+      const threads = followed.map((mark) => this.#describe(user, mark.conv, mark.root));
+      return { t, threads: threads.filter(({ unread }) => unread) };
     }
     if (t === 'thread') {
       const mark = this.markOf(user, conv, root);

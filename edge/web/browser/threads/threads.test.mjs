@@ -64,7 +64,7 @@ test('replies stay in their thread unless they are also sent to the room, which 
   await alsoSend.check();
   await page.keyboard.type('We ship on Friday');
   await page.keyboard.press('Enter');
-  await room.locator('[data-id]', { hasText: 'We ship on Friday' }).locator('.quote', { hasText: 'Which day?' }).waitFor();
+  await room.locator('[data-id]', { hasText: 'We ship on Friday' }).getByText('Which day?').waitFor();
   await panel.getByText('Also sent to the room').waitFor();
   assert.equal(await alsoSend.isChecked(), false);
   await check(page, 'a thread', ['light', 'dark']);
@@ -227,7 +227,7 @@ test('on a phone, a thread covers the room without reading it, and Back closes i
   });
   await page.goto(`${PAGE}/#conv=${id}&thread=${root}`);
   await panel.getByText('reply 1').waitFor();
-  for (const text of ['one more, which is too long for the one line of the summary', 'and the last one, which is just as long']) {
+  for (const text of ['one more', 'and the last one, which is far too long for its line in the summary']) {
     const event = reply('carol', text);
     await eventually(() => assert.ok(isRead(event)));
   }
@@ -245,7 +245,8 @@ test('on a phone, a thread covers the room without reading it, and Back closes i
 });
 
 test('with a server that has no marks for threads, replies go to the room', async (t) => {
-  const { alice, panel, field, inRoom } = await start(t, { author: 'bob', prepare: ({ world }) => { world.hasThreads = false; } });
+  const prepare = ({ world }) => { world.hasThreads = false; };
+  const { alice, panel, field, inRoom } = await start(t, { author: 'bob', prepare });
   await alice.choose('Launch');
   await alice.act('Which day?', 'Reply in thread');
   await field.fill('Friday');

@@ -431,7 +431,8 @@ function start(token) {
     activity.onPopState();
     const leavesAdmin = admin?.title && !consoleIn(location.hash);
     if (conv && message) {
-      history.replaceState(history.state, '', location.pathname + addressOf(conv)); // or Back would follow the link again
+      // Otherwise Back would follow the link again.
+      history.replaceState(history.state, '', location.pathname + addressOf(conv));
       go(conv, message, thread);
     } else if (conv !== client.open || leavesAdmin) show(client.get(conv) ? conv : null, null, client.get(conv) && thread);
     else if (client.open) conversation.thread.show(client.get(client.open), thread);

@@ -59,7 +59,8 @@ export class Conversation {
   // restore takes up the events of a record.
   restore({ cursor, events, more, loaded, threads = [] }) {
     this.restored = true;
-    for (const [root, record] of threads) this.threads.set(root, new ThreadMark(this).restore(record, Cursor.parse(cursor)));
+    const upto = Cursor.parse(cursor);
+    for (const [root, record] of threads) this.threads.set(root, new ThreadMark(this).restore(record, upto));
     if (!loaded) return;
     this.log = new Log(cursor);
     this.log.ask();
@@ -117,7 +118,8 @@ export class Conversation {
     const { last } = this;
     if (last && event.ref === idOf(last) && event.kind === 'edit') this.last = { ...last, text: event.text };
     else if (last && event.ref === idOf(last) && event.kind === 'delete') this.last = { ...last, text: '', data: undefined, files: undefined };
-    else if (LISTED.has(event.kind) && (!last || (!event.in_thread && (last.in_thread || compare(last, event) < 0)))) this.last = event;
+    else if (last && event.in_thread) return; // such a reply is listed only for want of another event
+    else if (LISTED.has(event.kind) && (!last || last.in_thread || compare(last, event) < 0)) this.last = event;
   }
 
   get direct() {

@@ -57,7 +57,9 @@ export class Log {
     const known = this.events[at];
     if (known && idOf(known) === idOf(event)) {
       if (known.took === undefined) Object.assign(known, { took: event.took, own: event.own });
-      if (known.hasGuessedPlace) Object.assign(known, { in_thread: event.in_thread, hasGuessedPlace: event.hasGuessedPlace });
+      if (known.hasGuessedPlace) {
+        Object.assign(known, { in_thread: event.in_thread, hasGuessedPlace: event.hasGuessedPlace });
+      }
       if (known.hasGuessedFiles) Object.assign(known, { files: event.files, hasGuessedFiles: event.hasGuessedFiles });
     } else this.events.splice(at, 0, event);
   }

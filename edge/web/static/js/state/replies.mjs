@@ -61,7 +61,8 @@ export class Thread {
     const before = log.loaded ? idOf(log.events[0]) : undefined;
     log.ask();
     try {
-      const { events, more, threads } = await client.request({ t: 'history', conv: c.id, thread: id, limit: PAGE, before });
+      const frame = { t: 'history', conv: c.id, thread: id, limit: PAGE, before };
+      const { events, more, threads } = await client.request(frame);
       log.page(events, more);
       this.id = threads?.[0]?.root ?? id; // a link may name any event of the thread
       client.threads.onPage(c, events, threads);

@@ -76,10 +76,11 @@ export class Alerts {
     const words = clip(text ? withNames(plain(text, event.forwarded || from), mentions, nameOf) : contentOf(event), 200);
     const title = this.client.title(c);
     const thread = event.in_thread && rootOf(event);
-    const body = thread ? `${nameOf(from)} replied in a thread: ${words}` : c.direct ? words : `${nameOf(from)}: ${words}`;
+    const body = c.direct && !thread ? words : `${nameOf(from)}${thread ? ' replied in a thread' : ''}: ${words}`;
     const data = { conv: c.id, event: idOf(event), ...(thread && { thread }) };
     this.notified.add(c.id);
-    notify(title, { body, tag: c.id, renotify: true, silent: true, icon: icon(), data }, () => this.open(c.id, null, thread));
+    const options = { body, tag: c.id, renotify: true, silent: true, icon: icon(), data };
+    notify(title, options, () => this.open(c.id, null, thread));
   }
 
   /**
@@ -87,7 +88,7 @@ export class Alerts {
    * @param {import('../state/conversation.mjs').Conversation[]} unread
    */
   #closePushed(unread) {
-    const state = [document.visibilityState, ...unread.flatMap((c) => [c.id, ...this.client.threads.unreadIn(c)])].join();
+    const state = [document.visibilityState, ...unread.map((c) => [c.id, this.client.threads.unreadIn(c)])].join();
     if (state === this.checked || !allowed() || this.client.connection.state !== 'online') return;
     this.checked = state;
     navigator.serviceWorker?.getRegistration().then((worker) => closeRead(this.client, worker)).catch(() => {});

@@ -88,7 +88,8 @@ export class Actions {
   #follow({ id, root = id }) {
     const { client: { threads }, view: { conversation: c } } = this;
     const isFollowing = Boolean(c.threads.get(root)?.following);
-    return threads.isSupported && [isFollowing ? 'Unfollow thread' : 'Follow thread', () => threads.follow(c, root, !isFollowing)];
+    const label = isFollowing ? 'Unfollow thread' : 'Follow thread';
+    return threads.isSupported && [label, () => threads.follow(c, root, !isFollowing)];
   }
 
   // pin is the entry that pins a message, or ends that.

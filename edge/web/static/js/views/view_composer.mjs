@@ -261,7 +261,8 @@ export class ComposerView {
     this.completion.update();
     setText(this.problem, tooLong(this.field.value.trim(), this.#most));
     this.#keep();
-    if (this.field.value.trim() && !this.on.staysInThread?.()) this.client.typing(this.conv); // the room would wait in vain
+    if (this.on.staysInThread?.()) return; // the room would expect a message
+    if (this.field.value.trim()) this.client.typing(this.conv);
   }
 
   #key(event) {

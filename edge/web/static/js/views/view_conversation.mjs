@@ -322,7 +322,8 @@ export class ConversationView {
       this.update();
     };
     const label = 'Show earlier messages';
-    if (this.edge.textContent !== label) this.edge.replaceChildren(h('button', { class: 'link', type: 'button', onclick: load }, label));
+    if (this.edge.textContent === label) return;
+    this.edge.replaceChildren(h('button', { class: 'link', type: 'button', onclick: load }, label));
   }
 
   // jump says how much there is below what is in view.

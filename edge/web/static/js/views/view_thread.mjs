@@ -42,7 +42,8 @@ export class ThreadView {
     this.jump = h('button', { class: 'jump', type: 'button', hidden: true, onclick: () => this.toEnd() },
       icon('down'), h('span', {}));
     this.announcer = new Announcer();
-    this.alsoSend = h('input', { type: 'checkbox', onclick: (event) => { if (event.detail > 0) this.composer.focus(); } });
+    const afterClick = ({ detail: clicks }) => { if (clicks > 0) this.composer.focus(); }; // Space leaves the focus
+    this.alsoSend = h('input', { type: 'checkbox', onclick: afterClick });
     this.choice = h('label', { class: 'also-send' }, this.alsoSend, h('span', {}));
     this.composer = new ComposerView(client, store, {
       id: 'reply',
@@ -63,7 +64,8 @@ export class ThreadView {
     this.follow = h('button', { class: 'secondary follow', type: 'button', onclick: follow });
     this.el = h('aside', { class: 'thread', 'aria-label': 'Thread' },
       h('header', {}, h('h2', {}, 'Thread'), this.where, this.follow, iconButton('close', 'Close thread', on.close)),
-      h('div', { class: 'scroll-area' }, this.missed.bar, this.missed.status, this.scroller, this.jump, this.announcer.el),
+      h('div', { class: 'scroll-area' },
+        this.missed.bar, this.missed.status, this.scroller, this.jump, this.announcer.el),
       this.composer.el);
     const own = {
       ...on, get me() { return client.me; }, menu: (id, el) => this.actions.menu(id, el), react: (id, text) => this.actions.react(id, text),
@@ -128,7 +130,8 @@ export class ThreadView {
     const { client, thread } = this;
     const { c, id, log } = thread;
     const nameOf = (user) => client.profiles.name(user);
-    const unsent = client.outbox.of(c.id).filter((item) => rootOf(item) === id).map((item) => unsentEvent(item, client.me));
+    const unsent = client.outbox.of(c.id).filter((item) => rootOf(item) === id)
+      .map((item) => unsentEvent(item, client.me));
     this.items = itemsOf([...log.events.filter((event) => !c.hasExpired(event)), ...unsent], nameOf);
     for (const item of this.items) if (item.replyTo === id) item.replyTo = undefined; // the list itself says so
     // Where all replies went to the room, as those of earlier clients do, none needs a label.
@@ -158,8 +161,9 @@ export class ThreadView {
     setText(this.choice.lastChild, `Also send ${destinationOf(c)}`);
     const isOnline = client.connection.state === 'online';
     const isWhole = log.loaded && !log.more;
+    const missing = log.loaded ? 'Earlier replies' : 'Replies';
     if (error) setText(this.state, `Couldn’t load this thread. ${error}`);
-    else if (!isOnline && !isWhole) setText(this.state, `${log.loaded ? 'Earlier replies' : 'Replies'} will load when you’re back online.`);
+    else if (!isOnline && !isWhole) setText(this.state, `${missing} will load when you’re back online.`);
     else if (isWhole && this.items.length === 0) setText(this.state, 'The messages are no longer available.');
     else setText(this.state, log.loaded ? '' : 'Loading…');
     this.more.hidden = !isOnline || isWhole || (!log.loaded && !error);
@@ -169,7 +173,8 @@ export class ThreadView {
   /** Returns the rows: the messages, the number of replies below the first one, and a line above the new ones. */
   #arranged() {
     const { id: root, log } = this.thread;
-    const rows = log.loaded || this.client.connection.state !== 'online' ? arrange(this.items, this.client.me, null) : [];
+    const { me, connection } = this.client;
+    const rows = log.loaded || connection.state !== 'online' ? arrange(this.items, me, null) : [];
     const addLine = (at, key, text) => {
       if (rows[at - 1]) rows[at - 1].followed = false;
       if (rows[at]) rows[at].group = false;
@@ -177,7 +182,8 @@ export class ThreadView {
     };
     const replies = this.items.filter(({ type, id, deleted }) => type === 'message' && id !== root && !deleted).length;
     const first = rows.findIndex(({ id }) => id === root);
-    if (first >= 0) addLine(first + 1, 'reply-count', replies > 0 ? count(replies, 'reply', 'replies') : 'No replies yet');
+    const total = replies > 0 ? count(replies, 'reply', 'replies') : 'No replies yet';
+    if (first >= 0) addLine(first + 1, 'reply-count', total);
     const news = this.firstNew ? rows.findIndex(({ id }) => id === this.firstNew) : -1;
     if (news >= 0) addLine(news, 'new', 'New replies');
     return rows;
@@ -206,13 +212,16 @@ export class ThreadView {
     const { client, thread } = this;
     if (!thread) return;
     const { top, bottom } = this.scroller.getBoundingClientRect();
-    const boxes = new Map([...this.list.querySelectorAll('[data-id]')].map((row) => [row.dataset.id, row.getBoundingClientRect()]));
+    const rows = [...this.list.querySelectorAll('[data-id]')];
+    const boxes = new Map(rows.map((row) => [row.dataset.id, row.getBoundingClientRect()]));
     const isAbove = (id) => boxes.get(id).bottom <= top + EDGE;
     const isBelow = (id) => boxes.get(id).top >= bottom - EDGE;
-    if (this.#isLooking && !this.wanted) thread.look(this.items, [...boxes.keys()].filter((id) => !isAbove(id) && !isBelow(id)));
+    const visible = [...boxes.keys()].filter((id) => !isAbove(id) && !isBelow(id));
+    if (this.#isLooking && !this.wanted) thread.look(this.items, visible);
     const unseen = this.wanted ? [] : thread.unseen(this.items).filter(({ id }) => boxes.has(id));
     const missed = unseen.filter(({ id }) => isAbove(id)).map(({ event }) => event);
-    this.missed.update({ member: thread.c.member, reading: { missed, hasUnknown: thread.hasUnloaded(this.items) } }, client.me);
+    const reading = { missed, hasUnknown: thread.hasUnloaded(this.items) };
+    this.missed.update({ member: thread.c.member, reading }, client.me);
     const below = unseen.filter(({ id }) => isBelow(id)).length;
     this.jump.hidden = this.stick;
     setText(this.jump.lastChild, below > 0 ? count(below, 'new reply', 'new replies') : 'Jump to latest');
