@@ -187,6 +187,8 @@ test('a long thread doesn’t push the room’s messages out of memory or out of
   for (let seq = 4; seq < 400; seq++) t.conv.log.deliver(reply(US, seq, 1000 + seq));
   t.client.trim(t.conv);
   assert.equal(shown(t)[0].replies, 696);
+  const { log } = openThread(t).thread;
+  assert.deepEqual([log.events.length, log.more], [500, true], 'its panel begins with the latest replies');
 });
 
 test('the notification of a reply outlasts the room’s mark, until its thread is read', async () => {

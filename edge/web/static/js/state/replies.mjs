@@ -6,6 +6,7 @@ import { idOf, Log } from './log.mjs';
 /** @import { ChatEvent, Item } from './summaries.mjs' */
 
 const PAGE = 100; // events
+const MAX_TAKEN = 500; // events that a thread takes from its conversation, since all of them are drawn
 
 /**
  * Returns the events of a thread that its conversation holds: the latest ones, without a gap.
@@ -37,7 +38,7 @@ export class Thread {
     this.log = new Log('');
     this.error = '';
     this.loading = null; // the log into which a page is loaded
-    const held = eventsOf(c, id);
+    const held = eventsOf(c, id).slice(-MAX_TAKEN);
     if (held.length > 0) {
       this.log.ask();
       this.log.page(held, idOf(held[0]) !== id);
