@@ -47,6 +47,13 @@ const isInView = (locator) => locator.evaluate((row) => {
   return box.top >= view.top - 1 && box.bottom <= view.bottom + 1;
 });
 
+/** Returns the conversations in a page's IndexedDB. A reload may cancel a save that begins only then. */
+const archived = (page) => page.evaluate(async () => {
+  const done = (request) => new Promise((resolve) => { request.onsuccess = () => resolve(request.result); });
+  const db = await done(indexedDB.open('parley'));
+  return done(db.transaction('conversations').objectStore('conversations').getAll());
+});
+
 test('replies stay in their thread unless they are also sent to the room, which shows a summary', async (t) => {
   const { alice, page, panel, room, summary, field, reply, inRoom } = await start(t, { author: 'bob' });
   await alice.choose('Launch');
@@ -183,6 +190,7 @@ test('offline, a thread opens from the archive, and its mark and a reply are sen
   });
   await alice.choose('Launch');
   await says(summary, /1 new/);
+  await eventually(async () => assert.ok((await archived(page)).some(({ loaded }) => loaded)));
   alice.cut();
   await page.reload();
   await says(summary, /1 new/);
