@@ -39,7 +39,9 @@ func TestThreadHasItsOwnUnreadState(t *testing.T) {
 	phone, _ := n.connect("ben")
 	reply := ann.post(conv, "and you?", root, "ben")
 	require.True(t, phone.nextMessage().InThread)
-	require.Equal(t, &wire.ThreadMark{Conv: conv, Root: root, Following: true}, next[*wire.ThreadMark](phone))
+	joined := event.Cursor{{Origin: root.Origin, Seq: root.Seq - 1}}
+	followed := &wire.ThreadMark{Conv: conv, Root: root, Following: true, Read: joined}
+	require.Equal(t, followed, next[*wire.ThreadMark](phone))
 
 	_, w := n.connect("ben")
 	c := w.Conversations[0]
@@ -51,7 +53,7 @@ func TestThreadHasItsOwnUnreadState(t *testing.T) {
 	ben.send(&wire.History{ID: 1, Conv: conv})
 	require.Equal(t, []*wire.Thread{{
 		Conv: conv, Root: root, Replies: 1, Participants: []string{"ann"}, Following: true, Unread: 1, Mentions: 1,
-		LastReply: &wire.Preview{ID: reply, From: "ann", TS: c.Last.Stamp.TS, Text: "and you?"},
+		LastReply: &wire.Preview{ID: reply, From: "ann", TS: c.Last.Stamp.TS, Text: "and you?"}, Read: joined,
 	}}, answer[*wire.Page](ben, 1).Threads)
 
 	ben.send(&wire.UpdateThread{ID: 2, Conv: conv, Root: reply, Upto: c.Head})

@@ -137,7 +137,7 @@ func (t *txn) followThread(c *conversation, e *event.Event, source eventSource) 
 		if i < len(named) {
 			m.Ts, m.N = e.Stamp.Packed(), uint32(e.Stamp.N)
 		}
-		if err := t.follow(c, user, th, m); err != nil {
+		if err := t.follow(c, user, th, m, e); err != nil {
 			return err
 		}
 	}
@@ -145,7 +145,7 @@ func (t *txn) followThread(c *conversation, e *event.Event, source eventSource) 
 }
 
 // follow merges a mark that follows from an event. Every region has the event, so only a new follower needs a row.
-func (t *txn) follow(c *conversation, user string, th thread, m *logpb.ThreadMark) error {
+func (t *txn) follow(c *conversation, user string, th thread, m *logpb.ThreadMark, e *event.Event) error {
 	membership, err := t.membership(c, user)
 	if err != nil || membership == nil { // anybody can be mentioned
 		return err
@@ -153,6 +153,17 @@ func (t *txn) follow(c *conversation, user string, th thread, m *logpb.ThreadMar
 	old, err := t.threadMark(c.id, user, th)
 	if err != nil {
 		return err
+	}
+	// A first mark starts at the user's read mark, which may have passed earlier replies without leaving a trace. Only
+	// their home does this: elsewhere, the read mark may have arrived before a reply that they must not miss.
+	if old == nil && isReply(e) && membership.GetMember().GetHome() == t.s.region {
+		read, err := t.ReadUpTo(c.id, user)
+		if err != nil {
+			return err
+		}
+		if read.Get(e.Origin) < e.Seq {
+			m.Upto = logpb.FromCursor(read)
+		}
 	}
 	if m = mergeThreadMarks(old, m); m.GetFollowing() != old.GetFollowing() {
 		return t.applyThreadMark(c, user, m, nil)

@@ -120,6 +120,22 @@ func TestOnlyAPlainMarkReadsRepliesThatStayInTheirThread(t *testing.T) {
 	require.Equal(t, "a1:1/0", aa.followers(room, root, "a1"), "a mark doesn't cover the future")
 }
 
+func TestNewFollowerStartsAtTheirReadMark(t *testing.T) {
+	rs := newRetentionRegions(t, "aa", "bb")
+	aa, bb := rs.at("aa"), rs.at("bb")
+	room := aa.room("a0", "a1", "b0")
+	root := aa.say(room, "a0", "root")
+	upto := []*logpb.Pos{logpb.FromID(aa.do(hiddenReply(room, "a0", "seen in the room", root)))}
+	rs.replicateAll(true)
+	aa.do(&logpb.Command{ReadMark: &logpb.ReadMark{Conv: room[:], User: "a1", Upto: upto}})
+	bb.do(&logpb.Command{ReadMark: &logpb.ReadMark{Conv: room[:], User: "b0", Upto: upto}})
+	aa.do(hiddenReply(room, "a1", "new", root, "b0"))
+	rs.replicateAll(true)
+	for _, s := range rs.sites {
+		require.Equal(t, "a1:0/0 b0:1/1", s.followers(room, root, "a1", "b0"))
+	}
+}
+
 func TestThreadsAreListedByTheirLatestReply(t *testing.T) {
 	aa := newRetentionRegions(t, "aa").at("aa")
 	room := aa.room("a0", "a1")
