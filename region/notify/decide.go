@@ -2,6 +2,7 @@ package notify
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -147,7 +148,7 @@ func (w *worker) findUnread(l commitlog.LeaderView, q *question, members []strin
 	if err != nil {
 		return nil, err
 	}
-	followers, err := l.AllThreadMarks(q.conv, messages)
+	marks, err := l.AllThreadMarks(q.conv, members, messages)
 	if err != nil {
 		return nil, err
 	}
@@ -162,12 +163,15 @@ func (w *worker) findUnread(l commitlog.LeaderView, q *question, members []strin
 		}
 		x := &notification{settings: settings[user], chat: chat, notice: notice}
 		known, err := withLatest(messages, notice, w.cfg.Now(), messageReader(l, q.conv))
-		threads := followers[user]
-		if err == nil && len(known) > len(messages) {
-			threads, err = l.ThreadMarks(q.conv, user, known)
-		}
 		if err != nil {
 			return nil, err
+		}
+		threads := marks[user]
+		if older := known[:len(known)-len(messages)]; len(older) > 0 {
+			if threads, err = l.ThreadMarks(q.conv, user, older); err != nil {
+				return nil, err
+			}
+			maps.Copy(threads, marks[user])
 		}
 		x.unread = unreadBy(settings[user], chat, known, read, threads)
 		if notified := logpb.ToCursor(q.dueNotice.GetNotified()); len(q.dueNotice.GetDevices()) > 0 {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/homes"
 )
@@ -112,6 +113,8 @@ func (w *worker) withoutUnread(ctx context.Context, notices []*logpb.Notice, set
 			if err != nil {
 				return err
 			}
+			isReadInRoom := func(e *event.Event) bool { return state.ThreadMarks(nil).HasRead(e, upto) }
+			messages = slices.DeleteFunc(messages, isReadInRoom)
 			threads, err := l.ThreadMarks(conv, n.GetUser(), messages)
 			if err != nil {
 				return err

@@ -49,6 +49,19 @@ func TestRepliesNotifyOnlyFollowers(t *testing.T) {
 	}
 }
 
+func TestMentionThatWasMarkedAloneDoesNotNotify(t *testing.T) {
+	t.Parallel()
+	r := newTestRegion(t)
+	room := r.conversation(event.ConvRoom, "ann", "bob", "ben")
+	bob, ben := r.subscribe("bob"), r.subscribe("ben")
+	mention := logpb.FromID(r.say(room, "tea?", "bob", "ben"))
+	x := &logpb.MarkThread{Conv: room[:], User: "bob", Event: mention, Upto: []*logpb.Pos{mention}}
+	r.do(room, &logpb.Command{MarkThread: x})
+	r.say(room, "coffee?", "bob", "ben")
+	r.start()
+	require.Equal(t, []any{1.0, 2.0}, []any{bob.Next().Content["count"], ben.Next().Content["count"]})
+}
+
 func TestMentionInAThreadOutlastsTheMarkOfTheRoom(t *testing.T) {
 	t.Parallel()
 	r, server := newTestRegion(t), mailtest.New(t)

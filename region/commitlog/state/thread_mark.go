@@ -27,6 +27,9 @@ const (
 	maxThreadMarks = 500
 	// maxPassed is how many of the events that a read mark passes are examined for replies.
 	maxPassed = 1_000
+	// maxEndedMarks is how many marks the end of a thread removes, since the shard's other commands wait meanwhile.
+	// Further ones list nothing, and go when their users need room for others.
+	maxEndedMarks = 200
 )
 
 func threadMarkPrefix(conv event.Conv, user string) []byte {
@@ -182,7 +185,7 @@ func (t *txn) readPassedReplies(c *conversation, user string, upto event.Cursor)
 	if err != nil || read.Covers(last) {
 		return err
 	}
-	if marks, err := t.threadMarksOf(c.id, user, 1); err != nil || len(marks) == 0 {
+	if found, err := t.hasPrefix(threadMarkPrefix(c.id, user)); err != nil || !found {
 		return err
 	}
 	var roots []event.ID
@@ -325,7 +328,7 @@ func (t *txn) endThread(c *conversation, deleted *event.Event) error {
 		return err
 	}
 	for _, root := range th.copies {
-		users, err := t.threadReaders(c.id, root)
+		users, err := t.threadReaders(c.id, root, maxEndedMarks)
 		for _, user := range users {
 			err = errors.Join(err, t.removeThreadMark(c, user, root))
 		}

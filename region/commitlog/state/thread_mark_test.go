@@ -315,6 +315,23 @@ func TestThreadMarksEndWithTheirThreadUserOrRoom(t *testing.T) {
 	requireMarks(0)
 }
 
+func TestEndOfAThreadRemovesALimitedNumberOfMarks(t *testing.T) {
+	aa := newRetentionRegions(t, "aa").at("aa")
+	users := make([]string, maxEndedMarks+1)
+	for i := range users {
+		users[i] = "a" + strconv.Itoa(i)
+	}
+	room := aa.room(users...)
+	root := aa.say(room, "a0", "root")
+	var commands []*logpb.Command
+	for _, user := range users {
+		commands = append(commands, markThread(room, user, root, new(true)))
+	}
+	aa.apply(&logpb.Entry{Commands: commands})
+	aa.refer(room, "a0", event.KindDelete, "deletion", root)
+	require.Equal(t, 1, aa.threadKeys())
+}
+
 func TestThreadMarksAreBounded(t *testing.T) {
 	aa := newRetentionRegions(t, "aa").at("aa")
 	room := aa.room("a0", "a1")

@@ -2,8 +2,8 @@ package state
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -61,6 +61,9 @@ func (r Reader) ThreadMarks(conv event.Conv, user string, events []*event.Event)
 // ThreadMarksAt returns a user's marks in the threads with some roots.
 func (r Reader) ThreadMarksAt(conv event.Conv, user string, roots []event.ID) (ThreadMarks, error) {
 	marks := make(ThreadMarks)
+	if found, err := r.hasPrefix(threadMarkPrefix(conv, user)); err != nil || !found {
+		return marks, err
+	}
 	for _, root := range roots {
 		th, err := r.findThread(conv, root)
 		if err != nil {
@@ -77,29 +80,59 @@ func (r Reader) ThreadMarksAt(conv event.Conv, user string, roots []event.ID) (T
 	return marks, nil
 }
 
-// AllThreadMarks returns the marks in the threads of the replies among some events, by user.
-func (r Reader) AllThreadMarks(conv event.Conv, events []*event.Event) (map[string]ThreadMarks, error) {
-	all := make(map[string]ThreadMarks)
-	replies := slices.DeleteFunc(slices.Clone(events), func(e *event.Event) bool { return e.Root().IsZero() })
-	for _, root := range RootsOf(replies) {
-		th, err := r.findThread(conv, root)
-		if err != nil {
+// AllThreadMarks returns the marks of some users in the threads of some events, by user.
+func (r Reader) AllThreadMarks(conv event.Conv, users []string, events []*event.Event) (map[string]ThreadMarks, error) {
+	if len(users) == 1 { // a thread may have far more readers
+		marks, err := r.ThreadMarks(conv, users[0], events)
+		return map[string]ThreadMarks{users[0]: marks}, err
+	}
+	if found, err := r.hasPrefix(append([]byte{tableThreadReader}, conv[:]...)); err != nil || !found {
+		return nil, err
+	}
+	all := make(map[string]ThreadMarks, len(users))
+	for _, user := range users {
+		all[user] = nil
+	}
+	for _, root := range RootsOf(events) {
+		if err := r.addThreadMarks(all, conv, root); err != nil {
 			return nil, err
-		}
-		users, err := r.threadReaders(conv, th.copies...)
-		if err != nil {
-			return nil, err
-		}
-		for _, user := range users {
-			if all[user] == nil {
-				all[user] = make(ThreadMarks)
-			}
-			if all[user][root], err = r.threadMark(conv, user, th); err != nil {
-				return nil, err
-			}
 		}
 	}
 	return all, nil
+}
+
+// addThreadMarks adds the marks in a thread for the users who are in all.
+func (r Reader) addThreadMarks(all map[string]ThreadMarks, conv event.Conv, root event.ID) error {
+	th, err := r.findThread(conv, root)
+	if err != nil {
+		return err
+	}
+	for _, id := range th.copies {
+		readers, err := r.threadReaders(conv, id, math.MaxInt)
+		if err != nil {
+			return err
+		}
+		for _, user := range readers {
+			if marks, isWanted := all[user]; !isWanted {
+				continue
+			} else if marks == nil {
+				all[user] = make(ThreadMarks)
+			}
+			if all[user][root], err = r.threadMark(conv, user, th); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// hasPrefix reports whether a key begins with prefix.
+func (r Reader) hasPrefix(prefix []byte) (found bool, err error) {
+	err = r.scan(prefix, keyAfter(prefix), func(_, _ []byte) (bool, error) {
+		found = true
+		return false, nil
+	})
+	return found, err
 }
 
 // threadMark returns a user's mark in a thread, or nil.
@@ -126,15 +159,13 @@ func (r Reader) threadMarksOf(conv event.Conv, user string, limit int) (marks []
 	return marks, err
 }
 
-// threadReaders returns the users with a mark under each of some roots.
-func (r Reader) threadReaders(conv event.Conv, roots ...event.ID) (users []string, err error) {
-	for _, root := range roots {
-		prefix := threadReaderKey(conv, root, "")
-		err = errors.Join(err, r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
-			users = append(users, string(key[len(prefix):]))
-			return true, nil
-		}))
-	}
+// threadReaders returns at most limit users with a mark under a root.
+func (r Reader) threadReaders(conv event.Conv, root event.ID, limit int) (users []string, err error) {
+	prefix := threadReaderKey(conv, root, "")
+	err = r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
+		users = append(users, string(key[len(prefix):]))
+		return len(users) < limit, nil
+	})
 	return users, err
 }
 
