@@ -180,6 +180,23 @@ func TestThreadSummaryFollowsEditsAndDeletions(t *testing.T) {
 	require.Equal(t, strings.Repeat("€", maxPreview/3), v.GetLastReply().GetText())
 }
 
+func TestReactionsDoNotHideTheRepliesOfAThread(t *testing.T) {
+	aa := newRetentionRegions(t, "aa").at("aa")
+	room := aa.room("a0", "a1")
+	root := aa.say(room, "a0", "root")
+	reply := aa.do(hiddenReply(room, "a1", "reply", root))
+	commands := make([]*logpb.Command, maxCounted)
+	for i := range commands {
+		e := &event.Event{Conv: room, From: "a1", Key: strconv.Itoa(i), Kind: event.KindReaction, Text: "👍", Ref: root}
+		commands[i] = &logpb.Command{PostEvent: logpb.FromEvent(e)}
+	}
+	aa.apply(&logpb.Entry{Commands: commands})
+	views, err := aa.Threads(&logpb.ThreadsQuery{User: "a0", OnlyUnread: true, Limit: 1})
+	require.NoError(t, err)
+	require.Len(t, views, 1)
+	require.Equal(t, reply, logpb.ToID(views[0].GetLastReply().GetId()))
+}
+
 func TestRepliesOfEarlierVersionsShowInTheRoom(t *testing.T) {
 	rs := newRetentionRegions(t, "aa", "bb")
 	aa, bb := rs.at("aa"), rs.at("bb")

@@ -21,6 +21,8 @@ const (
 	maxPreview = 200
 	// maxUnreadReplies is how many unread replies of a thread are counted.
 	maxUnreadReplies = 100
+	// maxThreadEvents is how many events of a thread are examined to find its latest replies. Most may be reactions.
+	maxThreadEvents = 2_000
 	// maxListedThreads is how many of a user's threads a shard lists: the most recently used.
 	maxListedThreads = 2_000
 	// maxHiddenLast is how many events are examined to find the latest one that a room shows.
@@ -280,12 +282,17 @@ func (r Reader) followedThreads(q *logpb.ThreadsQuery) (found []followedThread, 
 }
 
 // eachReply calls f with the replies that a cursor doesn't cover, the latest first, until f returns false. It examines
-// at most maxCounted events.
+// at most maxCounted replies and maxThreadEvents events.
 func (r Reader) eachReply(c *conversation, th thread, after event.Cursor, f func(*event.Event) (more bool)) error {
-	examined := 0
-	return r.eachThreadEvent(c, Query{Thread: th.id, After: after, Limit: maxCounted}, func(e *event.Event) bool {
-		examined++
-		return (e.ID() == th.id || !isReply(e) || f(e)) && examined < maxCounted
+	events, replies := 0, 0
+	return r.eachThreadEvent(c, Query{Thread: th.id, After: after, Limit: maxThreadEvents}, func(e *event.Event) bool {
+		if e.ID() != th.id && isReply(e) {
+			if replies++; !f(e) || replies == maxCounted {
+				return false
+			}
+		}
+		events++
+		return events < maxThreadEvents
 	})
 }
 
