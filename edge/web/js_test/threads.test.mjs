@@ -89,6 +89,41 @@ test('a followed thread counts its replies, each once, and only mentions by name
   assert.equal((await synced(t)).upto, `${US}:9`);
 });
 
+test('a reply that the server has counted for the room and for its thread is one on the badge', async () => {
+  for (const [unread, last, expected] of [
+    [{ messages: 1 }, 5, 1], // it is in the room
+    [{ messages: 2, in_threads: 1 }, 5, 2], // it stays in its thread, and the room has another message
+    [{ messages: 1 }, 4, 2], // likewise, and the room was read past it
+  ]) {
+    const t = await Tab.start({ conversations: [conversation({ head: `${US}:6`, read: `${US}:4`, unread })] });
+    const threads = [followed({ unread: 1, last_reply: { id: `${US}/${last}`, ts: 50 } })];
+    await t.socket.answer('threads', { t: 'threads', threads });
+    assert.equal(t.client.countsOf(t.conv).messages, expected);
+  }
+  const t = await start();
+  await t.socket.frame(event(US, 4, 40, { ref: ROOT, mentions: ['alice'] }));
+  await synced(t, followed({ unread: 1, mentions: 1, last_reply: { id: `${US}/4`, ts: 40 } }));
+  assert.deepEqual(t.client.countsOf(t.conv), { messages: 1, mentions: 1, more: false });
+});
+
+test('a thread that was counted before the room’s mark was sent is counted again', async () => {
+  const t = await start();
+  await t.socket.frame(event(US, 4, 40, { ref: ROOT }));
+  t.client.markRead(t.conv);
+  await synced(t, followed({ unread: 1 }));
+  await t.time.pass(500);
+  await synced(t);
+  assert.equal(unread(t), 0);
+});
+
+test('the deleted last reply of a thread that isn’t loaded is no longer unread', async () => {
+  const thread = followed({ last_reply: { id: `${EU}/1`, ts: 35 } });
+  const t = await start([thread]);
+  await t.socket.frame(reply(US, 4, 40));
+  await t.socket.frame(change('delete', 5, `${US}/4`));
+  assert.equal(unread(t), 0);
+});
+
 test('a thread from before the connection is requested at its next reply, and a later one isn’t', async () => {
   const t = await start();
   await t.socket.frame(event(US, 4, 40));

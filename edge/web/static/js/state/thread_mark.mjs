@@ -22,6 +22,8 @@ export class ThreadMark {
   isCurrent = false;
   /** Whether `counted` may include replies that are also in the room, and get read there. */
   awaitsRoom = false;
+  /** Whether the room may count those replies as its own unread messages. */
+  mayBeInRoom = true;
   /** The unread replies that the server has counted. */
   counted = NOTHING;
   /** @type {Position} what `counted` covers */

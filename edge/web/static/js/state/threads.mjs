@@ -32,6 +32,15 @@ const RETRY_AFTER = 10_000; // ms after a failure
 const PAGE = 100; // threads
 const MAX_NEWS = 200; // new replies after which a thread is counted again
 
+/**
+ * @param {Position} cursor
+ * @param {string} id of an event
+ */
+function covers(cursor, id) {
+  const [origin, seq] = id.split('/');
+  return Cursor.has(cursor, { origin, seq: Number(seq) });
+}
+
 export class Threads {
   #client;
   /** False while the server has no marks for threads. Replies then go to the room. */
@@ -69,8 +78,8 @@ export class Threads {
    */
   isKnown(c, root) {
     if (!this.isSupported || c.threads.get(root)?.isCurrent) return true;
-    const [heads, [origin, seq]] = [this.#heads.get(c.id), root.split('/')];
-    return heads !== undefined && !Cursor.has(heads, { origin, seq: Number(seq) });
+    const heads = this.#heads.get(c.id);
+    return heads !== undefined && !covers(heads, root);
   }
 
   /**
@@ -103,18 +112,26 @@ export class Threads {
   }
 
   /**
-   * Adds up the unread replies of a conversation, except those that it is known to count itself.
+   * Adds up the unread replies of a conversation, except those that it counts itself. The server's count of a thread
+   * doesn't tell them apart, so it adds only as many as can't be in the room, or as the room has passed over.
    * @param {Conversation} c
    * @returns {{replies: number, mentions: number}}
    */
   totalOf(c) {
     const total = { replies: 0, mentions: 0 };
+    const unsure = { replies: 0, mentions: 0 };
     for (const root of this.unreadIn(c)) {
       const mark = this.markOf(c, root);
       const news = [...mark.news.values()].filter((event) => event.in_thread && !mark.has(event));
-      total.replies += mark.counted.replies + news.length;
-      total.mentions += mark.counted.mentions + news.filter(({ isMention }) => isMention).length;
+      total.replies += news.length;
+      total.mentions += news.filter(({ isMention }) => isMention).length;
+      const sum = mark.mayBeInRoom ? unsure : total;
+      sum.replies += mark.counted.replies;
+      sum.mentions += mark.counted.mentions;
     }
+    const { total: room, hidden } = c.counter;
+    total.replies += Math.max(unsure.replies - room.messages, Math.min(unsure.replies, hidden.replies));
+    total.mentions += Math.max(unsure.mentions - room.mentions, Math.min(unsure.mentions, hidden.mentions));
     return total;
   }
 
@@ -290,7 +307,8 @@ export class Threads {
     Object.assign(mark, { following, isCurrent: true, read: Cursor.max(mark.read, stored) });
     if (this.#recount(c, root) || isBehind) return;
     mark.count({ replies: unread, mentions, more }, Cursor.max(c.head, c.log.cursor), last);
-    mark.awaitsRoom = unread > 0 && c.isUnread;
+    mark.awaitsRoom = unread > 0 && (c.isUnread || this.#client.marks.waiting.has(c));
+    mark.mayBeInRoom = mark.awaitsRoom && !(last && covers(c.read, last.id));
   }
 
   /**
@@ -331,6 +349,7 @@ export class Threads {
     if (!c) return;
     const mark = c.threads.get(root);
     if (event.kind !== 'message') {
+      if (event.kind === 'delete') mark?.news.delete(event.ref);
       if (this.unreadOf(c, root) > 0) this.#refresh(c, root);
       return;
     }

@@ -18,6 +18,7 @@ export class Unread {
     this.mentions = 0;
     this.more = false; // there are earlier unread messages, which were not counted
     this.isExact = true; // false once the user has read some of what the numbers cover, and not all
+    this.hidden = { replies: 0, mentions: 0 }; // unread by the room's mark, but in threads
     this.news = new Map(); // id -> {origin, seq, isCall}: messages that the numbers do not cover
   }
 
@@ -27,8 +28,9 @@ export class Unread {
     const [all, seen] = [Cursor.parse(head), Cursor.parse(read)];
     const { messages, mentions = 0, more = false, upto } = unread ?? { messages: 0, more: !Cursor.covers(seen, all) };
     Object.assign(this, { messages, mentions, more, upto: upto === undefined ? all : Cursor.parse(upto), isExact: true });
-    this.messages -= unread?.in_threads ?? 0;
-    this.mentions -= unread?.mentions_in_threads ?? 0;
+    this.hidden = { replies: unread?.in_threads ?? 0, mentions: unread?.mentions_in_threads ?? 0 };
+    this.messages -= this.hidden.replies;
+    this.mentions -= this.hidden.mentions;
     this.counted = seen;
     this.#forget(this.upto);
   }
@@ -37,6 +39,7 @@ export class Unread {
   replace(events, upto, read, me) {
     Object.assign(this, { messages: 0, mentions: 0, more: false, isExact: true, upto: new Map(read), counted: read });
     this.news.clear();
+    this.hidden = { replies: 0, mentions: 0 };
     for (const event of events) this.add(event, me, read);
     this.upto = new Map(upto);
   }
@@ -49,6 +52,10 @@ export class Unread {
       const deleted = { origin: ref.slice(0, at), seq: Number(ref.slice(at + 1)) };
       if (this.messages > 0 && !Cursor.has(this.upto, event) && Cursor.has(this.upto, deleted) && !Cursor.has(read, deleted)) this.isExact = false;
     }
+    if (event.in_thread && event.from !== me && !Cursor.has(this.upto, event)) {
+      this.hidden.replies++;
+      if (event.mentions?.includes(me)) this.hidden.mentions++;
+    }
     if (!isMessage(event, me) || Cursor.has(read, event) || Cursor.has(this.upto, event)) return;
     this.news.set(idOf(event), { origin, seq, isCall: calls(event, me) });
     if (this.news.size > MOST) this.#fold(read);
@@ -57,6 +64,7 @@ export class Unread {
   // readTo records that the user has read up to a cursor.
   readTo(read) {
     this.#forget(read);
+    if (Cursor.covers(read, this.upto) && this.news.size === 0) this.hidden = { replies: 0, mentions: 0 };
     if (Cursor.covers(read, this.upto)) Object.assign(this, { messages: 0, mentions: 0, more: false, isExact: true });
     else if ((this.messages > 0 || this.more) && Cursor.count(read, this.upto) < Cursor.count(this.counted, this.upto)) this.isExact = false;
   }
