@@ -50,6 +50,25 @@ test('a room shows a summary in place of the replies, and follows their edits an
   assert.deepEqual(shown(t).map(({ id, replies }) => [id, replies]), [[ROOT, 2], [`${US}/7`, 0]]);
 });
 
+test('where the first message of a thread is gone, its first reply leads to the others', () => {
+  const events = [reply(US, 4, 40, { text: undefined }), reply(US, 5, 50), reply(US, 6, 60)];
+  const rows = (hasStart) => roomItems(itemsOf(events), true, hasStart).map((i) => [i.id, i.root, i.replies]);
+  assert.deepEqual(rows(false), [], 'it may be further up');
+  assert.deepEqual(rows(true), [[`${US}/5`, ROOT, 1]]);
+});
+
+test('a thread whose first message hasn’t arrived is requested by a reply', async () => {
+  const t = await start();
+  const absent = `${EU}/1`;
+  await t.socket.frame(reply(US, 4, 40, { ref: absent, mentions: ['alice'] }));
+  await t.socket.frame({ t: 'thread_mark', ...followed({ root: absent }) });
+  const thread = followed({ root: absent, unread: 1, mentions: 1, last_reply: { id: `${US}/4`, ts: 40 } });
+  assert.equal((await synced(t, thread)).root, `${US}/4`);
+  assert.equal(t.client.countsOf(t.conv).mentions, 1);
+  t.client.thread = new Thread(t.client, t.conv, absent);
+  assert.equal(t.socket.take('history')[0].thread, `${US}/4`);
+});
+
 test('far back in the history, summaries come with the page, and lose a deleted text', async () => {
   const t = await start();
   const last = { id: `${EU}/1`, from: 'carol', ts: 50, text: 'secret' };

@@ -72,7 +72,7 @@ export function itemsOf(events, nameOf, direct = false) {
     } else if (event.kind === 'message') {
       const item = {
         type: 'message', key, id, event, ts, text: event.text ?? '', mentions: event.mentions, reactions: NONE, replyTo: ref, quoted: about,
-        root: event.thread ?? about?.root ?? ref, replies: repliesTo(event), // the first message of its thread, and how many reply to this one
+        root: copies.get(event.thread) ?? event.thread ?? about?.root ?? ref, replies: repliesTo(event), // the first message of its thread, and how many reply to this one
         edited: false, changing: false, deleted: !event.text && !event.data && !event.files, files: event.files, forwarded: event.forwarded,
       };
       messages.set(id, item);

@@ -60,9 +60,10 @@ export class Thread {
     this.loading = log;
     this.error = '';
     const before = log.loaded ? idOf(log.events[0]) : undefined;
+    const thread = client.threads.nameOf(c, id);
     log.ask();
     try {
-      const frame = { t: 'history', conv: c.id, thread: id, limit: PAGE, before };
+      const frame = { t: 'history', conv: c.id, thread, limit: PAGE, before };
       const { events, more, threads } = await client.request(frame);
       log.page(events, more);
       this.id = threads?.[0]?.root ?? id; // a link may name any event of the thread

@@ -108,11 +108,13 @@ export function countReply({ events }, event) {
 }
 
 /**
- * Returns the items that the conversation shows, with their summaries.
+ * Returns the items that the conversation shows, with their summaries. Where the first message of a thread is gone,
+ * such as by expiring, the first reply takes its place.
  * @param {Item[]} items
  * @param {boolean} isComplete whether they reach the present
+ * @param {boolean} [hasStart] whether they begin where the history does
  */
-export function roomItems(items, isComplete) {
+export function roomItems(items, isComplete, hasStart = false) {
   /** @type {Map<string | undefined, Item>} */
   const roots = new Map();
   const shown = [];
@@ -130,6 +132,9 @@ export function roomItems(items, isComplete) {
       const isInRoom = !event.in_thread;
       root.summary = withReply(root.summary, { id, from: event.from, ts, text, mentions, files, isInRoom });
       root.replies++;
+    } else if (!root && hasStart && event.in_thread && !item.deleted && !isFailed) {
+      shown.push(item);
+      roots.set(item.root, item);
     }
   }
   return shown;

@@ -16,6 +16,8 @@ export class ThreadMark {
   following = false;
   /** @type {Position} */
   read = new Map();
+  /** @type {string | undefined} the ID of a reply */
+  reply;
   /** Whether the server has yet to confirm `read`. */
   isUnsent = false;
   /** Whether the server has described the thread on this connection. */

@@ -83,6 +83,18 @@ export class Threads {
   }
 
   /**
+   * Returns the ID by which requests name a thread. In a partition, replies may arrive before their first message,
+   * which the server then doesn't know.
+   * @param {Conversation} c
+   * @param {string} root
+   */
+  nameOf(c, root) {
+    if (covers(c.head, root) || covers(c.log.cursor, root)) return root;
+    const held = c.log.events.find((/** @type {ChatEvent} */ event) => rootOf(event) === root);
+    return held ? idOf(held) : c.threads.get(root)?.reply ?? root;
+  }
+
+  /**
    * Reports whether a message of another user is unread, by the marks of its thread and of its conversation.
    * @param {Conversation} c
    * @param {ChatEvent} event
@@ -144,7 +156,7 @@ export class Threads {
   async follow(c, root, follow) {
     const client = this.#client;
     try {
-      this.#take(c, await client.request({ t: 'thread', conv: c.id, root, follow }));
+      this.#take(c, await client.request({ t: 'thread', conv: c.id, root: this.nameOf(c, root), follow }));
     } catch (error) {
       client.on.notice(/** @type {Error} */ (error).message);
     }
@@ -227,7 +239,7 @@ export class Threads {
     const { read } = mark;
     const upto = mark.isUnsent ? Cursor.format(read) : undefined;
     try {
-      const thread = await client.request({ t: 'thread', conv: c.id, root, upto });
+      const thread = await client.request({ t: 'thread', conv: c.id, root: this.nameOf(c, root), upto });
       if (Cursor.covers(read, mark.read)) mark.isUnsent = false;
       this.#take(c, thread);
     } catch (error) {
@@ -302,6 +314,7 @@ export class Threads {
    */
   #take(c, { root, following = false, read, unread = 0, mentions = 0, more = false, last_reply: last }) {
     const mark = this.markOf(c, root);
+    mark.reply = last?.id;
     const stored = Cursor.parse(read);
     const isBehind = mark.isUnsent && !Cursor.covers(stored, mark.read); // its counts are too high
     Object.assign(mark, { following, isCurrent: true, read: Cursor.max(mark.read, stored) });
@@ -353,6 +366,7 @@ export class Threads {
       if (this.unreadOf(c, root) > 0) this.#refresh(c, root);
       return;
     }
+    if (!covers(c.log.cursor, root)) this.markOf(c, root).reply = idOf(event);
     if (mark?.following) mark.add(event, this.#client.me);
     if (!this.isKnown(c, root)) this.sync(c, root);
     else if (mark?.news.size === MAX_NEWS) this.#refresh(c, root);

@@ -186,7 +186,7 @@ export class ConversationView {
     if (!(this.#looking && this.stick) && !c.newAfter && c.isUnread) c.newAfter = c.read;
     if (this.stick) this.client.trim(c);
     const items = itemsOf([...c.unexpired, ...(c.log.ahead ? [] : outbox.of(c.id).map((item) => unsentEvent(item, me)))], (user) => this.client.profiles.name(user), c.direct);
-    this.items = roomItems(items, !c.log.ahead);
+    this.items = roomItems(items, !c.log.ahead, c.log.loaded && !c.log.more);
     this.context = { me, room: !c.direct, threads: c.threads, users: new Set(c.people.map(({ user }) => user).concat(me)), seenId: this.#seenId(c), online: connection.state === 'online', profiles: this.client.profiles };
     this.hasEnd = !c.log.ahead;
     const shown = c.log.loaded || !c.member ? arrange(this.items, me, c.newAfter) : [];

@@ -28,7 +28,7 @@ export function face(item, { me, room, users, seenId, online, thread, threads, s
     quoted: item.replyTo && !item.group && !item.deleted ? { id: item.replyTo, from: item.quoted && profiles.name(item.quoted.event.from), text: item.quoted ? clip(brief(item.quoted, nameOf), 240) : 'View original message' } : null,
     data: item.edited ? undefined : event.data,
     author: authorOf(item),
-    summary: item.replies > 0 && !thread ? summaryFace(item, threads?.get(item.id), profiles) : null,
+    summary: item.replies > 0 && !thread ? summaryFace(item, threads?.get(item.root ?? item.id), profiles) : null,
     shared: item.root && !event.in_thread && !item.deleted ? sharedLabel : undefined,
     reactions: item.deleted ? [] : [...item.reactions].map(([text, users]) => [text, clip(text, REACTION), [...users.keys()].map(nameOf), users.has(me)]),
     at: time(item.ts), edited: item.edited && !item.deleted, changing: item.changing, seen: item.id === seenId, delayed: event.delayed,
