@@ -193,6 +193,17 @@ test('an unseen reply holds back its origin’s mark, which is sent again after 
   assert.equal((await synced(t)).upto, `${EU}:2,${US}:4`);
 });
 
+test('an open thread keeps its count while it loads, and its state after a gap elsewhere', async () => {
+  const t = await start([followed({ unread: 2 })]);
+  const { thread, look } = openThread(t);
+  look();
+  assert.equal(unread(t), 2);
+  await t.socket.answer('history', { t: 'page', conv: CONV, events: [root()], threads: [{ conv: CONV, root: ROOT }] });
+  await t.socket.frame({ t: 'gap', conv: 'another', head: `${US}:2000` });
+  await synced(t, { conv: CONV, root: ROOT });
+  assert.equal(thread.mark.isCurrent, true);
+});
+
 test('unread replies above the loaded ones hold back the mark', async () => {
   const t = await start();
   const { thread, look } = openThread(t);

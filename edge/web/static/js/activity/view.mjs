@@ -191,9 +191,11 @@ export class ActivityView {
     if (!row) return;
     const [{ kind, event, parent }] = row.items;
     const hasUnreadReplies = client.threads.unreadOf(client.get(event.conv), threadOf(event)) > 0;
-    const message = kind === 'reply' && hasUnreadReplies ? null : idOf(kind === 'reaction' ? parent : event);
+    const target = kind === 'reaction' ? parent : event;
+    const message = kind === 'reply' && hasUnreadReplies ? null : idOf(target);
+    const opensThread = kind === 'reply' || hasUnreadReplies || target.in_thread;
     this.#current = key;
-    this.#go(event.conv, message, kind === 'reply' || hasUnreadReplies ? threadOf(event) : undefined);
+    this.#go(event.conv, message, opensThread ? threadOf(event) : undefined);
     if (kind !== 'reply' && !hasUnreadReplies) client.activity.markRead(row);
     client.on.changed();
   }

@@ -125,7 +125,7 @@ export class Thread {
     const known = seen.size;
     for (const id of visible) seen.add(id);
     if (seen.size > known) client.on.changed();
-    if (this.hasUnloaded(items)) return;
+    if (!this.log.loaded || this.hasUnloaded(items)) return;
     const unread = new Set(this.#unread(items));
     // All unread replies are loaded, so the count can follow the mark without the server.
     if (this.mark.counted.replies > 0) this.mark.recount([...unread], c.log.cursor, client.me);

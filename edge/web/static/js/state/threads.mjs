@@ -253,7 +253,11 @@ export class Threads {
   /** @param {number} ms */
   #listAfter(ms) {
     const turn = ++this.#turn;
-    this.#client.after(() => turn === this.#turn && this.#list(), ms);
+    this.#client.after(() => {
+      if (turn !== this.#turn) return;
+      this.#list();
+      this.#client.thread?.resume(); // the list has it only if it is unread
+    }, ms);
   }
 
   /** Requests the followed threads that have unread replies. */

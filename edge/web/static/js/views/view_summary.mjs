@@ -55,7 +55,7 @@ export function drawSummary({ replies, people, unread, isMention, at, last }, op
 
 /** The button in a conversation's header that leads to its unread threads, however far up they began. */
 export class UnreadThreadsView {
-  #threads;
+  #client;
   #next = '';
   #badge = h('span', { class: 'dot number' });
 
@@ -64,7 +64,7 @@ export class UnreadThreadsView {
    * @param {(root: string) => void} open
    */
   constructor(client, open) {
-    this.#threads = client.threads;
+    this.#client = client;
     this.el = h('button', { type: 'button', class: 'icon-button unread-threads', hidden: true, title: NEXT_UNREAD },
       icon('thread'), h('span', { class: 'sr' }, `${NEXT_UNREAD}. New replies: `), this.#badge);
     this.el.addEventListener('click', () => open(this.#next));
@@ -72,11 +72,12 @@ export class UnreadThreadsView {
 
   /** @param {Conversation} c */
   update(c) {
-    const roots = this.#threads.unreadIn(c);
+    const { thread, threads } = this.#client;
+    const roots = threads.unreadIn(c);
     this.el.hidden = roots.length === 0;
     if (roots.length === 0) return;
-    [this.#next] = roots;
-    const replies = roots.reduce((n, root) => n + this.#threads.unreadOf(c, root), 0);
+    this.#next = roots[(roots.indexOf(thread?.id) + 1) % roots.length];
+    const replies = roots.reduce((n, root) => n + threads.unreadOf(c, root), 0);
     setText(this.#badge, few(replies));
   }
 }
