@@ -81,6 +81,26 @@ test('far back in the history, summaries come with the page, and lose a deleted 
   assert.deepEqual([shown(t)[0].replies, shown(t)[0].summary.participants], [4, ['bob', 'carol']]);
 });
 
+test('an empty page that promises more isn’t requested again at once', async () => {
+  const empty = { t: 'page', conv: CONV, events: [], more: true };
+  const t = await Tab.start();
+  await t.open([root()], true);
+  const lookUp = () => t.client.seen(t.conv);
+  const next = () => {
+    t.conv.log.replace([root()], true, new Map([[US, 3]]));
+    t.client.pages.next(t.conv);
+  };
+  for (const ask of [lookUp, next]) {
+    ask();
+    await t.socket.answer('history', empty);
+    ask();
+    assert.deepEqual(t.socket.take('history'), []);
+    await t.time.pass(5000);
+    ask();
+    await t.socket.answer('history', { ...empty, more: false });
+  }
+});
+
 test('replies in threads are neither the room’s unread messages nor its last one', async () => {
   const counts = { messages: 5, mentions: 1, in_threads: 5, mentions_in_threads: 1 };
   const frame = conversation({ unread: counts, last: reply(US, 3, 30), last_in_room: event(US, 2, 20) });

@@ -80,13 +80,16 @@ export class Marks {
     const range = c.reading.toLookUp();
     if (!range || this.lookingUp.has(c) || !c.member || client.connection.state !== 'online') return;
     this.lookingUp.add(c);
+    let isStuck = true;
     try {
       const after = Cursor.format(range.after);
       const page = await client.request({ t: 'history', conv: c.id, after, limit: LOOKED_UP });
       c.reading.onLookedUp(range, page, client.me);
+      isStuck = page.more && page.events.length === 0;
     } catch {
-      await new Promise((resolve) => { client.after(resolve, RETRY_AFTER); });
+      // It is tried again.
     }
+    if (isStuck) await new Promise((resolve) => { client.after(resolve, RETRY_AFTER); });
     this.lookingUp.delete(c);
     client.on.changed(); // the view looks again
   }

@@ -7,6 +7,7 @@ import { compare, idOf, isAside } from './log.mjs';
 const PAGE = 60; // events, at first, or more if more are unread
 const FURTHER = 200; // events of each further page
 const AROUND = 100; // events before a message that is shown out of the past
+const RETRY_AFTER = 5000; // ms after a page that leads nowhere
 
 export class Pages {
   constructor(client) {
@@ -56,6 +57,10 @@ export class Pages {
     log.askNext();
     try {
       const { events, more, threads } = await client.connection.request({ t: 'history', conv: c.id, after: Cursor.format(log.end), limit: FURTHER });
+      if (more && events.length === 0) { // the view would ask for the same page at once
+        client.after(() => this.#loaded(c), RETRY_AFTER);
+        return;
+      }
       log.next(events, more);
       client.threads.onPage(c, events, threads);
       c.recount(client.me);
