@@ -59,6 +59,18 @@ test('only frames that may change the activity cause a request', async () => {
   ]) assert.equal(await asksAfter(t, frame), expected, JSON.stringify(frame));
 });
 
+test('only the first reaction to another user’s message that isn’t loaded causes a request', async () => {
+  const t = await start([]);
+  assert.equal(await asksAfter(t, reaction(4, 'carol', `${US}/3`)), true);
+  assert.equal(await asksAfter(t, reaction(5, 'dave', `${US}/3`)), false);
+  await t.socket.frame(reaction(6, 'carol'));
+  assert.equal(await asksAfter(t, event(US, 7, 7, { kind: 'delete', ref: `${US}/6`, from: 'carol' })), true);
+  await t.socket.frame(reaction(8, 'dave'));
+  await t.time.pass(1000);
+  await t.socket.answer('activity', page([item('reaction', reaction(8, 'dave'), { parent: own })]));
+  assert.equal(await asksAfter(t, reaction(9, 'bob')), true, 'the user’s own message');
+});
+
 test('the members of a large room spread their requests, unless they are mentioned by name', async () => {
   const t = await start([], { conversations: [conversation({ kind: 'room', member_count: 10_000 })] });
   assert.equal(await asksAfter(t, event(US, 4, 4, { mentions: ['@room'] })), false);

@@ -49,6 +49,8 @@ export class Activity {
   #due = null;
   /** @type {Set<string>} recent messages whose reactions don't concern the user */
   #others = new Set();
+  /** @type {Map<string, Event>} reactions that await a response, to messages whose author isn't known */
+  #unsure = new Map();
 
   /**
    * @param {Client} client
@@ -165,6 +167,7 @@ export class Activity {
     /** @param {ActivityItem} item */
     const changes = ({ event: e, parent }) => idOf(e) === ref || (parent && idOf(parent) === ref);
     if ((kind === 'edit' || kind === 'delete') && this.#lists(conv, changes)) this.#refreshIn(0);
+    if (kind === 'delete') this.#unsure.delete(`${conv} ${ref}`);
     if (from === me) return;
     const spread = SOON + this.#random() * Math.min(RETRY, (c?.count ?? 0) * PER_MEMBER);
     if (kind === 'message' || kind === 'edit') {
@@ -173,16 +176,34 @@ export class Activity {
         if (c?.threads.get(threadOf(event))?.following) this.#refreshIn(SOON);
         else if (!c || !threads.isKnown(c, threadOf(event))) this.#refreshIn(spread);
       }
-      this.#remember(event);
+      this.#remember(`${conv} ${idOf(event)}`);
     } else if (kind === 'reaction' && !this.#others.has(`${conv} ${ref}`)) {
       const author = c?.log.events.find((e) => idOf(e) === ref)?.from;
+      if (!author && this.#unsure.size < REMEMBERED) this.#unsure.set(`${conv} ${idOf(event)}`, event);
       if (!author || author === me) this.#refreshIn(author ? SOON : spread);
     }
   }
 
-  /** @param {Event} event */
-  #remember(event) {
-    this.#others.add(`${event.conv} ${idOf(event)}`);
+  /**
+   * Remembers the messages whose unread reactions the server has not listed, so that further ones cause no request.
+   * @param {Event[]} reactions that arrived before the request
+   */
+  #ruleOut(reactions) {
+    const client = this.#client;
+    const { items, error, isIncomplete, isLoading } = this.#unread;
+    if (error || isIncomplete || isLoading || items.length >= COUNTED || client.connection.state !== 'online') return;
+    for (const event of reactions) {
+      const { conv, ref } = event;
+      const c = client.get(conv);
+      const isListed = this.#lists(conv, ({ parent }) => parent && idOf(parent) === ref);
+      const isStillThere = this.#unsure.has(`${conv} ${idOf(event)}`);
+      if (c && !isListed && isStillThere && client.threads.isUnread(c, event)) this.#remember(`${conv} ${ref}`);
+    }
+  }
+
+  /** @param {string} message its conversation and ID */
+  #remember(message) {
+    this.#others.add(message);
     const [oldest] = this.#others;
     if (this.#others.size > REMEMBERED) this.#others.delete(oldest);
   }
@@ -216,7 +237,10 @@ export class Activity {
     const client = this.#client;
     if (client.connection.state !== 'online') return;
     const feeds = [this.#unread, this.shown].filter((feed) => feed !== null);
+    const reactions = [...this.#unsure.values()];
     await Promise.all(feeds.map((feed) => feed.refresh()));
+    this.#ruleOut(reactions);
+    for (const event of reactions) this.#unsure.delete(`${event.conv} ${idOf(event)}`);
     client.store.set(this.#kept, this.isSupported || null);
     if (this.isSupported && feeds.some((feed) => feed.error || feed.isIncomplete)) this.#refreshIn(RETRY);
   }
