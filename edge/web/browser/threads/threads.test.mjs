@@ -184,6 +184,20 @@ test('a room pages past a thread that fills its pages, and asks before it loads 
   await room.getByText('This is the beginning of the conversation.').waitFor();
 });
 
+test('without its first message, a thread is reached by its first reply', async (t) => {
+  const { alice, panel, summary, inRoom } = await start(t, {
+    author: 'bob',
+    prepare: ({ world, replies }) => {
+      const { events } = world.conversations.get(replies(2)[0].conv);
+      events.splice(events.findIndex(({ text }) => text === 'Which day?'), 1);
+    },
+  });
+  await alice.choose('Launch');
+  await summary.click();
+  await panel.getByText('reply 1', { exact: true }).waitFor();
+  assert.deepEqual(await inRoom(), ['reply 0']);
+});
+
 test('offline, a thread opens from the archive, and its mark and a reply are sent later', async (t) => {
   const { world, id, alice, page, panel, summary, field, prepared, isRead, inRoom } = await start(t, {
     prepare: ({ reply }) => reply('bob', 'Friday'),

@@ -70,9 +70,10 @@ export function itemsOf(events, nameOf, direct = false) {
     if (event.unsent?.state === 'failed' && event.kind !== 'message') {
       items.push({ type: 'failed', key, event, ts });
     } else if (event.kind === 'message') {
+      const thread = copies.get(event.thread) ?? event.thread;
       const item = {
         type: 'message', key, id, event, ts, text: event.text ?? '', mentions: event.mentions, reactions: NONE, replyTo: ref, quoted: about,
-        root: copies.get(event.thread) ?? event.thread ?? about?.root ?? ref, replies: repliesTo(event), // the first message of its thread, and how many reply to this one
+        root: thread ?? about?.root ?? ref, replies: repliesTo(event), // the first message of its thread, and how many reply to this one
         edited: false, changing: false, deleted: !event.text && !event.data && !event.files, files: event.files, forwarded: event.forwarded,
       };
       messages.set(id, item);
