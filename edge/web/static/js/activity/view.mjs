@@ -193,7 +193,7 @@ export class ActivityView {
     const hasUnreadReplies = client.threads.unreadOf(client.get(event.conv), threadOf(event)) > 0;
     const target = kind === 'reaction' ? parent : event;
     const message = kind === 'reply' && hasUnreadReplies ? null : idOf(target);
-    const opensThread = kind === 'reply' || hasUnreadReplies || target.in_thread;
+    const opensThread = kind === 'reply' || hasUnreadReplies || target?.in_thread;
     this.#current = key;
     this.#go(event.conv, message, opensThread ? threadOf(event) : undefined);
     if (kind !== 'reply' && !hasUnreadReplies) client.activity.markRead(row);

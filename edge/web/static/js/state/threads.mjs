@@ -89,7 +89,7 @@ export class Threads {
    * @param {string} root
    */
   nameOf(c, root) {
-    if (covers(c.head, root) || covers(c.log.cursor, root)) return root;
+    if (covers(Cursor.max(c.head, c.log.cursor), root)) return root;
     const held = c.log.events.find((/** @type {ChatEvent} */ event) => rootOf(event) === root);
     return held ? idOf(held) : c.threads.get(root)?.reply ?? root;
   }
