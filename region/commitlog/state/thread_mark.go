@@ -261,7 +261,7 @@ func (t *txn) putThreadMark(
 
 // makeRoomForMark removes the least recently used mark of a user who has too many. It returns false if that is m.
 func (t *txn) makeRoomForMark(c *conversation, user string, m *logpb.ThreadMark) (fits bool, _ error) {
-	marks, err := t.threadMarksOf(c.id, user, maxThreadMarks)
+	marks, err := t.threadMarksOf(c.id, user)
 	if err != nil || len(marks) < maxThreadMarks {
 		return true, err
 	}
@@ -341,7 +341,7 @@ func (t *txn) endThread(c *conversation, deleted *event.Event) error {
 
 // eraseThreadMarks removes a user's marks. An erasure runs in every region.
 func (t *txn) eraseThreadMarks(c *conversation, user string) error {
-	marks, err := t.threadMarksOf(c.id, user, maxThreadMarks)
+	marks, err := t.threadMarksOf(c.id, user)
 	for _, m := range marks {
 		t.recordDeletion()
 		err = errors.Join(err, t.removeThreadMark(c, user, logpb.ToID(m.GetRoot())))
@@ -361,7 +361,7 @@ func (t *txn) handOverThreadMarks(c *conversation, old, membership *logpb.Member
 		return nil
 	}
 	user := membership.GetMember().GetUser()
-	marks, err := t.threadMarksOf(c.id, user, maxThreadMarks)
+	marks, err := t.threadMarksOf(c.id, user)
 	for _, m := range marks {
 		err = errors.Join(err, t.sendThreadMark(c, user, m, to...))
 	}

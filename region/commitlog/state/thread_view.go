@@ -150,13 +150,13 @@ func (r Reader) threadMark(conv event.Conv, user string, th thread) (merged *log
 	return merged, nil
 }
 
-// threadMarksOf returns at most limit marks of a user in a conversation, as they are stored.
-func (r Reader) threadMarksOf(conv event.Conv, user string, limit int) (marks []*logpb.ThreadMark, err error) {
+// threadMarksOf returns the marks of a user in a conversation, as they are stored.
+func (r Reader) threadMarksOf(conv event.Conv, user string) (marks []*logpb.ThreadMark, err error) {
 	prefix := threadMarkPrefix(conv, user)
 	err = r.scan(prefix, keyAfter(prefix), func(_, value []byte) (bool, error) {
 		m := &logpb.ThreadMark{}
 		marks = append(marks, m)
-		return len(marks) < limit, m.UnmarshalVT(value)
+		return len(marks) < maxThreadMarks, m.UnmarshalVT(value)
 	})
 	return marks, err
 }
@@ -265,7 +265,7 @@ func (r Reader) followedThreads(q *logpb.ThreadsQuery) (found []followedThread, 
 		if len(q.GetOnlyConvs()) > 0 && !slices.ContainsFunc(q.GetOnlyConvs(), isConv) {
 			return true, nil
 		}
-		marks, err := r.threadMarksOf(conv, q.GetUser(), maxThreadMarks)
+		marks, err := r.threadMarksOf(conv, q.GetUser())
 		if err != nil || len(marks) == 0 {
 			return true, err
 		}
