@@ -26,8 +26,8 @@ func newDev() *cobra.Command {
 		Short: "Run several regions on this machine, with realistic latency between them",
 		Long: `Run several regions in one process on this machine. The nodes use real sockets, with realistic
 latency between regions. For each region, the command prints a link that opens the web client as one
-of its users. Two more links create an administrator and open the live SLO report. Press Ctrl-C to
-stop.
+of its users, who share a sample room. Two more links create an administrator and open the live SLO
+report. Press Ctrl-C to stop.
 
 Each node listens on three ports on 127.0.0.1. With the default three regions of three nodes:
 
@@ -50,6 +50,9 @@ Gossip uses free ports. If a port is in use, choose another --port, or use --por
 				return &usageError{err}
 			}
 			cfg.MeasureInterval = 5 * time.Second // so that the live report follows what the user does
+			if readyFile != "" && !cmd.Flags().Changed("sample") {
+				cfg.Sample = false // a script starts with no conversations
+			}
 			var level slog.LevelVar
 			level.Set(slog.LevelError)
 			if verbose {
@@ -66,7 +69,7 @@ Gossip uses free ports. If a port is in use, choose another --port, or use --por
 	f.StringSliceVar(&cfg.Regions, "regions", []string{"us-east", "eu-west", "ap-south"},
 		"comma-separated region names")
 	f.IntVar(&cfg.Nodes, "nodes", 3, "nodes per region, all voters: 1, 3 or 5; applies only to new data")
-	f.IntVar(&cfg.Port, "port", 8080, "client port of the first node; 0 picks free ports")
+	f.IntVar(&cfg.Port, "port", dev.DefaultPort, "client port of the first node; 0 picks free ports")
 	f.StringVar(&delays, "wan", "true",
 		"latency between regions: true (realistic), false, a one-way delay such as 40ms, "+
 			"or a `FILE` like config/rtt.yaml")
@@ -76,6 +79,7 @@ Gossip uses free ports. If a port is in use, choose another --port, or use --por
 	f.StringVar(&cfg.Database, "store", "", "`URL` of a history database, such as postgres://parley@127.0.0.1/parley")
 	f.DurationVar(&cfg.Keep, "keep", 7*24*time.Hour, "with --store: how long the commit log keeps message content")
 	f.StringVar(&readyFile, "ready-file", "", "write the regions as JSON to `FILE` once all of them are connected")
+	f.BoolVar(&cfg.Sample, "sample", true, "start new data with a sample room; off by default with --ready-file")
 	addObjectivesFlag(c, &cfg.ObjectivesFile)
 	f.BoolVar(&verbose, "verbose", false, "print the nodes' logs")
 	return c

@@ -25,6 +25,9 @@ var users = [...]string{
 // MaxRegions is the largest number of regions in a deployment.
 const MaxRegions = len(users)
 
+// DefaultPort is the Config.Port at which other commands look for a node by default.
+const DefaultPort = 8080
+
 // Config configures a Deployment.
 type Config struct {
 	Regions         []string
@@ -38,6 +41,7 @@ type Config struct {
 	Keep            time.Duration     // as log.keep
 	ObjectivesFile  string            // "" for the built-in objectives
 	MeasureInterval time.Duration     // how often measurements are written; 0 for once a minute
+	Sample          bool              // new data starts with a room for the users of the links
 	Logger          *slog.Logger
 
 	Clocks map[string]func() time.Time // for tests: the clocks of some regions
@@ -84,7 +88,9 @@ type Deployment struct {
 // the deployment.
 func Start(ctx context.Context, cfg Config) (*Deployment, error) {
 	d := &Deployment{cfg: cfg, network: wan.New(transport.TCP(), cfg.Delays, wan.Config{})}
-	steps := []func(context.Context) error{d.prepareData, d.listen, d.startNodes, d.waitConnected, d.createSetupLink}
+	steps := []func(context.Context) error{
+		d.prepareData, d.listen, d.startNodes, d.waitConnected, d.createSetupLink, d.createSample,
+	}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return nil, errors.Join(err, d.Close())
@@ -112,9 +118,14 @@ func (d *Deployment) Close() error {
 
 // Link returns a user whose home is the region with an index, and a link that opens the web client as that user.
 func (d *Deployment) Link(region int) (user, link string, err error) {
-	r, user := d.Regions[region], users[region]
-	token, err := auth.Issue(auth.Key{Secret: d.secret}, user, r.Name, time.Now().Add(30*24*time.Hour))
-	return user, fmt.Sprintf("%s/#token=%s&view=network", r.Nodes[0].URL, token), err
+	token, err := d.token(region)
+	return users[region], fmt.Sprintf("%s/#token=%s&view=network", d.Regions[region].Nodes[0].URL, token), err
+}
+
+// token returns a token for the user of the region with an index.
+func (d *Deployment) token(region int) (string, error) {
+	expires := time.Now().Add(30 * 24 * time.Hour)
+	return auth.Issue(auth.Key{Secret: d.secret}, users[region], d.Regions[region].Name, expires)
 }
 
 // createSetupLink sets SetupURL. Regions with the data of an earlier version can't create a link for up to a minute,
