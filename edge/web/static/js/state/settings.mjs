@@ -5,6 +5,7 @@ const PREFIX = 'parley.';
 // The settings and their values. The first is the default.
 const VALUES = {
   theme: ['system', 'light', 'dark'],
+  layout: ['compact', 'bubbles'], // of messages and the sidebar
   view: ['calm', 'network'], // network shows regions, delivery times and links that are cut
   notify: ['ask', 'off', 'on'], // desktop notifications
   sound: ['off', 'on'],
@@ -38,7 +39,7 @@ export function set(name, value) {
 
 // apply gives the page its look.
 export function apply() {
-  for (const name of ['theme', 'view']) root.dataset[name] = get(name);
+  for (const name of ['theme', 'layout', 'view']) root.dataset[name] = get(name);
 }
 
 window.addEventListener('storage', apply); // another tab has changed a setting

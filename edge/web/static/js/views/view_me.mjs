@@ -43,6 +43,10 @@ export function me(client, onSignOut, onAccount, onExport) {
   const looks = h('fieldset', { class: 'choice', onchange: (event) => settings.set('theme', event.target.value) }, h('legend', {}, 'Theme'),
     ['system', 'light', 'dark'].map((name) => h('label', {},
       h('input', { type: 'radio', name: 'theme', value: name, checked: settings.get('theme') === name }), name)));
+  const layout = h('fieldset', { class: 'choice', onchange: (event) => settings.set('layout', event.target.value) },
+    h('legend', {}, 'Message layout'),
+    Object.entries({ compact: 'Compact', bubbles: 'Bubbles' }).map(([value, label]) => h('label', {},
+      h('input', { type: 'radio', name: 'layout', value, checked: settings.get('layout') === value }), label)));
   const network = toggle('Network view', 'Show each message’s region and delivery time, and which regions are unreachable or rerouted.',
     settings.get('view') === 'network', (on) => settings.set('view', on ? 'network' : 'calm'));
   const problem = h('p', { class: 'problem', role: 'alert' });
@@ -80,6 +84,7 @@ export function me(client, onSignOut, onAccount, onExport) {
     problem,
     which,
     looks,
+    layout,
     network,
     matchMedia('(hover: hover)').matches && h('button', { class: 'link', type: 'button', onclick: shortcuts }, 'Keyboard shortcuts'),
     Object.assign(form('Download my data', onExport), { className: 'account-button' }),

@@ -60,15 +60,15 @@ export function draw(f, on) {
     h('span', { class: 'meta' }, h('time', {}, f.at), h('span', { class: 'net' }, region(f.region))));
   if (f.type === 'failed') return h('li', { class: 'notice' }, refused(f, on, `Couldn’t ${f.what}${f.text ? ` “${f.text}”` : ''}.`));
   const { mine, unsent } = f;
-  const classes = ['msg', mine && 'mine', f.group && 'group', f.followed && 'followed', f.calls && 'calls', (unsent || f.changing) && 'pale', unsent?.state === 'failed' && 'refused'];
+  const classes = ['msg', mine && 'mine', !f.room && 'direct', f.group && 'group', f.followed && 'followed', f.calls && 'calls', (unsent || f.changing) && 'pale', unsent?.state === 'failed' && 'refused'];
   return h('li', { class: classes.filter(Boolean).join(' '), 'data-id': unsent ? null : f.id, tabindex: -1 },
-    f.room && !mine && (f.group ? h('span', { class: 'avatar' }) : avatar(f.from, 'person', '', { name: f.name || f.from, picture: f.picture })),
-    h('div', { class: 'msg-main' },
-      h('span', { class: `sender ${hue(f.from)}${f.room && !mine && !f.group ? '' : ' sr'}`, title: f.name && f.from }, f.name || f.from,
+    !f.group && avatar(f.from, 'person', '', { name: f.name || f.from, picture: f.picture }),
+    h('div', { class: 'msg-main', onclick: (event) => touched(event, f, on) },
+      h('span', { class: `sender ${hue(f.from)}`, title: f.name && f.from }, f.name || f.from,
         f.bot && [' ', h('span', { class: 'bot-badge' }, 'Bot')]),
       f.calls && h('span', { class: 'sr' }, ' mentions you'),
       h('div', { class: 'bubble-line' },
-        h('div', { class: `bubble${f.plain ? ' plain' : ''}${JUMBO.test(f.text) ? ' jumbo' : ''}`, onclick: (event) => touched(event, f, on) },
+        h('div', { class: `bubble${f.plain ? ' plain' : ''}${JUMBO.test(f.text) ? ' jumbo' : ''}` },
           f.quoted && quote(f.quoted, on),
           f.forwarded && h('div', { class: 'forwarded' }, 'Forwarded from ', h('bdi', {}, f.forwarded)),
           f.files && files(f.conv, f.files, on.url, !unsent),

@@ -3,7 +3,7 @@
 //
 // Estimates are corrected when rows are drawn. The caller then adjusts the scroll position, so that visible rows do not move.
 
-const ESTIMATED_HEIGHT = 62; // px of a row that was never in the page
+const ESTIMATED_HEIGHT = 44; // px of a row that was never in the page
 const MARGIN = 1600; // px of rows that are drawn above the view, and below it
 const MIN_MARGIN = 1200; // px of rows that must remain there; then more rows are drawn: few at a time, so that no frame takes long
 
