@@ -198,7 +198,7 @@ test('a conversation opens at the first unread message, and later at the last sc
   await alice.receives('message 41');
   assert.ok(await top('message 41') < 120, 'at the top of the view');
   await page.locator('.jump').getByText(/^2\d\d new messages$/).waitFor();
-  await alice.conv('Places').locator('.dot').waitFor(); // what is below the view is unread
+  await alice.conv('Places').and(page.locator('.unread')).waitFor(); // what is below the view is unread
   await page.locator('.scroller').evaluate((scroller) => { scroller.scrollTop += 2000; });
   const first = () => page.evaluate(() => [...document.querySelectorAll('[data-id]')].find((r) => r.getBoundingClientRect().top > 60).querySelector('.bubble > p').textContent);
   const text = await first();
@@ -226,7 +226,7 @@ test('texts are formatted, and mentions show names', async () => {
   await bubble.locator('pre', { hasText: 'let a = 1;' }).waitFor();
   assert.deepEqual(await bubble.evaluate((el) => [...el.querySelectorAll('strong, ul li, ul code, blockquote, .of-me')].map((e) => `${e.localName} ${e.innerText}`)),
     ['strong Two', 'span @alice', 'li one', 'code one', 'li two', 'blockquote and a quote']);
-  await alice.conv('Words').getByText('Two things, @alice: one two and a quote let a = 1;').waitFor();
+  await alice.conv('Words').getByText('Two things, @alice: one two and a quote let a = 1;').waitFor({ state: 'attached' });
   await field.pressSequentially('thanks @b');
   await page.getByRole('option', { name: 'bob' }).waitFor();
   await field.press('Enter');

@@ -71,14 +71,14 @@ test('levels, quiet hours and an address for e-mail apply to all devices', async
 
 test('favourites come first, and a conversation marked as unread stays so until it is opened, on all devices', async () => {
   const other = await enter(browser, world, 'alice');
-  const titles = (person) => person.page.locator('.convs :is([id^=list]:not([hidden]), .conv-title)').allTextContents();
+  const titles = (person) => person.page.locator('.section:not([hidden]) :is(h2, .conv-title)').allTextContents();
   const choose = async (action) => {
     await alice.conv('Quiet').click({ button: 'right' });
     await page.getByRole('menuitem', { name: action }).click();
   };
   await alice.choose('Loud');
   await choose('Add to favorites');
-  for (const person of [alice, other]) await eventually(async () => assert.deepEqual(await titles(person), ['Favorites', 'Quiet', 'Conversations', 'Loud']));
+  for (const person of [alice, other]) await eventually(async () => assert.deepEqual(await titles(person), ['Favorites', 'Quiet', 'Rooms', 'Loud']));
   await choose('Mark as unread');
   await other.conv('Quiet').and(other.page.locator('.unread')).waitFor();
   await check(page, 'the list with favourites', ['light', 'dark']);
@@ -88,7 +88,7 @@ test('favourites come first, and a conversation marked as unread stays so until 
   await page.keyboard.press('Tab');
   await page.keyboard.press('Enter');
   await page.getByRole('menuitem', { name: 'Remove from favorites' }).click();
-  await eventually(async () => assert.equal((await titles(other)).length, 2));
+  await eventually(async () => assert.deepEqual(await titles(other), ['Rooms', 'Loud', 'Quiet']));
   await other.leave();
 });
 

@@ -8,7 +8,7 @@ import { idOf, open, room, stay, world } from '../shared.mjs';
 
 const alice = await stay('alice');
 
-test('unread messages are counted in the list and the title, and begin below a line', async () => {
+test('unread messages show in the list and the title, mentions are counted, and they begin below a line', async () => {
   const news = () => alice.page.locator('.unread .conv-title').allTextContents();
   const { send } = room('News');
   world.create('alice', { kind: 'dm', members: ['bob'] });
@@ -16,7 +16,9 @@ test('unread messages are counted in the list and the title, and begin below a l
   assert.deepEqual(await news(), [], 'joining a room does not count');
   send('bob', 'one');
   send('carol', 'two');
-  await eventually(async () => assert.deepEqual([await news(), await alice.page.title()], [['News'], '(2) bob – Parley']));
+  await eventually(async () => assert.deepEqual([await news(), await alice.page.title()], [['News'], '• bob – Parley']));
+  for (const from of ['bob', 'carol']) send(from, '@alice');
+  await eventually(async () => assert.equal(await alice.page.title(), '(2) bob – Parley'));
   assert.equal(await alice.conv('News').locator('.number').innerText(), '2');
   await alice.choose('News');
   await alice.receives('two');
@@ -80,7 +82,7 @@ test('messages outside the view notify once, and those of muted rooms only if th
   await alice.choose('Elsewhere');
   const title = await page.title();
   send('bob', 'nobody hears this');
-  await alice.conv('Alerts').getByText('nobody hears this').waitFor();
+  await alice.conv('Alerts').getByText('nobody hears this').waitFor({ state: 'attached' });
   assert.equal(await page.title(), title);
   send('bob', 'but @alice hears this');
   await eventually(async () => assert.deepEqual(await notifications(), ['Alerts: bob: is anybody there?', 'Alerts: bob: but @alice hears this']));
@@ -140,26 +142,27 @@ test('after a dialog, the focus is where the user expects it', async () => {
 test('Alt with the arrow keys selects conversations in the list, which shows drafts', async () => {
   const { page } = alice;
   const title = (text) => page.locator('.conversation-title h2', { hasText: text }).waitFor();
-  const [first, , third] = ['First', 'Second', 'Third'].map(room);
+  const [first, , third] = ['Step 1', 'Step 2', 'Step 3'].map(room);
   for (const { read } of [first, third]) read();
-  await alice.choose('Third');
+  await alice.choose('Step 3');
   await alice.field.fill('half a thought');
-  await page.keyboard.press('Alt+ArrowDown');
-  await title('Second');
-  await alice.conv('Third').getByText('Draft: half a thought').waitFor();
   await page.keyboard.press('Alt+ArrowUp');
-  await title('Third');
+  await title('Step 2');
+  await alice.conv('Step 3').getByText('has a draft').waitFor();
+  await alice.conv('Step 3').getByText('Draft: half a thought').waitFor({ state: 'attached' });
+  await page.keyboard.press('Alt+ArrowDown');
+  await title('Step 3');
   assert.equal(await alice.field.inputValue(), 'half a thought');
   await alice.field.fill('');
-  await alice.choose('Second');
+  await alice.choose('Step 2');
   first.send('carol', 'news');
-  await alice.conv('First').and(page.locator('.unread')).waitFor();
+  await alice.conv('Step 1').and(page.locator('.unread')).waitFor();
   third.send('carol', 'later news');
-  await alice.conv('Third').and(page.locator('.unread')).waitFor();
+  await alice.conv('Step 3').and(page.locator('.unread')).waitFor();
   third.read();
   await eventually(async () => assert.equal(await page.locator('.unread').count(), 1));
   await page.keyboard.press('Alt+Shift+ArrowUp');
-  await title('First');
+  await title('Step 1');
   await page.keyboard.press('Control+/');
   await check(page, 'the list of keys');
   await page.keyboard.press('Escape');

@@ -45,7 +45,7 @@ async function dialogs() {
   await agree('first words, edited');
   await carol.page.reload();
   await carol.online();
-  await carol.conv('Plans').getByText('first words, edited').waitFor();
+  await carol.conv('Plans').getByText('first words, edited').waitFor({ state: 'attached' });
 }
 
 // late: a message that arrives after newer ones counts as unread in the list, the title, the icon and for screen readers.
@@ -136,7 +136,7 @@ async function places() {
   await carol.choose('Plans');
   const id = idOf(alice);
   for (let n = 1; n <= 60; n++) await post('bob', `${id}/messages`, { text: `message ${n}` });
-  await carol.conv('Places').locator('.number', { hasText: '60' }).waitFor();
+  await carol.conv('Places').and(carol.page.locator('.unread')).getByText('message 60').waitFor({ state: 'attached' });
   await carol.choose('Places');
   await carol.receives('message 1');
   const top = (text) => carol.message(text).evaluate((row) => row.getBoundingClientRect().top - row.closest('.scroller').getBoundingClientRect().top);

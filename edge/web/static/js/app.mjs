@@ -16,6 +16,7 @@ import { unsubscribe } from './state/push.mjs';
 import { shieldComposition } from './shared/composition.mjs';
 import { put } from './shared/put.mjs';
 import { uuid } from './shared/random.mjs';
+import { neighborOf } from './state/sections.mjs';
 import { endSession, isCookie, session } from './state/session.mjs';
 import * as settings from './state/settings.mjs';
 import { moveFormer, Store } from './state/store.mjs';
@@ -254,8 +255,7 @@ function start(token) {
   };
   // openNeighbour opens the conversation that stands above (-1) or below (1) the open one in the list, among all or the unread ones.
   const openNeighbour = (by, unread) => {
-    const all = client.list().filter((c) => !unread || c.id === client.open || client.isUnread(c));
-    const to = all[all.findIndex(({ id }) => id === client.open) + by];
+    const to = neighborOf(client, by, unread);
     if (to) open(to.id);
   };
   // find shows the search, which can be limited to a conversation. On a phone, Back leads from there to the conversation.

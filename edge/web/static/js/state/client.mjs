@@ -132,20 +132,12 @@ export class Client {
     return other ? this.profiles.name(other.user) : c.title(this.me);
   }
 
-  // list is what is shown: section by section, the latest active first. One that the user has left stays while it is
-  // open, or has words for it that were not sent.
+  // list returns the conversations, the latest active first, with favorites before the others and archived rooms last.
+  // One that the user has left stays while it is open, or has words for it that were not sent.
   list() {
     const shown = this.#latestFirst().filter((c) => c.member || c.id === this.open || this.outbox.of(c.id).length > 0);
-    return shown.sort((a, b) => this.sectionOf(a) - this.sectionOf(b));
-  }
-
-  /**
-   * Returns where a conversation is listed: 0 among the favorites, 1 among the others, and 2 among archived rooms.
-   * @param {Conversation} c
-   */
-  sectionOf(c) {
-    if (c.isArchived) return 2;
-    return this.notify.isFavourite(c) ? 0 : 1;
+    const rank = (c) => (c.isArchived ? 2 : Number(!this.notify.isFavourite(c)));
+    return shown.sort((a, b) => rank(a) - rank(b));
   }
 
   #latestFirst() {

@@ -1,7 +1,8 @@
-// Alerts: desktop notifications and a sound for messages that nobody looks at, and the number of unread messages in the title and on
-// the icon.
+// Alerts: desktop notifications and a sound for messages that nobody looks at, and the badge in the title and on the
+// icon.
 
-import { clip, few } from '../shared/format.mjs';
+import { totalBadge } from '../state/badges.mjs';
+import { clip } from '../shared/format.mjs';
 import { contentOf } from '../state/items.mjs';
 import { idOf } from '../state/log.mjs';
 import { plain } from '../shared/markdown.mjs';
@@ -94,8 +95,8 @@ export class Alerts {
     navigator.serviceWorker?.getRegistration().then((worker) => closeRead(this.client, worker)).catch(() => {});
   }
 
-  // count shows how many messages are unread in some conversations, of muted ones only the mentions, and the name of the open one. It closes
-  // the notifications of other conversations.
+  // count shows the sum of the badges of some conversations, or a dot if they are only bold, and the name of the open
+  // one. It closes the notifications of other conversations.
   async count(unread, name = '') {
     for (const conv of this.notified) {
       if (unread.some(({ id }) => id === conv) || this.latest.has(this.client.get(conv))) continue;
@@ -103,18 +104,19 @@ export class Alerts {
       closeAll(conv);
     }
     this.#closePushed(unread);
-    const totals = unread.map((c) => ({ ...this.client.countsOf(c), isMuted: this.client.notify.isMuted(c) }));
-    const n = totals.reduce((sum, { messages, mentions, isMuted }) => sum + Math.max(1, isMuted ? mentions : messages), 0);
-    const title = `${n > 0 ? `(${few(n, totals.some(({ more, isMuted }) => more && !isMuted))}) ` : ''}${name && `${clip(name, 60)} – `}Parley`;
+    const { count: n, text, isBold } = totalBadge(this.client, unread);
+    const prefix = text ? `(${text}) ` : isBold ? '• ' : '';
+    const title = `${prefix}${name && `${clip(name, 60)} – `}Parley`;
     if (document.title !== title) document.title = title;
-    if (this.shown === n) return;
-    this.shown = n;
-    if (n > 0) navigator.setAppBadge?.(n).catch(() => {});
+    const shown = `${prefix}${n}`;
+    if (this.shown === shown) return;
+    this.shown = shown;
+    if (isBold) navigator.setAppBadge?.(n || undefined).catch(() => {}); // without a number it is a dot
     else navigator.clearAppBadge?.().catch(() => {});
     const link = document.querySelector('link[rel="icon"]');
     link.dataset.plain ??= link.href;
-    const href = n > 0 ? await numbered(link.dataset.plain, n).catch(() => link.dataset.plain) : link.dataset.plain;
-    if (this.shown === n) link.href = href;
+    const href = isBold ? await numbered(link.dataset.plain, n).catch(() => link.dataset.plain) : link.dataset.plain;
+    if (this.shown === shown) link.href = href;
   }
 }
 
@@ -186,7 +188,7 @@ function chime() {
   }
 }
 
-// numbered returns an icon with a number on it.
+// numbered returns an icon with a number on it, or with a dot for 0.
 async function numbered(href, n) {
   const image = new Image(SIZE, SIZE);
   image.src = href;
@@ -195,14 +197,15 @@ async function numbered(href, n) {
   canvas.width = canvas.height = SIZE;
   const draw = canvas.getContext('2d');
   draw.drawImage(image, 0, 0, SIZE, SIZE);
-  draw.fillStyle = '#c9372c';
+  const radius = n > 0 ? 20 : 13;
+  draw.fillStyle = n > 0 ? '#c9372c' : '#f2b13d';
   draw.beginPath();
-  draw.arc(SIZE - 20, 20, 20, 0, 2 * Math.PI);
+  draw.arc(SIZE - radius, radius, radius, 0, 2 * Math.PI);
   draw.fill();
   draw.fillStyle = '#fff';
   draw.font = 'bold 30px sans-serif';
   draw.textAlign = 'center';
   draw.textBaseline = 'middle';
-  draw.fillText(n > 9 ? '9+' : String(n), SIZE - 20, 22, 36);
+  if (n > 0) draw.fillText(n > 9 ? '9+' : String(n), SIZE - 20, 22, 36);
   return canvas.toDataURL();
 }

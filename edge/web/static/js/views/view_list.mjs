@@ -1,16 +1,17 @@
-// The side of the page: the conversations, the favourites first and then the latest active, and below them who the user is and how
-// well this tab is connected.
+// The sidebar: the search, the conversations, and below them who the user is and how well this tab is connected.
 
 import { allow, isOpen } from './alerts.mjs';
 import { avatar, h, iconButton, Rows, setText } from '../shared/dom.mjs';
-import { clip, count, duration, few, hue, when, writing } from '../shared/format.mjs';
+import { count, duration, hue } from '../shared/format.mjs';
 import * as settings from '../state/settings.mjs';
-import { lastWords } from '../state/items.mjs';
+import { sectionsOf } from '../state/sections.mjs';
 import { arrows, menu } from './view_dialog.mjs';
 import { MatchesView } from './view_matches.mjs';
 import { chooseLevel } from './view_notify.mjs';
+import { OverflowView } from './view_overflow.mjs';
 import { roomSettings } from './view_room_settings.mjs';
 import { SearchView } from './view_search.mjs';
+import { FOUND, SectionsView } from './view_sections.mjs';
 
 const FEW = 5; // conversations above the messages that a search has found
 const RESULTS = '.conv, .match, .result'; // what the arrow keys and Enter reach
@@ -19,10 +20,8 @@ const HELD = 500; // ms that a finger rests on a conversation for its menu
 export class ListView {
   constructor(client, { links, onOpen, onGo, onNew, onAdmin, onInvite, onBrowse, onWrite, onMe }) {
     this.client = client;
-    this.headings = ['Favorites', 'Conversations', 'Archived']
-      .map((name, i) => h('h2', { id: `list-${i}`, hidden: true }, name));
-    this.lists = this.headings.map(({ id }) => h('ul', { 'aria-labelledby': id }));
-    this.list = h('div', {}, this.headings.flatMap((heading, i) => [heading, this.lists[i]]));
+    this.sections = new SectionsView(client, { open: onOpen, menu: (id) => this.#menu(id) });
+    this.list = this.sections.el;
     this.within = null; // id of the conversation to which the search is limited
     this.found = new SearchView(client, { onOpen: onGo, onOperator: (text) => this.#narrow(text), onAll: () => this.find() });
     const chosen = (f) => (id) => {
@@ -30,6 +29,7 @@ export class ListView {
       f(id);
     };
     this.matches = new MatchesView(client, { write: chosen(onWrite), open: chosen(onGo) });
+    this.revealed = null; // id of the open conversation, once its row has been in view
     this.isEnterPending = false; // Enter was pressed, and waits for the first result
     this.search = h('input', {
       type: 'search', 'aria-label': 'Search people, rooms, and messages', placeholder: matchMedia('(hover: hover)').matches ? `Search (${/Mac/.test(navigator.platform) ? '⌘' : 'Ctrl+'}K)` : 'Search', autocomplete: 'off', spellcheck: 'false', dir: 'auto',
@@ -53,7 +53,12 @@ export class ListView {
     const decide = (f) => () => f().catch((error) => client.on.notice(error.message)).finally(() => this.update());
     this.offer = h('div', { class: 'offer', role: 'group', 'aria-label': 'Notifications' }, h('span', {}, 'Turn on notifications?'),
       h('button', { class: 'link', type: 'button', onclick: decide(() => allow(client)) }, 'Turn on'), h('button', { class: 'link', type: 'button', onclick: decide(async () => settings.set('notify', 'off')) }, 'No thanks'));
+    this.scroller = h('div', { class: 'convs', onkeydown: (event) => this.#move(event) },
+      this.list, this.empty, this.more, this.matches.el, this.found.el);
+    this.overflow = new OverflowView(this.scroller);
     this.admin = iconButton('shield', 'Admin console', onAdmin, { hidden: true }); // shown to administrators
+    this.me = h('button', { class: 'me', type: 'button', 'aria-haspopup': 'dialog', title: 'Profile and settings', onclick: onMe },
+      this.face, h('span', { class: 'me-main' }, this.name, h('span', { class: 'me-state' }, this.state, this.where)));
     this.el = h('nav', { class: 'side', 'aria-label': 'Conversations' },
       h('header', {}, h('p', { class: 'brand', 'aria-hidden': 'true' }, 'Parley'),
         this.admin,
@@ -61,15 +66,11 @@ export class ListView {
         iconButton('hash', 'Browse rooms', onBrowse), iconButton('plus', 'New conversation', onNew)),
       h('div', { class: 'search' }, this.search, this.found.within),
       links,
-      h('div', { class: 'convs', onkeydown: (event) => this.#move(event) },
-        this.list, this.empty, this.more, this.matches.el, this.found.el),
+      this.overflow.el,
       this.outage,
       this.offer,
       this.regions,
-      h('button', { class: 'me', type: 'button', 'aria-haspopup': 'dialog', title: 'Profile and settings', onclick: onMe },
-        this.face, h('span', { class: 'me-main' }, this.name, h('span', { class: 'me-state' }, this.state, this.where))));
-    const on = { open: onOpen, menu: (id) => this.#menu(id) };
-    this.rows = this.lists.map((ul) => new Rows(ul, { face: (c) => this.#face(c), make: (face) => row(face, on) }));
+      this.me);
     const menuAt = (target) => {
       const id = target.closest('[data-conv]')?.dataset.conv;
       if (id && !document.querySelector('.menu')) this.#menu(id);
@@ -87,7 +88,7 @@ export class ListView {
       return;
     }
     if (event.target.matches('.conv-more') && event.key.startsWith('Arrow')) event.target.previousSibling.focus();
-    arrows(event, RESULTS, event.currentTarget);
+    arrows(event, `${RESULTS}, .fold`, event.currentTarget);
   }
 
   // menu shows what can be done with a conversation.
@@ -124,7 +125,7 @@ export class ListView {
     this.isLong = false;
     this.isEnterPending = false;
     this.update();
-    this.list.parentElement.scrollTop = 0;
+    this.scroller.scrollTop = 0;
   }
 
   // find puts the focus into the search, which can be limited to one conversation.
@@ -191,23 +192,25 @@ export class ListView {
     });
   }
 
+  get isSearch() {
+    return this.search.value.trim() !== '';
+  }
+
   update() {
     const { client } = this;
     const { connection } = client;
     if (this.within && !client.get(this.within)) this.#clear(); // it was deleted
     const all = this.#found();
-    this.stop = all.includes(client.get(client.open)) ? client.get(client.open) : all[0]; // the list is one stop of the Tab key; arrows go on from there
-    const isSearch = this.search.value.trim() !== '';
+    const { isSearch } = this;
     const hidden = isSearch && client.search.isSupported && !this.isLong ? all.length - FEW : 0;
     const shown = hidden > 0 ? all.slice(0, FEW) : all;
-    this.#showRows(shown, isSearch);
+    this.sections.update(isSearch || this.within ? foundSections(shown) : sectionsOf(client));
     this.matches.update(shown);
     this.found.update(this.within);
     this.offer.hidden = !isOpen();
     this.empty.hidden = all.length > 0 || (connection.hasOutage && !isSearch) || Boolean(this.within)
       || client.search.results.length > 0 || this.matches.isLoading || !this.matches.isEmpty;
-    const none = isSearch ? 'No conversations found'
-      : 'No conversations yet. Select + to start one, or # to browse rooms.';
+    const none = isSearch ? 'No conversations found' : 'No conversations yet';
     setText(this.empty, connection.welcome && !client.directory.listing ? none : 'Loading…');
     setText(this.outage, connection.hasOutage ? 'Some conversations are temporarily unavailable.' : '');
     this.more.hidden = !(isSearch ? hidden > 0 : client.directory.more);
@@ -222,48 +225,28 @@ export class ListView {
     this.state.className = `meta spot ${online ? 'on' : 'off'}`;
     setText(this.where, online ? `${region}${rtt === null ? '' : ` · ${duration(rtt)}`}` : '');
     this.links.update(online ? connection.places.others : []);
+    this.#revealOpen();
+    this.overflow.update();
     if (this.isEnterPending) this.#openFirst();
   }
 
-  // showRows lists conversations, with headings if there are several sections. The focus follows a conversation to
-  // another section.
-  #showRows(shown, isSearch) {
-    const focused = this.list.contains(document.activeElement) && document.activeElement.closest('[data-conv]')?.dataset.conv;
-    const sectionOf = (c) => (isSearch && !c.isArchived ? 1 : this.client.sectionOf(c));
-    const parts = this.lists.map((_, i) => shown.filter((c) => sectionOf(c) === i));
-    for (const [i, part] of parts.entries()) {
-      this.rows[i].update(part);
-      this.headings[i].hidden = parts[1].length === shown.length || part.length === 0;
-    }
-    if (focused && !this.list.contains(document.activeElement)) this.list.querySelector(`[data-conv="${focused}"] .conv`)?.focus();
-  }
-
-  // face is all that is shown of c.
-  #face(c) {
-    const { me, open } = this.client;
-    const { profiles } = this.client;
-    const title = this.client.title(c);
-    const other = c.other(me)?.user;
-    const nameOf = (user) => profiles.name(user);
-    const typing = c.direct && c.typing.size > 0 ? 'Typing…' : writing([...c.typing.keys()].map(nameOf));
-    const draft = c.id !== open && this.client.store.get(`draft.${me}/${c.id}`)?.text;
-    const line = c.member ? typing || (draft && `Draft: ${draft}`) || (c.last && !c.hasExpired(c.last) && lastWords(c.last, me, c.direct, nameOf)) : 'You’re no longer a member';
-    const { messages, mentions, more } = this.client.countsOf(c);
-    return {
-      key: c.id, title, direct: c.direct, there: other ? this.client.signals.statusOf(other) : '', user: other ?? c.title(me), picture: other ? profiles.of(other).picture : '', line: clip(line || '', 120), typing: typing !== '', at: c.last ? when(c.last.ts) : '', unread: this.client.isUnread(c), news: few(messages, more), called: mentions > 0, muted: this.client.notify.isMuted(c), open: c.id === open, stop: c === this.stop,
-    };
+  /** Scrolls to the row of a conversation that was opened in another way than by that row. */
+  #revealOpen() {
+    if (this.revealed === this.client.open || this.isSearch || this.within) return;
+    this.revealed = this.client.open;
+    this.list.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest' });
   }
 }
 
-function row({ key, title, user, picture, direct, there, line, typing, at, unread, news, called, muted, open, stop }, on) {
-  return h('li', { 'data-conv': key }, h('button', { class: `conv${unread ? ' unread' : ''}${muted ? ' muted' : ''}`, type: 'button', tabindex: stop ? 0 : -1, 'aria-current': open ? 'true' : null, onclick: () => on.open(key) },
-    avatar(user, direct ? 'person' : 'room', there, { name: title, picture }),
-    h('span', { class: 'conv-main' }, h('span', { class: 'conv-title', dir: 'auto' }, title), h('time', {}, at), muted && h('span', { class: 'sr' }, 'muted'),
-      there && h('span', { class: 'sr' }, there),
-      h('span', { class: 'conv-last' }, h('span', { class: `conv-line${typing ? ' writes' : ''}`, dir: 'auto' }, line),
-        unread && h('span', { class: 'news' }, called && h('span', { class: 'dot called', 'aria-hidden': 'true' }, '@'),
-          (news || !called) && h('span', { class: `dot${news && ' number'}` }, news), h('span', { class: 'sr' }, called ? ' unread, mentions you' : ' unread'))))),
-  iconButton('more', `More options for ${title}`, () => on.menu(key), { class: 'conv-more', tabindex: -1, 'aria-haspopup': 'menu' }));
+/**
+ * Returns the sections for the results of a search.
+ * @param {import('../state/conversation.mjs').Conversation[]} found
+ */
+function foundSections(found) {
+  return [
+    { name: FOUND, shown: found.filter((c) => !c.isArchived) },
+    { name: 'Archived', shown: found.filter((c) => c.isArchived) },
+  ].filter(({ shown }) => shown.length > 0);
 }
 
 // onHold calls f with what a finger rests on, and prevents the click then. Not all phones have a contextmenu event for it.

@@ -1,0 +1,44 @@
+// What asks for the user's attention: badges count mentions and direct messages, and other unread conversations are
+// bold.
+
+import { few } from '../shared/format.mjs';
+
+/** @import { Client } from './client.mjs' */
+/** @import { Conversation } from './conversation.mjs' */
+
+/**
+ * @typedef {object} Badge
+ * @property {number} count mentions and direct messages
+ * @property {string} text the count as it is shown, or '' for none
+ * @property {boolean} isBold whether there is anything to read
+ */
+
+/**
+ * Returns the badge of a conversation. In a muted one, only mentions count.
+ * @param {Client} client
+ * @param {Conversation} c
+ * @returns {Badge}
+ */
+export function badgeOf(client, c) {
+  const { notify, threads } = client;
+  const isMarked = notify.isMarkedUnread(c);
+  if (!c.isUnread && threads.unreadIn(c).length === 0) return { count: 0, text: '', isBold: isMarked };
+  const { messages, mentions, more } = client.countsOf(c);
+  const isMuted = notify.isMuted(c);
+  const countsAll = c.direct && !isMuted;
+  const count = countsAll ? Math.max(1, messages) : mentions; // an old server says only that there are some
+  return { count, text: few(count, countsAll && more), isBold: isMarked || !isMuted || count > 0 };
+}
+
+/**
+ * Returns the sum of the badges of conversations, for the title and the app's icon.
+ * @param {Client} client
+ * @param {Conversation[]} conversations
+ * @returns {Badge}
+ */
+export function totalBadge(client, conversations) {
+  const badges = conversations.map((c) => badgeOf(client, c));
+  const count = badges.reduce((sum, badge) => sum + badge.count, 0);
+  const more = badges.some(({ text }) => text.endsWith('+'));
+  return { count, text: few(count, more), isBold: badges.some(({ isBold }) => isBold) };
+}
