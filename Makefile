@@ -149,6 +149,7 @@ check-web: ## test the web client's accessibility, speed, offline use and three-
 	go test -count=1 -timeout 10m -run TestScreens -v ./edge/web/browser/screens
 	go test -count=1 -timeout 10m ./edge/web/browser/late
 	go test -count=1 -timeout 10m ./edge/web/browser/activity
+	go test -count=1 -timeout 10m ./edge/web/browser/layout
 	go test -count=1 -timeout 10m ./edge/web/browser/rooms
 	go test -count=1 -timeout 10m ./edge/web/browser/threads
 	go test -count=1 -timeout 10m ./edge/web/browser/admin
@@ -160,6 +161,7 @@ check-web: ## test the web client's accessibility, speed, offline use and three-
 pictures: ## retake docs/chat.png, and write the other screenshots to .tools/pictures (needs pngquant and a color emoji font)
 	@.ci/deps
 	go test -count=1 -run TestPictures ./edge/web/browser/regions -pictures $(TOOLS)/pictures
+	SLOW_TESTS=1 go test -count=1 ./edge/web/browser/layout -pictures $(TOOLS)/pictures
 	SLOW_TESTS=1 go test -count=1 -run TestScreens ./edge/web/browser/accounts -pictures $(TOOLS)/pictures
 	SLOW_TESTS=1 go test -count=1 ./edge/web/browser/admin -pictures $(TOOLS)/pictures
 	pngquant --force --output docs/chat.png $(TOOLS)/pictures/chat.png

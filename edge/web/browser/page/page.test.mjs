@@ -176,7 +176,7 @@ test('leaving a room asks for confirmation, also for screen readers, and removes
   await page.getByRole('alert').filter({ hasText: 'Leave room: press again to confirm' }).waitFor({ state: 'attached' });
   await page.getByRole('button', { name: 'Confirm: Leave room' }).click();
   await alice.conv('Leaving').waitFor({ state: 'detached' });
-  await page.getByText('Select a conversation').waitFor();
+  await page.getByRole('heading', { name: 'Welcome, alice' }).waitFor();
 });
 
 test('the owner of a room removes a member, and adds them again', async () => {

@@ -78,7 +78,7 @@ test('an archived room is read-only everywhere, and a deleted one is gone', asyn
   await button(bob, 'Delete room').click();
   await sees(bob, 'You deleted “Book club”.');
   await all(async (p) => {
-    await p.page.getByText(/^Select a conversation|^You’re no longer a member\./).filter({ visible: true }).waitFor();
+    await p.page.getByText(/^Welcome, |^You’re no longer a member\./).filter({ visible: true }).waitFor();
     await p.page.reload();
     await p.online();
     await p.conv('Book club').waitFor({ state: 'detached' });

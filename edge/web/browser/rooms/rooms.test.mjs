@@ -172,7 +172,7 @@ test('an owner deletes a room by typing its name, and it closes for a member', a
   await keyboard.press('Enter');
   for (const [person, by] of [[alice, 'You'], [carol, 'alice']]) {
     await person.page.getByText(`${by} deleted “Old plans”.`).waitFor();
-    await person.page.getByText('Select a conversation').waitFor();
+    await person.page.getByRole('heading', { name: 'Welcome' }).waitFor();
     await noDialog(person.page);
     assert.equal(await person.conv('Old plans').count(), 0);
   }

@@ -29,6 +29,7 @@ import { members, newConversation } from './views/view_people.mjs';
 import { RoomBrowser } from './views/view_rooms.mjs';
 import { hasAccounts, loadFailure, question, restoreAddress, signIn, single } from './views/view_signin.mjs';
 import { ConversationView } from './views/view_conversation.mjs';
+import { WelcomeView } from './views/view_welcome.mjs';
 
 const NOTICE_FOR = 6000; // ms
 const LINKS_EVERY = 5000; // ms
@@ -385,8 +386,16 @@ function start(token) {
     },
   });
   list.search.addEventListener('focus', () => activity.close()); // the results need its place
-  const conversation = new ConversationView(client, store, { onBack: back, onNew: begin, onBrowse: browse, onGo: go, onThread: openThread, onSearch: () => find(client.open), onWrite: write, onMembers: () => { panel = members(client, client.get(client.open), { onLeft: close, onWrite: write }); } });
+  const conversation = new ConversationView(client, store, { onBack: back, onGo: go, onThread: openThread, onSearch: () => find(client.open), onWrite: write, onMembers: () => { panel = members(client, client.get(client.open), { onLeft: close, onWrite: write }); } });
   const alerts = new Alerts(client, { looking: (conv) => document.visibilityState === 'visible' && document.hasFocus() && client.open === conv, open });
+  const welcome = new WelcomeView(client, { wide: conversation.el, narrow: list.scroller }, {
+    open,
+    browse,
+    createRoom: () => newConversation(client, open, true),
+    write: begin,
+    editProfile: () => list.me.click(),
+    invite: hasAccounts && invite,
+  });
   const why = h('span', {});
   const offline = h('div', { class: 'offline', role: 'status', hidden: true }, why,
     h('button', { class: 'link', type: 'button', onclick: () => client.connection.retryNow() }, 'Retry now'));
@@ -411,6 +420,7 @@ function start(token) {
     follow();
     list.update();
     activity.update();
+    welcome.update(list.isSearch);
     conversation.update();
     if (panel?.box.isConnected) panel.update();
     const current = client.get(client.open);

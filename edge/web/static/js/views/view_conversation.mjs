@@ -30,7 +30,7 @@ const SEEN_EVERY = 300; // ms between checks of what is in view
 const DATE_FOR = 1500; // ms after scrolling
 
 export class ConversationView {
-  constructor(client, store, { onBack, onMembers, onNew, onBrowse, onGo, onThread, onSearch, onWrite }) {
+  constructor(client, store, { onBack, onMembers, onGo, onThread, onSearch, onWrite }) {
     Object.assign(this, { client, store, write: onWrite });
     this.items = [];
     this.stick = true; // the end is in view, and stays there
@@ -68,9 +68,6 @@ export class ConversationView {
     this.openThread = (id) => onThread(this.items.find((item) => item.id === id)?.root ?? id);
     this.openReply = (event) => onThread(rootOf(event), idOf(event));
     this.actions = new Actions(client, store, this);
-    const link = (label, onclick) => h('button', { class: 'link', type: 'button', onclick }, label);
-    this.none = h('p', { class: 'none' },
-      'Select a conversation, ', link('start a new one', onNew), ', or ', link('find a room to join', onBrowse), '.');
     this.body = h('div', { class: 'conversation-body' },
       h('header', {}, iconButton('back', 'Back to conversations', onBack, { class: 'back' }), h('div', { class: 'conversation-title', onclick: () => { if (!this.people.hidden) onMembers(); } }, this.title, this.subtitle), this.unreadThreads.el, this.pins, this.find, this.mute, this.people, this.settings),
       h('div', { class: 'scroll-area' },
@@ -89,7 +86,7 @@ export class ConversationView {
       retry: (key) => client.retry(key),
       discard: (key) => client.discard(key),
     };
-    this.el = h('section', { class: 'conversation', 'aria-label': 'Conversation' }, this.none, this.body);
+    this.el = h('section', { class: 'conversation', 'aria-label': 'Conversation' }, this.body);
     this.thread = new ThreadView(client, store, this.el, { ...on, write: onWrite, close: () => onThread(null) });
     for (const [el, { composer }] of [[this.body, this], [this.thread.el, this.thread]]) composer.takeDrops(el);
     this.virtualList = new VirtualList(this.scroller, this.list, new Rows(this.list, { face: (item) => face(item, this.context), make: (f) => draw(f, on) }));
@@ -176,7 +173,6 @@ export class ConversationView {
 
   update() {
     const c = this.conversation;
-    this.none.hidden = Boolean(c);
     this.body.hidden = !c;
     if (!c) return;
     const { me, connection, outbox } = this.client;

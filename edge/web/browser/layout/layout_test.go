@@ -1,0 +1,17 @@
+// Package layout tests the layouts of messages, the sidebar and the welcome screen in a browser.
+package layout
+
+import (
+	"flag"
+	"testing"
+
+	"github.com/parley-chat/parley/config/slowtest"
+	"github.com/parley-chat/parley/edge/web/browser"
+)
+
+var pictures = flag.String("pictures", "", "write pictures of the screens to this `folder`")
+
+func TestLayout(t *testing.T) {
+	slowtest.Mark(t, "check-web")
+	browser.RunWithPage(t, "layout.test.mjs", "PARLEY_PICTURES="+*pictures)
+}

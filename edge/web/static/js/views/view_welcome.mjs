@@ -1,0 +1,124 @@
+// The first screen, and the one between conversations: it greets the user, and offers what to read and what to do next.
+
+import { avatar, h, icon, Rows, setText } from '../shared/dom.mjs';
+import { count } from '../shared/format.mjs';
+import { badgeOf } from '../state/badges.mjs';
+import { roomIcon } from './view_sections.mjs';
+
+/** @import { Client } from '../state/client.mjs' */
+/** @import { Conversation } from '../state/conversation.mjs' */
+
+/**
+ * @typedef {object} Handlers
+ * @property {(conv: string) => void} open
+ * @property {() => void} browse
+ * @property {() => void} createRoom
+ * @property {() => void} write
+ * @property {() => void} editProfile
+ * @property {(() => void) | false} invite false without built-in accounts
+ */
+
+const SUGGESTED = 4; // conversations. A phone welcomes the user until they have more
+const narrow = matchMedia('(max-width: 760px)'); // one pane at a time, as in app.css
+
+export class WelcomeView {
+  #client;
+  #places;
+  #title = h('h2', { id: 'welcome-title', dir: 'auto' });
+  #summary = h('p', {});
+  #suggested;
+  #rows;
+  #profile;
+
+  /**
+   * @param {Client} client
+   * @param {{wide: Element, narrow: Element}} places where it is shown: beside the list, or below it
+   * @param {Handlers} on
+   */
+  constructor(client, places, on) {
+    this.#client = client;
+    this.#places = places;
+    const list = h('ul', {});
+    this.#rows = new Rows(list, {
+      face: (/** @type {Conversation} */ c) => faceOf(client, c),
+      make: (/** @type {ReturnType<typeof faceOf>} */ face) => {
+        const { key, title, user, picture } = face;
+        const symbol = user ? avatar(user, 'person', '', { name: title, picture }) : roomIcon(face);
+        return tile(symbol, title, face.detail, () => on.open(key));
+      },
+    });
+    this.#suggested = h('div', { class: 'suggested' }, h('h3', {}, 'Jump in'), list);
+    /** @type {(name: string, title: string, detail: string, onclick: () => void) => HTMLElement} */
+    const step = (name, ...rest) => tile(h('span', { class: 'avatar step' }, icon(name)), ...rest);
+    this.#profile = step('smile', 'Set up your profile', 'Add your name and a photo.', on.editProfile);
+    this.el = h('section', { class: 'welcome', 'aria-labelledby': this.#title.id },
+      h('div', {},
+        h('header', {}, this.#title, this.#summary),
+        this.#suggested,
+        h('div', {}, h('h3', {}, 'Next steps'), h('ul', {},
+          step('search', 'Find a room', 'See what your team is talking about.', on.browse),
+          step('plus', 'Start a room', 'Give a project or a topic its own place.', on.createRoom),
+          step('thread', 'Write to someone', 'Talk one-on-one, in any region.', on.write),
+          on.invite && step('invite', 'Invite your team', 'Share a link to bring people in.', on.invite),
+          this.#profile))));
+    narrow.addEventListener('change', () => client.on.changed());
+  }
+
+  /** @param {boolean} isSearching whether the list shows the results of a search */
+  update(isSearching) {
+    const client = this.#client;
+    const { me, profiles } = client;
+    const isDue = !client.open && (client.connection.welcome || client.conversations.size > 0); // or they are loading
+    const all = isDue ? client.list().filter((c) => !c.isArchived) : [];
+    if (!isDue || (narrow.matches && (isSearching || all.length > SUGGESTED))) {
+      this.el.remove();
+      return;
+    }
+    const place = narrow.matches ? this.#places.narrow : this.#places.wide;
+    if (this.el.parentNode !== place) place.append(this.el);
+    const { name, picture } = profiles.of(me);
+    const unread = all.map((c) => ({ c, ...badgeOf(client, c) })).filter(({ isBold }) => isBold)
+      .sort((a, b) => Math.sign(b.count) - Math.sign(a.count)).map(({ c }) => c);
+    setText(this.#title, `Welcome, ${name || me}`);
+    setText(this.#summary, summarize(all.length, unread.length));
+    this.#rows.update([...new Set([...unread, ...all])].slice(0, SUGGESTED));
+    this.#suggested.hidden = all.length === 0;
+    this.#profile.hidden = !profiles.isSupported || Boolean(name && picture);
+  }
+}
+
+/**
+ * @param {number} all conversations
+ * @param {number} unread those that are bold
+ */
+function summarize(all, unread) {
+  if (all === 0) return 'Parley is where your team talks, wherever they are. Here’s how to get started.';
+  if (unread > 0) return `You have unread messages in ${count(unread, 'conversation')}.`;
+  return 'Pick a conversation, or start a new one.';
+}
+
+/**
+ * Returns all that the tile of a conversation shows.
+ * @param {Client} client
+ * @param {Conversation} c
+ */
+function faceOf(client, c) {
+  const user = c.direct ? c.other(client.me)?.user ?? client.me : '';
+  const { messages, mentions, more } = c.counter.total;
+  let detail = c.direct ? 'Direct message' : c.topic || count(c.count, 'member');
+  if (c.isCalled) detail = count(mentions, 'mention');
+  else if (c.isUnread) detail = more ? 'New messages' : count(messages, 'new message');
+  const picture = user && client.profiles.of(user).picture;
+  return { key: c.id, title: client.title(c), user, picture, isPublic: c.isPublic, detail };
+}
+
+/**
+ * @param {Element} symbol
+ * @param {string} title
+ * @param {string} detail
+ * @param {() => void} onclick
+ */
+function tile(symbol, title, detail, onclick) {
+  return h('li', {}, h('button', { class: 'tile', type: 'button', onclick },
+    symbol, h('bdi', {}, title), h('bdi', { class: 'hint' }, detail)));
+}
