@@ -9,7 +9,7 @@ const browser = await launch();
 const sharp = { deviceScaleFactor: 2 };
 const picture = ({ page }, name) => page.screenshot({ path: path.join(process.env.PARLEY_PICTURES, `${name}.png`), animations: 'disabled', caret: 'hide' });
 
-const [alice, bob, carol] = await Promise.all(['alice', 'bob', 'carol'].map((name) => Person.open(browser, name, LINKS[name], { ...sharp, viewport: { width: 900, height: 634 } })));
+const [alice, bob, carol] = await Promise.all(['alice', 'bob', 'carol'].map((name) => Person.open(browser, name, LINKS[name], { ...sharp, viewport: { width: 1000, height: 640 } })));
 const all = [alice, bob, carol];
 const { page } = alice;
 
@@ -21,8 +21,12 @@ async function chat(...messages) {
   }
 }
 
-async function room(name) {
-  await alice.start('bob, carol', name);
+async function room(name, { isPublic = true } = {}) {
+  await page.getByRole('button', { name: 'New conversation' }).click();
+  await page.getByRole('textbox', { name: 'To', exact: true }).fill('bob, carol');
+  await page.getByRole('textbox', { name: 'Room name' }).fill(name);
+  await page.getByRole('checkbox', { name: 'Public room' }).setChecked(isPublic);
+  await page.getByRole('button', { name: 'Create', exact: true }).click();
   for (const p of all) await p.choose(name);
 }
 
@@ -36,26 +40,56 @@ const set = async (name, how) => {
   await closed();
 };
 
-await alice.start('bob');
-await bob.choose('alice');
-await bob.send('Can I join the demo?');
-await alice.receives('Can I join the demo?');
-await alice.send('Sure, bring the team');
-await room('On call');
+await picture(alice, 'welcome');
+if (await page.locator('.offer').isVisible()) await page.getByRole('button', { name: 'No thanks' }).click();
+for (const person of [carol, bob]) {
+  await alice.start(person.name);
+  await person.choose('alice');
+  await person.send('Can I join the demo?');
+  await alice.receives('Can I join the demo?');
+  await alice.send('Sure, bring the team');
+  await person.receives('Sure, bring the team');
+}
+await room('On call', { isPublic: false });
 await chat([carol, 'All quiet last night']);
+await room('Website');
+await chat([carol, 'The new mockups are ready']);
+await room('Lunch');
+await chat([bob, 'Noodles at noon?']);
 await room('Release 2.4');
-await chat([alice, 'The build is **green**. Who can roll it out today?'], [bob, 'Dublin is ready, all tests passed'], [carol, 'Mumbai can go after lunch']);
+await alice.editRoom('Topic', 'Rollout of 2.4: Dublin, Mumbai, then Virginia');
+await page.locator('.conversation-title .topic', { hasText: 'Rollout' }).waitFor();
+for (const name of ['On call', 'Release 2.4']) {
+  await alice.conv(name).click({ button: 'right' });
+  await page.getByRole('menuitem', { name: 'Add to favorites' }).click();
+  await page.getByRole('list', { name: 'Favorites' }).getByText(name).waitFor();
+}
+await chat(
+  [alice, 'The build is **green**. Who can roll it out today?'],
+  [bob, 'Dublin is ready, all tests passed'],
+  [carol, 'Mumbai can go after lunch'],
+  [alice, 'Great, let’s start with Dublin, @bob'],
+  [bob, 'On it. Running `systemctl reload parley`, one node at a time'],
+  [carol, 'No errors so far, and latency is flat'],
+  [bob, '@alice, Virginia is yours when we’re done'],
+  [alice, 'Thanks, both. I’ll write the release notes meanwhile'],
+);
 for (const p of [alice, bob]) await p.act('Mumbai can go after lunch', 'React with 👍');
 await eventually(async () => assert.deepEqual(await alice.reactions('Mumbai can go after lunch'), [['👍', 2, true]]));
-await alice.act('Dublin is ready, all tests passed', 'Reply');
-await chat([alice, 'Great, let’s start with Dublin, @bob']);
+const news = [[carol, 'Website', '@alice, which one do you prefer?'], [bob, 'Lunch', 'Or the place by the river?'],
+  [bob, 'alice', 'Got a minute?']];
+for (const [from, where, text] of news) {
+  await from.choose(where);
+  await from.send(text);
+  await from.choose('Release 2.4');
+}
+for (const name of ['Website', 'Lunch', 'bob']) await alice.conv(name).and(page.locator('.unread')).waitFor();
+await alice.field.focus();
 await page.mouse.move(0, 0);
 await picture(alice, 'chat');
 
 await page.setViewportSize({ width: 1440, height: 800 });
 await set('Network view', 'uncheck');
-await alice.editRoom('Topic', 'Rollout of 2.4: Dublin, Mumbai, then Virginia');
-await page.locator('.conversation-title .topic', { hasText: 'Rollout' }).waitFor();
 await chat(
   [bob, 'Started. The first node was back in 4 seconds, and everyone reconnected.', 'The first node'],
   [bob, 'Here’s what I’m running on each node:\n```\nsudo apt-get install parley\nsudo systemctl reload parley\n```\n- wait for `/readyz`\n- then move on to the next one', 'move on to the next one'],
@@ -72,19 +106,6 @@ for (const text of ['I can, until five', 'And the alerts go to the on-call phone
   await bob.page.getByRole('textbox', { name: 'Reply' }).press('Enter');
   await page.locator('.replies', { hasText: text }).waitFor();
 }
-await room('Website');
-await chat([carol, 'The new mockups are ready']);
-await room('Lunch');
-await chat([bob, 'Noodles at noon?']);
-await alice.choose('Release 2.4');
-await carol.choose('Website');
-await carol.send('@alice, which one do you prefer?');
-for (const text of ['Or the place by the river?', 'They have tables outside']) await bob.send(text);
-await alice.conv('Lunch').locator('.number', { hasText: '2' }).waitFor();
-await alice.conv('Website').locator('.called').waitFor();
-await page.getByText('Turn on notifications?').waitFor({ state: 'hidden', timeout: 1000 }).catch(() => page.locator('.offer').getByRole('button', { name: 'No thanks' }).click());
-await alice.conv('On call').click({ button: 'right' });
-await page.getByRole('menuitem', { name: 'Add to favorites' }).click();
 
 // look takes a picture of each screen of a page.
 async function look(theme) {
