@@ -343,7 +343,7 @@ operations:
       messages: [{ $ref: '#/channels/socket/messages/server.ok' }, { $ref: '#/channels/socket/messages/server.error' }]
   profile:
     action: receive
-    summary: Updates the user's display name and profile image.
+    summary: Updates the user's profile.
     channel: { $ref: '#/channels/socket' }
     messages: [{ $ref: '#/channels/socket/messages/client.profile' }]
     reply:
@@ -624,7 +624,7 @@ components:
       payload: { $ref: '#/components/schemas/client.file' }
     client.profile:
       name: profile
-      summary: Updates the user's display name and profile image.
+      summary: Updates the user's profile.
       payload: { $ref: '#/components/schemas/client.profile' }
     client.users:
       name: users
@@ -772,7 +772,7 @@ components:
       payload: { $ref: '#/components/schemas/server.bots' }
     server.profile:
       name: profile
-      summary: A user changed their display name or profile image.
+      summary: A user changed their profile.
       payload: { $ref: '#/components/schemas/server.profile' }
     server.profiles:
       name: profiles
@@ -890,6 +890,10 @@ components:
         name: { type: string, description: The display name. Empty if the user has not set one. }
         picture: { type: string, description: 'The path of the profile image, relative to any region''s URL. The path changes when the image does.' }
         bot: { type: boolean, description: The user is or was a bot. Omitted for people. }
+        status: { type: string, description: The user's status text. }
+        status_until: { type: integer, description: 'When the status expires, in Unix milliseconds. No frame announces the expiry.' }
+        time_zone: { type: string, description: 'An IANA time zone, for showing the user''s local time.' }
+        hide_time: { type: boolean, description: The user doesn't share their local time. }
     bannedUser:
       type: object
       required: [user, by, ts]
@@ -1180,6 +1184,10 @@ components:
         id: { $ref: '#/components/schemas/id' }
         name: { type: string, maxLength: 128, description: 'The display name. Omit it to keep the current name, or send an empty string to remove it.' }
         picture: { type: string, maxLength: 32768, description: 'A PNG, JPEG, GIF or WebP image as a data URL. An empty string removes the image.' }
+        status: { type: string, maxLength: 400, description: 'One line of text. An empty string removes the status.' }
+        status_until: { type: integer, minimum: 0, maximum: 9007199254740991, description: 'With `status`, when it expires, in Unix milliseconds. At most 10 years ahead.' }
+        time_zone: { type: string, maxLength: 64, description: 'An IANA time zone, such as `Europe/Berlin`. An empty string removes it.' }
+        hide_time: { type: boolean, description: 'While true, the time zone is removed and new ones are ignored.' }
     client.users:
       type: object
       required: [t, id, users]
@@ -1620,6 +1628,10 @@ components:
         name: { type: string }
         picture: { type: string, description: 'The path of the profile image, relative to any region''s URL. The path changes when the image does.' }
         bot: { type: boolean, description: 'May be omitted even for a bot, so keep the value from `profiles`.' }
+        status: { type: string, description: The user's status text. }
+        status_until: { type: integer, description: 'When the status expires, in Unix milliseconds. No frame announces the expiry.' }
+        time_zone: { type: string, description: 'An IANA time zone, for showing the user''s local time.' }
+        hide_time: { type: boolean, description: The user doesn't share their local time. }
     server.profiles:
       type: object
       required: [t, re, users]
@@ -1627,6 +1639,7 @@ components:
         t: { const: profiles }
         re: { $ref: '#/components/schemas/id' }
         users: { type: array, items: { $ref: '#/components/schemas/profile' } }
+        can_set_status: { type: boolean, description: 'The user can set a status and time zone. Sent only if `users` requested their own profile.' }
     server.invitation:
       type: object
       required: [t, token, url, conv, by, uses, used, expires]

@@ -616,7 +616,7 @@ paths:
   /v1/profile:
     patch:
       operationId: setProfile
-      summary: Update your display name and profile image
+      summary: Update your profile
       tags: [users]
       requestBody:
         required: true
@@ -627,6 +627,10 @@ paths:
               properties:
                 name: { type: string, maxLength: 128 }
                 picture: { type: string, maxLength: 32768, description: 'A PNG, JPEG, GIF or WebP image as a data URL. An empty string removes the image' }
+                status: { type: string, maxLength: 400, description: 'One line of text. An empty string removes the status' }
+                status_until: { type: integer, minimum: 0, maximum: 9007199254740991, description: 'With `status`, when it expires, in Unix milliseconds. At most 10 years ahead' }
+                time_zone: { type: string, maxLength: 64, description: 'An IANA time zone, such as `Europe/Berlin`. An empty string removes it' }
+                hide_time: { type: boolean, description: 'While true, the time zone is removed and new ones are ignored' }
             example: { name: Alice Smith }
       responses:
         '204': { description: Success }

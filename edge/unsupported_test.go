@@ -37,18 +37,24 @@ func invitationTo(room event.Conv) string {
 	return "us-east~" + base64.RawURLEncoding.EncodeToString(room[:]) + "~ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 }
 
-func TestRequestsBeforeTheUpgradeAreUnsupported(t *testing.T) {
-	t.Parallel()
-	n := start(t, func(cfg *Config) {
+// startAtVersion starts a node whose region hasn't finalized an entry version above the given one.
+func startAtVersion(t *testing.T, version uint32) *node {
+	t.Helper()
+	return start(t, func(cfg *Config) {
 		log, err := commitlog.Open(t.Context(), commitlog.Config{
 			Region: "us-east", Dir: t.TempDir(), Shards: 1, SegmentBytes: 256 << 10, Logger: cfg.Logger,
-			SharedVersion: func() uint32 { return 2 },
+			SharedVersion: func() uint32 { return version },
 		})
 		require.NoError(t, err)
 		t.Cleanup(func() { require.NoError(t, log.Close()) })
 		require.NoError(t, log.WaitLeadership(t.Context()))
 		cfg.Region = region.New("us-east", []shard.Shard{shard.Local(log.Shards()[0])}, nil)
 	})
+}
+
+func TestRequestsBeforeTheUpgradeAreUnsupported(t *testing.T) {
+	t.Parallel()
+	n := startAtVersion(t, 2)
 	ann, _ := n.connect("ann")
 	room := ann.room()
 	follow := &wire.UpdateThread{ID: 200, Conv: room, Root: ann.post(room, "hello", event.ID{}), Follow: new(true)}

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -90,7 +91,14 @@ func testExports(t *testing.T, d *devProcess) {
 		return ""
 	})
 
+	end := time.Now().Add(time.Hour).Truncate(time.Second)
+	profile := wire.SetProfile{Status: new("<Hiking>"), StatusUntil: end.UnixMilli(), TimeZone: new("Asia/Tokyo")}
+	require.NoError(t, eve.SetProfile(ctx, profile))
+
 	printed, saved := runExport(t, operator, 0, "--user", eve.name)
+	for _, want := range []string{"&lt;Hiking&gt;", `"time_zone": "Asia/Tokyo"`, end.UTC().Format(time.RFC3339)} {
+		require.Contains(t, saved, want)
+	}
 	require.Contains(t, printed, "conversations: 5\nmessages: 6\nfiles: 1\n")
 	requireOnly(t, saved, "public file shared private direct former renamed")
 	requireOnly(t, unzipped(t, d.fetch(d.tokenOf(eve.name), "GET", "/v1/export", "")),

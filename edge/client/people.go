@@ -7,7 +7,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// SetProfile changes the user's own name and picture. Handlers.Notice receives the changes of watched users, and of this one,
+// SetProfile changes the user's own profile. Handlers.Notice receives the changes of watched users, and of this one,
 // as a *wire.Profile.
 func (c *Client) SetProfile(ctx context.Context, f wire.SetProfile) error {
 	f.ID = c.newID()
@@ -15,7 +15,7 @@ func (c *Client) SetProfile(ctx context.Context, f wire.SetProfile) error {
 	return err
 }
 
-// Profiles returns the names and pictures of users, in their order.
+// Profiles returns the profiles of users, in their order.
 func (c *Client) Profiles(ctx context.Context, users ...string) ([]wire.Profile, error) {
 	return profilesOf(c.roundTrip(ctx, &wire.GetProfiles{ID: c.newID(), Users: users}))
 }

@@ -18,9 +18,13 @@ const (
 
 // SetProfile changes the user's own profile. Nil fields keep their value, and empty ones lose it.
 type SetProfile struct {
-	ID      uint64
-	Name    *string
-	Picture *string // a data URL of a PNG, JPEG, GIF or WebP image
+	ID          uint64
+	Name        *string
+	Picture     *string // a data URL of a PNG, JPEG, GIF or WebP image
+	Status      *string
+	StatusUntil int64   // when Status expires, in Unix milliseconds; 0 for never
+	TimeZone    *string // an IANA name, such as Europe/Berlin
+	HidesTime   *bool   // true removes the time zone, and ignores later ones until it is set to false
 }
 
 // Type returns "profile".
@@ -38,6 +42,16 @@ func (f *SetProfile) appendTo(dst []byte) []byte {
 	if f.Picture != nil {
 		dst = strField(dst, "picture", *f.Picture)
 	}
+	if f.Status != nil {
+		dst = strField(dst, "status", *f.Status)
+	}
+	dst = optIntField(dst, "status_until", f.StatusUntil)
+	if f.TimeZone != nil {
+		dst = strField(dst, "time_zone", *f.TimeZone)
+	}
+	if f.HidesTime != nil {
+		dst = boolField(dst, "hide_time", *f.HidesTime)
+	}
 	return append(dst, '}')
 }
 
@@ -49,6 +63,16 @@ func (f *SetProfile) decode(r reader) *Error {
 	if r.opt("picture") != nil {
 		f.Picture = new(r.str("picture", event.MaxPicture))
 	}
+	if r.opt("status") != nil {
+		f.Status = new(r.str("status", event.MaxStatus))
+	}
+	f.StatusUntil = r.number("status_until")
+	if r.opt("time_zone") != nil {
+		f.TimeZone = new(r.str("time_zone", event.MaxTimeZone))
+	}
+	if r.opt("hide_time") != nil {
+		f.HidesTime = new(r.boolean("hide_time"))
+	}
 	return r.err
 }
 
@@ -58,6 +82,11 @@ type Profile struct {
 	Name    string // "" if the user has set none
 	Picture string // the path of the image at the URL of any region; "" for none
 	IsBot   bool   // servers set it only in Profiles
+
+	Status      string // "" for none
+	StatusUntil int64  // when Status expires, in Unix milliseconds; 0 for never. No frame announces that
+	TimeZone    string // an IANA name; "" if it is unknown or hidden
+	HidesTime   bool   // the user doesn't share their local time
 }
 
 // Type returns "profile".
@@ -68,10 +97,17 @@ func (*Profile) Answers() uint64 { return 0 }
 
 func (f *Profile) appendTo(dst []byte) []byte {
 	dst = beginFrame(dst, TypeProfile)
-	dst = strField(dst, "user", f.User)
+	return f.appendAfterUser(strField(dst, "user", f.User))
+}
+
+func (f *Profile) appendAfterUser(dst []byte) []byte {
 	dst = strField(dst, "name", f.Name)
 	dst = optStrField(dst, "picture", f.Picture)
 	dst = optBoolField(dst, "bot", f.IsBot)
+	dst = optStrField(dst, "status", f.Status)
+	dst = optIntField(dst, "status_until", f.StatusUntil)
+	dst = optStrField(dst, "time_zone", f.TimeZone)
+	dst = optBoolField(dst, "hide_time", f.HidesTime)
 	return append(dst, '}')
 }
 
@@ -137,6 +173,9 @@ func (f *Find) decode(r reader) *Error {
 type Profiles struct {
 	Re    uint64
 	Users []Profile
+	// CanSetStatus says that the user can set a status and a time zone. Servers set it only in response to a
+	// GetProfiles that includes the user.
+	CanSetStatus bool
 }
 
 // Type returns "profiles".
@@ -149,22 +188,20 @@ func (f *Profiles) appendTo(dst []byte) []byte {
 	dst = beginFrame(dst, TypeProfiles)
 	dst = intField(dst, "re", f.Re)
 	dst = listField(dst, "users", f.Users, appendProfile)
+	dst = optBoolField(dst, "can_set_status", f.CanSetStatus)
 	return append(dst, '}')
 }
 
 func (f *Profiles) decode(r reader) *Error {
 	f.Re = r.positive("re")
 	f.Users = objects(&r, "users", (*reader).profile)
+	f.CanSetStatus = r.boolean("can_set_status")
 	return r.err
 }
 
 // appendProfile appends an item of Profiles, which has no t.
 func appendProfile(dst []byte, p Profile) []byte {
-	dst = appendString(append(dst, `{"user":`...), p.User)
-	dst = strField(dst, "name", p.Name)
-	dst = optStrField(dst, "picture", p.Picture)
-	dst = optBoolField(dst, "bot", p.IsBot)
-	return append(dst, '}')
+	return p.appendAfterUser(appendString(append(dst, `{"user":`...), p.User))
 }
 
 func (r *reader) profile() Profile {
@@ -173,5 +210,10 @@ func (r *reader) profile() Profile {
 		Name:    r.str("name", anySize),
 		Picture: r.optStr("picture", anySize),
 		IsBot:   r.boolean("bot"),
+
+		Status:      r.optStr("status", anySize),
+		StatusUntil: r.number("status_until"),
+		TimeZone:    r.optStr("time_zone", anySize),
+		HidesTime:   r.boolean("hide_time"),
 	}
 }

@@ -18,10 +18,22 @@ import (
 // Directory has the profiles of users, and finds their contacts.
 type Directory struct{ shards shard.Set }
 
-// SetProfile replaces a user's profile in all regions.
+// SetProfile replaces a user's name and picture in all regions. One with only the user erases all fields.
 func (d *Directory) SetProfile(ctx context.Context, x *logpb.Profile) error {
 	_, err := d.shards.OfUser(x.GetUser()).Execute(ctx, &logpb.Command{PutProfile: x})
 	return err
+}
+
+// ChangeProfile is SetProfile, and also changes the user's status or time zone.
+func (d *Directory) ChangeProfile(ctx context.Context, x *logpb.ProfileChange) error {
+	_, err := d.shards.OfUser(x.GetProfile().GetUser()).Execute(ctx, &logpb.Command{ChangeProfile: x})
+	return err
+}
+
+// CanChangeProfile reports whether a user's shard supports ChangeProfile.
+func (d *Directory) CanChangeProfile(ctx context.Context, user string) (bool, error) {
+	bootstrap, err := d.shards.OfUser(user).Bootstrap(ctx)
+	return state.Supports(bootstrap.GetInUse(), &logpb.Command{ChangeProfile: &logpb.ProfileChange{}}), err
 }
 
 // Profile returns a user's profile with the picture, or nil.
@@ -84,7 +96,8 @@ func (d *Directory) profiles(
 // eraseProfile removes a user's profile, if there is one.
 func (d *Directory) eraseProfile(ctx context.Context, user string) error {
 	x, err := d.Profile(ctx, user)
-	if err != nil || len(x.GetWords()) == 0 && x.GetName() == "" && len(x.GetPictureHash()) == 0 {
+	hasDetails := x.GetStatus() != nil || x.GetTimeZone() != "" || x.GetHidesTime()
+	if err != nil || len(x.GetWords()) == 0 && x.GetName() == "" && len(x.GetPictureHash()) == 0 && !hasDetails {
 		return err
 	}
 	return d.SetProfile(ctx, &logpb.Profile{User: user})

@@ -10,6 +10,8 @@ const (
 	MaxTopic       = 1 << 10 // of a room
 	MaxMentions    = 50      // users
 	MaxDisplayName = 128
+	MaxStatus      = 400 // on a profile
+	MaxTimeZone    = 64
 	MaxPicture     = 32 << 10 // as a data URL
 	MaxFiles       = 10       // in a message
 	MaxFileName    = 255

@@ -84,6 +84,9 @@ func (b *Backend) accountHere(ctx context.Context, req userRequest) (*exportedAc
 		Account: archive.Account{
 			User:          user,
 			Name:          profile.GetName(),
+			Status:        profile.GetStatus().GetText(),
+			TimeZone:      profile.GetTimeZone(),
+			HidesTime:     profile.GetHidesTime(),
 			Administrator: isAdministrator,
 			Deactivated:   state.IsDeactivated(status),
 			Issuer:        binding.GetIssuer(),
@@ -94,6 +97,9 @@ func (b *Backend) accountHere(ctx context.Context, req userRequest) (*exportedAc
 		Authors:     []string{user},
 		Levels:      map[string][]byte{"all": s.GetAll(), "mentions": s.GetMentions(), "none": s.GetNone()},
 		Favorites:   s.GetFavourites(),
+	}
+	if until := profile.GetStatus().GetUntil(); until != 0 {
+		a.Account.StatusUntil = time.UnixMilli(until).UTC()
 	}
 	if login != nil && login.User == user { // Get ignores case, which users of tokens may differ in
 		addLogin(&a.Account, login)

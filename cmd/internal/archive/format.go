@@ -176,6 +176,11 @@ type Account struct {
 	Devices       []Item    `json:"devices,omitempty"`
 	Bots          []Item    `json:"bots,omitempty"`
 
+	Status      string    `json:"status,omitempty"` // also one that has expired
+	StatusUntil time.Time `json:"status_until,omitzero"`
+	TimeZone    string    `json:"time_zone,omitempty"`
+	HidesTime   bool      `json:"hide_time,omitempty"`
+
 	Notifications Notifications `json:"notifications,omitzero"`
 	Picture       string        `json:"picture,omitempty"` // a path, set by the Writer
 }

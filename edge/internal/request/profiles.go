@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/parley-chat/parley/edge/internal/policy"
@@ -38,6 +39,8 @@ const (
 	// maxCandidates is how many users with a matching name each shard returns for DirectoryContacts. The contacts are
 	// selected from them.
 	maxCandidates = 1000
+	// maxStatusYears is how far ahead a status can expire.
+	maxStatusYears = 10
 	// PicturesPath begins the URL of each profile picture.
 	PicturesPath = "/v1/pictures/"
 )
@@ -62,7 +65,44 @@ func setProfile(ctx context.Context, s *Session, f *wire.SetProfile) (wire.Serve
 		}
 	}
 	x.Words = profileWords(x.GetName(), s.User)
-	return &wire.OK{Re: f.ID}, s.Region.Directory.SetProfile(ctx, x)
+	change, err := detailsOf(f)
+	if err != nil {
+		return nil, err
+	}
+	if change.SizeVT() == 0 { // earlier entry versions have this command
+		return &wire.OK{Re: f.ID}, s.Region.Directory.SetProfile(ctx, x)
+	}
+	change.Profile = x
+	return &wire.OK{Re: f.ID}, s.Region.Directory.ChangeProfile(ctx, change)
+}
+
+// detailsOf returns what a request changes besides the name and picture.
+func detailsOf(f *wire.SetProfile) (*logpb.ProfileChange, error) {
+	change := &logpb.ProfileChange{TimeZone: f.TimeZone, HidesTime: f.HidesTime}
+	if f.Status != nil {
+		change.Status = &logpb.UserStatus{Text: strings.TrimSpace(*f.Status), Until: f.StatusUntil}
+	}
+	text, zone := change.GetStatus().GetText(), change.GetTimeZone()
+	switch {
+	case strings.ContainsFunc(text, func(r rune) bool { return isInvisible(r) && !isEmojiTag(r) }):
+		return nil, refusal(state.BadRequest, "status: must be one line, without control characters")
+	case f.StatusUntil != 0 && text == "":
+		return nil, refusal(state.BadRequest, "status: missing: with status_until, want the text that expires")
+	case hasExpired(change.GetStatus()) || f.StatusUntil > time.Now().AddDate(maxStatusYears, 0, 0).UnixMilli():
+		return nil, refusal(state.BadRequest,
+			"status_until: %d: want a time in the next %d years, in Unix milliseconds", f.StatusUntil, maxStatusYears)
+	}
+	if _, err := time.LoadLocation(zone); err != nil || zone == "Local" {
+		return nil, refusal(state.BadRequest, "time_zone: %q: want an IANA time zone, such as Europe/Berlin", zone)
+	}
+	return change, nil
+}
+
+// isEmojiTag reports whether a character can be part of a flag such as Scotland's.
+func isEmojiTag(r rune) bool { return r >= '\U000e0020' && r <= '\U000e007f' }
+
+func hasExpired(status *logpb.UserStatus) bool {
+	return status.GetUntil() != 0 && status.GetUntil() <= time.Now().UnixMilli()
 }
 
 // isInvisible reports whether a character could hide or reorder a part of a name. It permits the joiners
@@ -95,6 +135,12 @@ func DescribeProfile(x *logpb.Profile) wire.Profile {
 	if len(x.GetPictureHash()) > 0 {
 		p.Picture = PicturesPath + x.GetUser() + "/" + hex.EncodeToString(x.GetPictureHash())
 	}
+	if status := x.GetStatus(); !hasExpired(status) {
+		p.Status, p.StatusUntil = status.GetText(), status.GetUntil()
+	}
+	if p.HidesTime = x.GetHidesTime(); !p.HidesTime {
+		p.TimeZone = x.GetTimeZone()
+	}
 	return p
 }
 
@@ -105,6 +151,11 @@ func getProfiles(ctx context.Context, s *Session, f *wire.GetProfiles) (wire.Ser
 		return nil, err
 	}
 	response := &wire.Profiles{Re: f.ID, Users: make([]wire.Profile, len(f.Users))}
+	if slices.Contains(f.Users, s.User) {
+		if response.CanSetStatus, err = s.Region.Directory.CanChangeProfile(ctx, s.User); err != nil {
+			return nil, err
+		}
+	}
 	byUser := make(map[string]*logpb.Profile, len(found))
 	for _, x := range found {
 		byUser[x.GetUser()] = x

@@ -3562,6 +3562,10 @@ type SetProfile struct {
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
 	Name          *string                `protobuf:"bytes,2,opt,name=name,proto3,oneof" json:"name,omitempty"`
 	Picture       *string                `protobuf:"bytes,3,opt,name=picture,proto3,oneof" json:"picture,omitempty"`
+	Status        *string                `protobuf:"bytes,1800,opt,name=status,proto3,oneof" json:"status,omitempty"`
+	StatusUntil   *uint64                `protobuf:"varint,1801,opt,name=status_until,json=statusUntil,proto3,oneof" json:"status_until,omitempty"`
+	TimeZone      *string                `protobuf:"bytes,1802,opt,name=time_zone,json=timeZone,proto3,oneof" json:"time_zone,omitempty"`
+	HideTime      *bool                  `protobuf:"varint,1803,opt,name=hide_time,json=hideTime,proto3,oneof" json:"hide_time,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3615,6 +3619,34 @@ func (x *SetProfile) GetPicture() string {
 		return *x.Picture
 	}
 	return ""
+}
+
+func (x *SetProfile) GetStatus() string {
+	if x != nil && x.Status != nil {
+		return *x.Status
+	}
+	return ""
+}
+
+func (x *SetProfile) GetStatusUntil() uint64 {
+	if x != nil && x.StatusUntil != nil {
+		return *x.StatusUntil
+	}
+	return 0
+}
+
+func (x *SetProfile) GetTimeZone() string {
+	if x != nil && x.TimeZone != nil {
+		return *x.TimeZone
+	}
+	return ""
+}
+
+func (x *SetProfile) GetHideTime() bool {
+	if x != nil && x.HideTime != nil {
+		return *x.HideTime
+	}
+	return false
 }
 
 type Find struct {
@@ -4893,6 +4925,10 @@ type Profile struct {
 	Name          string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
 	Picture       *string                `protobuf:"bytes,3,opt,name=picture,proto3,oneof" json:"picture,omitempty"`
 	Bot           *bool                  `protobuf:"varint,1200,opt,name=bot,proto3,oneof" json:"bot,omitempty"`
+	Status        *string                `protobuf:"bytes,1800,opt,name=status,proto3,oneof" json:"status,omitempty"`
+	StatusUntil   *uint64                `protobuf:"varint,1801,opt,name=status_until,json=statusUntil,proto3,oneof" json:"status_until,omitempty"`
+	TimeZone      *string                `protobuf:"bytes,1802,opt,name=time_zone,json=timeZone,proto3,oneof" json:"time_zone,omitempty"`
+	HideTime      *bool                  `protobuf:"varint,1803,opt,name=hide_time,json=hideTime,proto3,oneof" json:"hide_time,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4955,10 +4991,39 @@ func (x *Profile) GetBot() bool {
 	return false
 }
 
+func (x *Profile) GetStatus() string {
+	if x != nil && x.Status != nil {
+		return *x.Status
+	}
+	return ""
+}
+
+func (x *Profile) GetStatusUntil() uint64 {
+	if x != nil && x.StatusUntil != nil {
+		return *x.StatusUntil
+	}
+	return 0
+}
+
+func (x *Profile) GetTimeZone() string {
+	if x != nil && x.TimeZone != nil {
+		return *x.TimeZone
+	}
+	return ""
+}
+
+func (x *Profile) GetHideTime() bool {
+	if x != nil && x.HideTime != nil {
+		return *x.HideTime
+	}
+	return false
+}
+
 type Profiles struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Re            uint64                 `protobuf:"varint,1,opt,name=re,proto3" json:"re,omitempty"`
 	Users         []*Profile             `protobuf:"bytes,2,rep,name=users,proto3" json:"users,omitempty"`
+	CanSetStatus  *bool                  `protobuf:"varint,1800,opt,name=can_set_status,json=canSetStatus,proto3,oneof" json:"can_set_status,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5005,6 +5070,13 @@ func (x *Profiles) GetUsers() []*Profile {
 		return x.Users
 	}
 	return nil
+}
+
+func (x *Profiles) GetCanSetStatus() bool {
+	if x != nil && x.CanSetStatus != nil {
+		return *x.CanSetStatus
+	}
+	return false
 }
 
 type Invitation struct {
@@ -8047,15 +8119,25 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\"/\n" +
 	"\tRemoveBot\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
-	"\x04name\x18\x02 \x01(\tR\x04name\"i\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\"\xae\x02\n" +
 	"\n" +
 	"SetProfile\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x17\n" +
 	"\x04name\x18\x02 \x01(\tH\x00R\x04name\x88\x01\x01\x12\x1d\n" +
-	"\apicture\x18\x03 \x01(\tH\x01R\apicture\x88\x01\x01B\a\n" +
+	"\apicture\x18\x03 \x01(\tH\x01R\apicture\x88\x01\x01\x12\x1c\n" +
+	"\x06status\x18\x88\x0e \x01(\tH\x02R\x06status\x88\x01\x01\x12'\n" +
+	"\fstatus_until\x18\x89\x0e \x01(\x04H\x03R\vstatusUntil\x88\x01\x01\x12!\n" +
+	"\ttime_zone\x18\x8a\x0e \x01(\tH\x04R\btimeZone\x88\x01\x01\x12!\n" +
+	"\thide_time\x18\x8b\x0e \x01(\bH\x05R\bhideTime\x88\x01\x01B\a\n" +
 	"\x05_nameB\n" +
 	"\n" +
-	"\b_picture\"O\n" +
+	"\b_pictureB\t\n" +
+	"\a_statusB\x0f\n" +
+	"\r_status_untilB\f\n" +
+	"\n" +
+	"_time_zoneB\f\n" +
+	"\n" +
+	"_hide_time\"O\n" +
 	"\x04Find\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\x12\x19\n" +
@@ -8195,18 +8277,30 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\b_changed\"7\n" +
 	"\vLevelOfConv\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\tR\x04conv\x12\x14\n" +
-	"\x05level\x18\x02 \x01(\tR\x05level\"|\n" +
+	"\x05level\x18\x02 \x01(\tR\x05level\"\xc1\x02\n" +
 	"\aProfile\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x1d\n" +
 	"\apicture\x18\x03 \x01(\tH\x00R\apicture\x88\x01\x01\x12\x16\n" +
-	"\x03bot\x18\xb0\t \x01(\bH\x01R\x03bot\x88\x01\x01B\n" +
+	"\x03bot\x18\xb0\t \x01(\bH\x01R\x03bot\x88\x01\x01\x12\x1c\n" +
+	"\x06status\x18\x88\x0e \x01(\tH\x02R\x06status\x88\x01\x01\x12'\n" +
+	"\fstatus_until\x18\x89\x0e \x01(\x04H\x03R\vstatusUntil\x88\x01\x01\x12!\n" +
+	"\ttime_zone\x18\x8a\x0e \x01(\tH\x04R\btimeZone\x88\x01\x01\x12!\n" +
+	"\thide_time\x18\x8b\x0e \x01(\bH\x05R\bhideTime\x88\x01\x01B\n" +
 	"\n" +
 	"\b_pictureB\x06\n" +
-	"\x04_bot\"K\n" +
+	"\x04_botB\t\n" +
+	"\a_statusB\x0f\n" +
+	"\r_status_untilB\f\n" +
+	"\n" +
+	"_time_zoneB\f\n" +
+	"\n" +
+	"_hide_time\"\x8a\x01\n" +
 	"\bProfiles\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12/\n" +
-	"\x05users\x18\x02 \x03(\v2\x19.parley.client.v1.ProfileR\x05users\"\xb6\x01\n" +
+	"\x05users\x18\x02 \x03(\v2\x19.parley.client.v1.ProfileR\x05users\x12*\n" +
+	"\x0ecan_set_status\x18\x88\x0e \x01(\bH\x00R\fcanSetStatus\x88\x01\x01B\x11\n" +
+	"\x0f_can_set_status\"\xb6\x01\n" +
 	"\n" +
 	"Invitation\x12\x13\n" +
 	"\x02re\x18\x01 \x01(\x04H\x00R\x02re\x88\x01\x01\x12\x14\n" +
@@ -8880,6 +8974,7 @@ func file_edge_wire_wirepb_wire_proto_init() {
 	file_edge_wire_wirepb_wire_proto_msgTypes[50].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[53].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[55].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[56].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[57].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[59].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[61].OneofWrappers = []any{}

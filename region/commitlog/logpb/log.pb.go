@@ -2013,6 +2013,7 @@ type Command struct {
 	ExportPosition      *ExportPosition        `protobuf:"bytes,430,opt,name=export_position,json=exportPosition,proto3" json:"export_position,omitempty"`                // from version 3 on
 	IndexThreads        bool                   `protobuf:"varint,380,opt,name=index_threads,json=indexThreads,proto3" json:"index_threads,omitempty"`                     // from version 3 on: continues the indexes of threads and profiles with events and users from before that version
 	PutProfile          *Profile               `protobuf:"bytes,381,opt,name=put_profile,json=putProfile,proto3" json:"put_profile,omitempty"`                            // from version 3 on
+	ChangeProfile       *ProfileChange         `protobuf:"bytes,1800,opt,name=change_profile,json=changeProfile,proto3" json:"change_profile,omitempty"`                  // from version 4 on
 	Invitation          *InvitationChange      `protobuf:"bytes,382,opt,name=invitation,proto3" json:"invitation,omitempty"`                                              // from version 3 on
 	ChangeNotifications *NotificationChange    `protobuf:"bytes,520,opt,name=change_notifications,json=changeNotifications,proto3" json:"change_notifications,omitempty"` // from version 3 on
 	Notices             *Notices               `protobuf:"bytes,521,opt,name=notices,proto3" json:"notices,omitempty"`                                                    // from version 3 on
@@ -2398,6 +2399,13 @@ func (x *Command) GetIndexThreads() bool {
 func (x *Command) GetPutProfile() *Profile {
 	if x != nil {
 		return x.PutProfile
+	}
+	return nil
+}
+
+func (x *Command) GetChangeProfile() *ProfileChange {
+	if x != nil {
+		return x.ChangeProfile
 	}
 	return nil
 }
@@ -3848,17 +3856,21 @@ func (x *UserHome) GetNotices() *Notices {
 
 // Profile is what others see of a user. All regions have it.
 type Profile struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	Name          string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
-	Picture       []byte                 `protobuf:"bytes,3,opt,name=picture,proto3" json:"picture,omitempty"`                                  // stored apart
-	PictureType   string                 `protobuf:"bytes,4,opt,name=picture_type,json=pictureType,proto3" json:"picture_type,omitempty"`       // such as image/png
-	PictureHash   []byte                 `protobuf:"bytes,5,opt,name=picture_hash,json=pictureHash,proto3" json:"picture_hash,omitempty"`       // set by the state
-	Words         []string               `protobuf:"bytes,6,rep,name=words,proto3" json:"words,omitempty"`                                      // by which the user is found, in lower case and without accents
-	Ts            int64                  `protobuf:"varint,7,opt,name=ts,proto3" json:"ts,omitempty"`                                           // of the latest change; set by the state
-	Stamps        *FieldStamps           `protobuf:"bytes,970,opt,name=stamps,proto3" json:"stamps,omitempty"`                                  // set by the state, from version 4 on
-	KeepsName     bool                   `protobuf:"varint,971,opt,name=keeps_name,json=keepsName,proto3" json:"keeps_name,omitempty"`          // in a command, from version 4 on: the stored name stays
-	KeepsPicture  bool                   `protobuf:"varint,972,opt,name=keeps_picture,json=keepsPicture,proto3" json:"keeps_picture,omitempty"` // likewise
+	state        protoimpl.MessageState `protogen:"open.v1"`
+	User         string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Name         string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	Picture      []byte                 `protobuf:"bytes,3,opt,name=picture,proto3" json:"picture,omitempty"`                                  // stored apart
+	PictureType  string                 `protobuf:"bytes,4,opt,name=picture_type,json=pictureType,proto3" json:"picture_type,omitempty"`       // such as image/png
+	PictureHash  []byte                 `protobuf:"bytes,5,opt,name=picture_hash,json=pictureHash,proto3" json:"picture_hash,omitempty"`       // set by the state
+	Words        []string               `protobuf:"bytes,6,rep,name=words,proto3" json:"words,omitempty"`                                      // by which the user is found, in lower case and without accents
+	Ts           int64                  `protobuf:"varint,7,opt,name=ts,proto3" json:"ts,omitempty"`                                           // of the latest change; set by the state
+	Stamps       *FieldStamps           `protobuf:"bytes,970,opt,name=stamps,proto3" json:"stamps,omitempty"`                                  // set by the state, from version 4 on
+	KeepsName    bool                   `protobuf:"varint,971,opt,name=keeps_name,json=keepsName,proto3" json:"keeps_name,omitempty"`          // in a command, from version 4 on: the stored name stays
+	KeepsPicture bool                   `protobuf:"varint,972,opt,name=keeps_picture,json=keepsPicture,proto3" json:"keeps_picture,omitempty"` // likewise
+	// The details, from version 4 on. Only a ProfileChange sets them.
+	Status        *UserStatus `protobuf:"bytes,1800,opt,name=status,proto3" json:"status,omitempty"`
+	TimeZone      string      `protobuf:"bytes,1801,opt,name=time_zone,json=timeZone,proto3" json:"time_zone,omitempty"`     // an IANA name
+	HidesTime     bool        `protobuf:"varint,1802,opt,name=hides_time,json=hidesTime,proto3" json:"hides_time,omitempty"` // the user doesn't share their local time
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3963,6 +3975,149 @@ func (x *Profile) GetKeepsPicture() bool {
 	return false
 }
 
+func (x *Profile) GetStatus() *UserStatus {
+	if x != nil {
+		return x.Status
+	}
+	return nil
+}
+
+func (x *Profile) GetTimeZone() string {
+	if x != nil {
+		return x.TimeZone
+	}
+	return ""
+}
+
+func (x *Profile) GetHidesTime() bool {
+	if x != nil {
+		return x.HidesTime
+	}
+	return false
+}
+
+// UserStatus is a line of text that a user shows on their profile.
+type UserStatus struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Text          string                 `protobuf:"bytes,1,opt,name=text,proto3" json:"text,omitempty"`
+	Until         int64                  `protobuf:"varint,2,opt,name=until,proto3" json:"until,omitempty"` // in Unix milliseconds; 0 if it doesn't expire
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UserStatus) Reset() {
+	*x = UserStatus{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UserStatus) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UserStatus) ProtoMessage() {}
+
+func (x *UserStatus) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UserStatus.ProtoReflect.Descriptor instead.
+func (*UserStatus) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{39}
+}
+
+func (x *UserStatus) GetText() string {
+	if x != nil {
+		return x.Text
+	}
+	return ""
+}
+
+func (x *UserStatus) GetUntil() int64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
+}
+
+// ProfileChange is put_profile, and a change of the details that are set.
+type ProfileChange struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Profile       *Profile               `protobuf:"bytes,1,opt,name=profile,proto3" json:"profile,omitempty"`
+	Status        *UserStatus            `protobuf:"bytes,2,opt,name=status,proto3" json:"status,omitempty"` // without text, it removes the status
+	TimeZone      *string                `protobuf:"bytes,3,opt,name=time_zone,json=timeZone,proto3,oneof" json:"time_zone,omitempty"`
+	HidesTime     *bool                  `protobuf:"varint,4,opt,name=hides_time,json=hidesTime,proto3,oneof" json:"hides_time,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ProfileChange) Reset() {
+	*x = ProfileChange{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ProfileChange) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ProfileChange) ProtoMessage() {}
+
+func (x *ProfileChange) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ProfileChange.ProtoReflect.Descriptor instead.
+func (*ProfileChange) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{40}
+}
+
+func (x *ProfileChange) GetProfile() *Profile {
+	if x != nil {
+		return x.Profile
+	}
+	return nil
+}
+
+func (x *ProfileChange) GetStatus() *UserStatus {
+	if x != nil {
+		return x.Status
+	}
+	return nil
+}
+
+func (x *ProfileChange) GetTimeZone() string {
+	if x != nil && x.TimeZone != nil {
+		return *x.TimeZone
+	}
+	return ""
+}
+
+func (x *ProfileChange) GetHidesTime() bool {
+	if x != nil && x.HidesTime != nil {
+		return *x.HidesTime
+	}
+	return false
+}
+
 // NotificationSettings are a user's settings for conversations, and say when and how the user is notified without an active client. The
 // regions that may serve the user have them.
 type NotificationSettings struct {
@@ -3988,7 +4143,7 @@ type NotificationSettings struct {
 
 func (x *NotificationSettings) Reset() {
 	*x = NotificationSettings{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4000,7 +4155,7 @@ func (x *NotificationSettings) String() string {
 func (*NotificationSettings) ProtoMessage() {}
 
 func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4013,7 +4168,7 @@ func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationSettings.ProtoReflect.Descriptor instead.
 func (*NotificationSettings) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{39}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *NotificationSettings) GetUser() string {
@@ -4133,7 +4288,7 @@ type EmailCode struct {
 
 func (x *EmailCode) Reset() {
 	*x = EmailCode{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4145,7 +4300,7 @@ func (x *EmailCode) String() string {
 func (*EmailCode) ProtoMessage() {}
 
 func (x *EmailCode) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4158,7 +4313,7 @@ func (x *EmailCode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EmailCode.ProtoReflect.Descriptor instead.
 func (*EmailCode) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{40}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *EmailCode) GetCode() string {
@@ -4194,7 +4349,7 @@ type MailQuota struct {
 
 func (x *MailQuota) Reset() {
 	*x = MailQuota{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4206,7 +4361,7 @@ func (x *MailQuota) String() string {
 func (*MailQuota) ProtoMessage() {}
 
 func (x *MailQuota) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4219,7 +4374,7 @@ func (x *MailQuota) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailQuota.ProtoReflect.Descriptor instead.
 func (*MailQuota) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{41}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *MailQuota) GetSubject() []byte {
@@ -4258,7 +4413,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4270,7 +4425,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4283,7 +4438,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -4340,7 +4495,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4352,7 +4507,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4365,7 +4520,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *QuietHours) GetFrom() uint32 {
@@ -4412,7 +4567,7 @@ type NotificationChange struct {
 
 func (x *NotificationChange) Reset() {
 	*x = NotificationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4424,7 +4579,7 @@ func (x *NotificationChange) String() string {
 func (*NotificationChange) ProtoMessage() {}
 
 func (x *NotificationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4437,7 +4592,7 @@ func (x *NotificationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationChange.ProtoReflect.Descriptor instead.
 func (*NotificationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *NotificationChange) GetUser() string {
@@ -4562,7 +4717,7 @@ type Notice struct {
 
 func (x *Notice) Reset() {
 	*x = Notice{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4574,7 +4729,7 @@ func (x *Notice) String() string {
 func (*Notice) ProtoMessage() {}
 
 func (x *Notice) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4587,7 +4742,7 @@ func (x *Notice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notice.ProtoReflect.Descriptor instead.
 func (*Notice) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Notice) GetUser() string {
@@ -4694,7 +4849,7 @@ type Notices struct {
 
 func (x *Notices) Reset() {
 	*x = Notices{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4706,7 +4861,7 @@ func (x *Notices) String() string {
 func (*Notices) ProtoMessage() {}
 
 func (x *Notices) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4719,7 +4874,7 @@ func (x *Notices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notices.ProtoReflect.Descriptor instead.
 func (*Notices) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Notices) GetPut() []*Notice {
@@ -4769,7 +4924,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4781,7 +4936,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4794,7 +4949,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Invitation) GetConv() []byte {
@@ -4880,7 +5035,7 @@ type InvitationMove struct {
 
 func (x *InvitationMove) Reset() {
 	*x = InvitationMove{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4892,7 +5047,7 @@ func (x *InvitationMove) String() string {
 func (*InvitationMove) ProtoMessage() {}
 
 func (x *InvitationMove) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4905,7 +5060,7 @@ func (x *InvitationMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationMove.ProtoReflect.Descriptor instead.
 func (*InvitationMove) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *InvitationMove) GetInvitation() *Invitation {
@@ -4948,7 +5103,7 @@ type Joins struct {
 
 func (x *Joins) Reset() {
 	*x = Joins{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4960,7 +5115,7 @@ func (x *Joins) String() string {
 func (*Joins) ProtoMessage() {}
 
 func (x *Joins) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4973,7 +5128,7 @@ func (x *Joins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Joins.ProtoReflect.Descriptor instead.
 func (*Joins) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Joins) GetConv() []byte {
@@ -5009,7 +5164,7 @@ type InvitationChange struct {
 
 func (x *InvitationChange) Reset() {
 	*x = InvitationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5021,7 +5176,7 @@ func (x *InvitationChange) String() string {
 func (*InvitationChange) ProtoMessage() {}
 
 func (x *InvitationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5034,7 +5189,7 @@ func (x *InvitationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationChange.ProtoReflect.Descriptor instead.
 func (*InvitationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *InvitationChange) GetInvitation() *Invitation {
@@ -5074,7 +5229,7 @@ type ReplicationBatch struct {
 
 func (x *ReplicationBatch) Reset() {
 	*x = ReplicationBatch{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5086,7 +5241,7 @@ func (x *ReplicationBatch) String() string {
 func (*ReplicationBatch) ProtoMessage() {}
 
 func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5099,7 +5254,7 @@ func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationBatch.ProtoReflect.Descriptor instead.
 func (*ReplicationBatch) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *ReplicationBatch) GetOrigin() string {
@@ -5163,7 +5318,7 @@ type Reconciliation struct {
 
 func (x *Reconciliation) Reset() {
 	*x = Reconciliation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5175,7 +5330,7 @@ func (x *Reconciliation) String() string {
 func (*Reconciliation) ProtoMessage() {}
 
 func (x *Reconciliation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5188,7 +5343,7 @@ func (x *Reconciliation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reconciliation.ProtoReflect.Descriptor instead.
 func (*Reconciliation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Reconciliation) GetDone() bool {
@@ -5228,7 +5383,7 @@ type ReplicationItem struct {
 
 func (x *ReplicationItem) Reset() {
 	*x = ReplicationItem{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5240,7 +5395,7 @@ func (x *ReplicationItem) String() string {
 func (*ReplicationItem) ProtoMessage() {}
 
 func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5253,7 +5408,7 @@ func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationItem.ProtoReflect.Descriptor instead.
 func (*ReplicationItem) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *ReplicationItem) GetEvent() *Event {
@@ -5323,7 +5478,7 @@ type LostEvents struct {
 
 func (x *LostEvents) Reset() {
 	*x = LostEvents{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5335,7 +5490,7 @@ func (x *LostEvents) String() string {
 func (*LostEvents) ProtoMessage() {}
 
 func (x *LostEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5348,7 +5503,7 @@ func (x *LostEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostEvents.ProtoReflect.Descriptor instead.
 func (*LostEvents) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *LostEvents) GetConv() []byte {
@@ -5399,7 +5554,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5411,7 +5566,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5424,7 +5579,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Conversation) GetKind() string {
@@ -5619,7 +5774,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5631,7 +5786,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5644,7 +5799,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Thread) GetReplies() uint32 {
@@ -5667,7 +5822,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5679,7 +5834,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5692,7 +5847,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *EventRef) GetOrigin() string {
@@ -5736,7 +5891,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5748,7 +5903,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5761,7 +5916,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Replica) GetRegion() string {
@@ -5808,7 +5963,7 @@ type IdempotencyKey struct {
 
 func (x *IdempotencyKey) Reset() {
 	*x = IdempotencyKey{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5820,7 +5975,7 @@ func (x *IdempotencyKey) String() string {
 func (*IdempotencyKey) ProtoMessage() {}
 
 func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5833,7 +5988,7 @@ func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdempotencyKey.ProtoReflect.Descriptor instead.
 func (*IdempotencyKey) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *IdempotencyKey) GetOrigin() string {
@@ -5910,7 +6065,7 @@ type Meta struct {
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5922,7 +6077,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5935,7 +6090,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Meta) GetApplied() uint64 {
@@ -6070,7 +6225,7 @@ type LinkPosition struct {
 
 func (x *LinkPosition) Reset() {
 	*x = LinkPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6082,7 +6237,7 @@ func (x *LinkPosition) String() string {
 func (*LinkPosition) ProtoMessage() {}
 
 func (x *LinkPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6095,7 +6250,7 @@ func (x *LinkPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPosition.ProtoReflect.Descriptor instead.
 func (*LinkPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *LinkPosition) GetOrigin() string {
@@ -6151,7 +6306,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6163,7 +6318,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6176,7 +6331,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Row) GetConv() []byte {
@@ -6312,7 +6467,7 @@ type ConversationInfo struct {
 
 func (x *ConversationInfo) Reset() {
 	*x = ConversationInfo{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6324,7 +6479,7 @@ func (x *ConversationInfo) String() string {
 func (*ConversationInfo) ProtoMessage() {}
 
 func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6337,7 +6492,7 @@ func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationInfo.ProtoReflect.Descriptor instead.
 func (*ConversationInfo) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *ConversationInfo) GetKind() string {
@@ -6620,7 +6775,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\aversion\x18\x05 \x01(\rR\aversion\x12\x15\n" +
 	"\x06in_use\x18Z \x01(\rR\x05inUse\x12%\n" +
 	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12F\n" +
-	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\xdf\x1b\n" +
+	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\xa5\x1c\n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
@@ -6690,7 +6845,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x0fexport_position\x18\xae\x03 \x01(\v2\x1d.parley.log.v1.ExportPositionR\x0eexportPosition\x12$\n" +
 	"\rindex_threads\x18\xfc\x02 \x01(\bR\findexThreads\x128\n" +
 	"\vput_profile\x18\xfd\x02 \x01(\v2\x16.parley.log.v1.ProfileR\n" +
-	"putProfile\x12@\n" +
+	"putProfile\x12D\n" +
+	"\x0echange_profile\x18\x88\x0e \x01(\v2\x1c.parley.log.v1.ProfileChangeR\rchangeProfile\x12@\n" +
 	"\n" +
 	"invitation\x18\xfe\x02 \x01(\v2\x1f.parley.log.v1.InvitationChangeR\n" +
 	"invitation\x12U\n" +
@@ -6832,7 +6988,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\tretention\x18\x8e\f \x01(\v2\x18.parley.log.v1.RetentionR\tretention\x12.\n" +
 	"\x06report\x18\xc0\f \x01(\v2\x15.parley.log.v1.ReportR\x06report\x121\n" +
 	"\aaccount\x18\xb4\x06 \x01(\v2\x16.parley.log.v1.AccountR\aaccount\x121\n" +
-	"\anotices\x18\xee\x05 \x01(\v2\x16.parley.log.v1.NoticesR\anotices\"\xb2\x02\n" +
+	"\anotices\x18\xee\x05 \x01(\v2\x16.parley.log.v1.NoticesR\anotices\"\xa4\x03\n" +
 	"\aProfile\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x18\n" +
@@ -6844,7 +7000,24 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x06stamps\x18\xca\a \x01(\v2\x1a.parley.log.v1.FieldStampsR\x06stamps\x12\x1e\n" +
 	"\n" +
 	"keeps_name\x18\xcb\a \x01(\bR\tkeepsName\x12$\n" +
-	"\rkeeps_picture\x18\xcc\a \x01(\bR\fkeepsPicture\"\xa4\x04\n" +
+	"\rkeeps_picture\x18\xcc\a \x01(\bR\fkeepsPicture\x122\n" +
+	"\x06status\x18\x88\x0e \x01(\v2\x19.parley.log.v1.UserStatusR\x06status\x12\x1c\n" +
+	"\ttime_zone\x18\x89\x0e \x01(\tR\btimeZone\x12\x1e\n" +
+	"\n" +
+	"hides_time\x18\x8a\x0e \x01(\bR\thidesTime\"6\n" +
+	"\n" +
+	"UserStatus\x12\x12\n" +
+	"\x04text\x18\x01 \x01(\tR\x04text\x12\x14\n" +
+	"\x05until\x18\x02 \x01(\x03R\x05until\"\xd7\x01\n" +
+	"\rProfileChange\x120\n" +
+	"\aprofile\x18\x01 \x01(\v2\x16.parley.log.v1.ProfileR\aprofile\x121\n" +
+	"\x06status\x18\x02 \x01(\v2\x19.parley.log.v1.UserStatusR\x06status\x12 \n" +
+	"\ttime_zone\x18\x03 \x01(\tH\x00R\btimeZone\x88\x01\x01\x12\"\n" +
+	"\n" +
+	"hides_time\x18\x04 \x01(\bH\x01R\thidesTime\x88\x01\x01B\f\n" +
+	"\n" +
+	"_time_zoneB\r\n" +
+	"\v_hides_time\"\xa4\x04\n" +
 	"\x14NotificationSettings\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12E\n" +
 	"\rsubscriptions\x18\x02 \x03(\v2\x1f.parley.log.v1.PushSubscriptionR\rsubscriptions\x12\x14\n" +
@@ -7101,7 +7274,7 @@ func file_region_commitlog_logpb_log_proto_rawDescGZIP() []byte {
 	return file_region_commitlog_logpb_log_proto_rawDescData
 }
 
-var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 64)
+var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 66)
 var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*Event)(nil),                // 0: parley.log.v1.Event
 	(*File)(nil),                 // 1: parley.log.v1.File
@@ -7142,48 +7315,50 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*ConversationChange)(nil),   // 36: parley.log.v1.ConversationChange
 	(*UserHome)(nil),             // 37: parley.log.v1.UserHome
 	(*Profile)(nil),              // 38: parley.log.v1.Profile
-	(*NotificationSettings)(nil), // 39: parley.log.v1.NotificationSettings
-	(*EmailCode)(nil),            // 40: parley.log.v1.EmailCode
-	(*MailQuota)(nil),            // 41: parley.log.v1.MailQuota
-	(*PushSubscription)(nil),     // 42: parley.log.v1.PushSubscription
-	(*QuietHours)(nil),           // 43: parley.log.v1.QuietHours
-	(*NotificationChange)(nil),   // 44: parley.log.v1.NotificationChange
-	(*Notice)(nil),               // 45: parley.log.v1.Notice
-	(*Notices)(nil),              // 46: parley.log.v1.Notices
-	(*Invitation)(nil),           // 47: parley.log.v1.Invitation
-	(*InvitationMove)(nil),       // 48: parley.log.v1.InvitationMove
-	(*Joins)(nil),                // 49: parley.log.v1.Joins
-	(*InvitationChange)(nil),     // 50: parley.log.v1.InvitationChange
-	(*ReplicationBatch)(nil),     // 51: parley.log.v1.ReplicationBatch
-	(*Reconciliation)(nil),       // 52: parley.log.v1.Reconciliation
-	(*ReplicationItem)(nil),      // 53: parley.log.v1.ReplicationItem
-	(*LostEvents)(nil),           // 54: parley.log.v1.LostEvents
-	(*Conversation)(nil),         // 55: parley.log.v1.Conversation
-	(*Thread)(nil),               // 56: parley.log.v1.Thread
-	(*EventRef)(nil),             // 57: parley.log.v1.EventRef
-	(*Replica)(nil),              // 58: parley.log.v1.Replica
-	(*IdempotencyKey)(nil),       // 59: parley.log.v1.IdempotencyKey
-	(*Meta)(nil),                 // 60: parley.log.v1.Meta
-	(*LinkPosition)(nil),         // 61: parley.log.v1.LinkPosition
-	(*Row)(nil),                  // 62: parley.log.v1.Row
-	(*ConversationInfo)(nil),     // 63: parley.log.v1.ConversationInfo
-	(*Ban)(nil),                  // 64: parley.log.v1.Ban
-	(*RoomSettings)(nil),         // 65: parley.log.v1.RoomSettings
-	(*Zone)(nil),                 // 66: parley.log.v1.Zone
-	(*FieldStamps)(nil),          // 67: parley.log.v1.FieldStamps
-	(*Report)(nil),               // 68: parley.log.v1.Report
-	(*Retention)(nil),            // 69: parley.log.v1.Retention
-	(*Measurements)(nil),         // 70: parley.log.v1.Measurements
-	(*AuditEntry)(nil),           // 71: parley.log.v1.AuditEntry
-	(*Seen)(nil),                 // 72: parley.log.v1.Seen
-	(*Binding)(nil),              // 73: parley.log.v1.Binding
-	(*Reservation)(nil),          // 74: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 75: parley.log.v1.LoginChange
-	(*Login)(nil),                // 76: parley.log.v1.Login
-	(*Newcomers)(nil),            // 77: parley.log.v1.Newcomers
-	(*Account)(nil),              // 78: parley.log.v1.Account
-	(*Placement)(nil),            // 79: parley.log.v1.Placement
-	(*DeliveryTrace)(nil),        // 80: parley.log.v1.DeliveryTrace
+	(*UserStatus)(nil),           // 39: parley.log.v1.UserStatus
+	(*ProfileChange)(nil),        // 40: parley.log.v1.ProfileChange
+	(*NotificationSettings)(nil), // 41: parley.log.v1.NotificationSettings
+	(*EmailCode)(nil),            // 42: parley.log.v1.EmailCode
+	(*MailQuota)(nil),            // 43: parley.log.v1.MailQuota
+	(*PushSubscription)(nil),     // 44: parley.log.v1.PushSubscription
+	(*QuietHours)(nil),           // 45: parley.log.v1.QuietHours
+	(*NotificationChange)(nil),   // 46: parley.log.v1.NotificationChange
+	(*Notice)(nil),               // 47: parley.log.v1.Notice
+	(*Notices)(nil),              // 48: parley.log.v1.Notices
+	(*Invitation)(nil),           // 49: parley.log.v1.Invitation
+	(*InvitationMove)(nil),       // 50: parley.log.v1.InvitationMove
+	(*Joins)(nil),                // 51: parley.log.v1.Joins
+	(*InvitationChange)(nil),     // 52: parley.log.v1.InvitationChange
+	(*ReplicationBatch)(nil),     // 53: parley.log.v1.ReplicationBatch
+	(*Reconciliation)(nil),       // 54: parley.log.v1.Reconciliation
+	(*ReplicationItem)(nil),      // 55: parley.log.v1.ReplicationItem
+	(*LostEvents)(nil),           // 56: parley.log.v1.LostEvents
+	(*Conversation)(nil),         // 57: parley.log.v1.Conversation
+	(*Thread)(nil),               // 58: parley.log.v1.Thread
+	(*EventRef)(nil),             // 59: parley.log.v1.EventRef
+	(*Replica)(nil),              // 60: parley.log.v1.Replica
+	(*IdempotencyKey)(nil),       // 61: parley.log.v1.IdempotencyKey
+	(*Meta)(nil),                 // 62: parley.log.v1.Meta
+	(*LinkPosition)(nil),         // 63: parley.log.v1.LinkPosition
+	(*Row)(nil),                  // 64: parley.log.v1.Row
+	(*ConversationInfo)(nil),     // 65: parley.log.v1.ConversationInfo
+	(*Ban)(nil),                  // 66: parley.log.v1.Ban
+	(*RoomSettings)(nil),         // 67: parley.log.v1.RoomSettings
+	(*Zone)(nil),                 // 68: parley.log.v1.Zone
+	(*FieldStamps)(nil),          // 69: parley.log.v1.FieldStamps
+	(*Report)(nil),               // 70: parley.log.v1.Report
+	(*Retention)(nil),            // 71: parley.log.v1.Retention
+	(*Measurements)(nil),         // 72: parley.log.v1.Measurements
+	(*AuditEntry)(nil),           // 73: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 74: parley.log.v1.Seen
+	(*Binding)(nil),              // 75: parley.log.v1.Binding
+	(*Reservation)(nil),          // 76: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 77: parley.log.v1.LoginChange
+	(*Login)(nil),                // 78: parley.log.v1.Login
+	(*Newcomers)(nil),            // 79: parley.log.v1.Newcomers
+	(*Account)(nil),              // 80: parley.log.v1.Account
+	(*Placement)(nil),            // 81: parley.log.v1.Placement
+	(*DeliveryTrace)(nil),        // 82: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	3,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
@@ -7195,11 +7370,11 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	10,  // 6: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
 	11,  // 7: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
 	9,   // 8: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
-	64,  // 9: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
+	66,  // 9: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
 	8,   // 10: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
 	7,   // 11: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
-	65,  // 12: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
-	66,  // 13: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
+	67,  // 12: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
+	68,  // 13: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
 	4,   // 14: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
 	4,   // 15: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
 	17,  // 16: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
@@ -7215,10 +7390,10 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	4,   // 26: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
 	4,   // 27: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
 	4,   // 28: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	67,  // 29: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	69,  // 29: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
 	19,  // 30: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
 	20,  // 31: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
-	51,  // 32: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
+	53,  // 32: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
 	29,  // 33: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
 	0,   // 34: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
 	36,  // 35: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
@@ -7232,124 +7407,128 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	33,  // 43: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
 	34,  // 44: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
 	32,  // 45: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	68,  // 46: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
-	68,  // 47: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
+	70,  // 46: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
+	70,  // 47: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
 	36,  // 48: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
-	69,  // 49: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
-	70,  // 50: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	71,  // 51: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	72,  // 52: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	71,  // 49: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	72,  // 50: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	73,  // 51: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	74,  // 52: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
 	21,  // 53: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	73,  // 54: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	73,  // 55: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	74,  // 56: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	74,  // 57: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	75,  // 58: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	76,  // 59: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	75,  // 54: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	75,  // 55: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	76,  // 56: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	76,  // 57: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	77,  // 58: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	78,  // 59: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
 	11,  // 60: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
 	13,  // 61: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
 	36,  // 62: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
 	36,  // 63: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
 	36,  // 64: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	49,  // 65: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	77,  // 66: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	51,  // 65: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	79,  // 66: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
 	25,  // 67: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
 	30,  // 68: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
 	26,  // 69: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
 	27,  // 70: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
 	28,  // 71: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	78,  // 72: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	80,  // 72: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
 	22,  // 73: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
 	31,  // 74: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
 	38,  // 75: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	50,  // 76: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	44,  // 77: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	46,  // 78: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	37,  // 79: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	29,  // 80: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	48,  // 81: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	41,  // 82: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	49,  // 83: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	79,  // 84: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
-	37,  // 85: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	37,  // 86: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	4,   // 87: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	8,   // 88: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	4,   // 89: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	0,   // 90: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	4,   // 91: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	3,   // 92: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	4,   // 93: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	66,  // 94: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	21,  // 95: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	38,  // 96: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	73,  // 97: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	76,  // 98: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
-	39,  // 99: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	22,  // 100: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	71,  // 101: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
-	69,  // 102: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
-	68,  // 103: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
-	78,  // 104: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	46,  // 105: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	67,  // 106: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	42,  // 107: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	43,  // 108: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	40,  // 109: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	67,  // 110: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	42,  // 111: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	43,  // 112: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	40,  // 113: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	4,   // 114: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	4,   // 115: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	4,   // 116: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	45,  // 117: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	45,  // 118: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	45,  // 119: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	45,  // 120: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	47,  // 121: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 122: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	47,  // 123: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 124: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	53,  // 125: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	52,  // 126: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 127: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	6,   // 128: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	54,  // 129: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	11,  // 130: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	80,  // 131: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	37,  // 132: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	4,   // 133: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	4,   // 134: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	4,   // 135: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	58,  // 136: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	57,  // 137: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	10,  // 138: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	4,   // 139: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	4,   // 140: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	8,   // 141: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	65,  // 142: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	66,  // 143: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	4,   // 144: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	19,  // 145: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	24,  // 146: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	29,  // 147: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	63,  // 148: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	6,   // 149: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	11,  // 150: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	80,  // 151: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	37,  // 152: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	11,  // 153: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	4,   // 154: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	3,   // 155: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	11,  // 156: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	65,  // 157: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	66,  // 158: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	159, // [159:159] is the sub-list for method output_type
-	159, // [159:159] is the sub-list for method input_type
-	159, // [159:159] is the sub-list for extension type_name
-	159, // [159:159] is the sub-list for extension extendee
-	0,   // [0:159] is the sub-list for field type_name
+	40,  // 76: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
+	52,  // 77: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	46,  // 78: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	48,  // 79: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	37,  // 80: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	29,  // 81: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
+	50,  // 82: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	43,  // 83: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	51,  // 84: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	81,  // 85: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	37,  // 86: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	37,  // 87: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	4,   // 88: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	8,   // 89: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	4,   // 90: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	0,   // 91: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	4,   // 92: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	3,   // 93: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	4,   // 94: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	68,  // 95: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	21,  // 96: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	38,  // 97: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	75,  // 98: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	78,  // 99: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
+	41,  // 100: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	22,  // 101: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	73,  // 102: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
+	71,  // 103: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
+	70,  // 104: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
+	80,  // 105: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	48,  // 106: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	69,  // 107: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	39,  // 108: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	38,  // 109: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	39,  // 110: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	44,  // 111: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	45,  // 112: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	42,  // 113: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	69,  // 114: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	44,  // 115: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	45,  // 116: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	42,  // 117: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	4,   // 118: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	4,   // 119: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	4,   // 120: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	47,  // 121: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	47,  // 122: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	47,  // 123: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	47,  // 124: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	49,  // 125: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 126: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	49,  // 127: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 128: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	55,  // 129: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	54,  // 130: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 131: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	6,   // 132: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	56,  // 133: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	11,  // 134: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	82,  // 135: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	37,  // 136: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	4,   // 137: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	4,   // 138: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	4,   // 139: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	60,  // 140: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	59,  // 141: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	10,  // 142: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	4,   // 143: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	4,   // 144: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	8,   // 145: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	67,  // 146: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	68,  // 147: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	4,   // 148: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	19,  // 149: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	24,  // 150: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	29,  // 151: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	65,  // 152: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	6,   // 153: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	11,  // 154: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	82,  // 155: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	37,  // 156: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	11,  // 157: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	4,   // 158: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	3,   // 159: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	11,  // 160: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	67,  // 161: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	68,  // 162: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	163, // [163:163] is the sub-list for method output_type
+	163, // [163:163] is the sub-list for method input_type
+	163, // [163:163] is the sub-list for extension type_name
+	163, // [163:163] is the sub-list for extension extendee
+	0,   // [0:163] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -7369,14 +7548,15 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_rooms_proto_init()
 	file_region_commitlog_logpb_zone_proto_init()
 	file_region_commitlog_logpb_log_proto_msgTypes[13].OneofWrappers = []any{}
-	file_region_commitlog_logpb_log_proto_msgTypes[44].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[40].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[46].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_log_proto_rawDesc), len(file_region_commitlog_logpb_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   64,
+			NumMessages:   66,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

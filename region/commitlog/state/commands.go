@@ -49,6 +49,7 @@ var commands = []command{
 	list(3, (*logpb.Command).GetRemovedFiles, (*txn).forgetFiles),
 	signal(3, (*logpb.Command).GetIndexThreads, (*txn).indexEarlier),
 	field(3, (*logpb.Command).GetPutProfile, (*txn).putProfile),
+	field(versionFields, (*logpb.Command).GetChangeProfile, (*txn).changeProfile),
 	field(3, (*logpb.Command).GetInvitation, (*txn).changeInvitation),
 	field(3, (*logpb.Command).GetChangeNotifications, (*txn).changeNotifications),
 	field(3, (*logpb.Command).GetNotices, (*txn).changeNotices),

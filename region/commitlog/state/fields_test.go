@@ -83,7 +83,9 @@ func TestMergeIsCommutativeAssociativeAndIdempotent(t *testing.T) {
 				return &logpb.Profile{Ts: x.GetTs()}
 			}
 			x.Words = []string{"a0" + x.GetName()}
-			if x.Stamps = drawStamps(t, x.GetTs(), "name", "picture"); x.GetStamps() != nil { // each change stamps "listed"
+			x.Status, x.TimeZone, x.HidesTime = &logpb.UserStatus{Text: text()}, text(), text() != ""
+			x.Stamps = drawStamps(t, x.GetTs(), "name", "picture", fieldStatus, fieldTimeZone, fieldHidesTime)
+			if x.GetStamps() != nil { // each change stamps "listed"
 				x.Stamps.Ids, x.Stamps.Stamps = append(x.Stamps.Ids, fieldID("listed")), append(x.Stamps.Stamps, x.GetTs())
 			}
 			return x

@@ -13,12 +13,12 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A profile is a user's name and picture for others. Every region stores all profiles, so that names are shown and
-// found while other regions are away. Pictures and the index of words have tables of their own, so that reading many
-// names is cheap. The copies are merged field by field: see profile_fields.go.
+// A profile is a user's name, picture and details for others. Every region stores all profiles, so that names are shown
+// and found while other regions are away. Pictures and the index of words have tables of their own, so that reading
+// many names is cheap. The copies are merged field by field: see profile_fields.go.
 //
-// A user who has set neither has a profile too, which only contains the words of their user name. Its Ts is 0, so that any
-// other profile replaces it, also an erased one.
+// A user who has set nothing has a profile too, which only contains the words of their user name. Its Ts is 0, so
+// that any other profile replaces it, also an erased one.
 
 const (
 	// MaxProfileWords bounds the words by which a user is found.
@@ -156,11 +156,11 @@ func (t *txn) indexUserNames(from []byte) (Result, error) {
 
 // putProfile replaces a profile. One without words is erased in all regions.
 func (t *txn) putProfile(x *logpb.Profile) (Result, error) {
+	if t.version >= versionFields {
+		return t.changeProfile(&logpb.ProfileChange{Profile: x})
+	}
 	if err := checkProfile(x); err != nil {
 		return refuse(BadRequest, "%v", err), nil
-	}
-	if t.version >= versionFields {
-		return Result{}, t.changeProfile(x)
 	}
 	var old logpb.Profile
 	if _, err := t.get(profileKey(x.GetUser()), &old); err != nil {
@@ -184,11 +184,12 @@ func (t *txn) addProfile(x *logpb.Profile, destinations ...string) error {
 	if err != nil || known && !isNewer {
 		return err
 	}
-	return t.storeProfile(x, old.GetWords(), nil, destinations)
+	return t.storeProfile(x, old.GetWords(), destinations)
 }
 
-// storeProfile replaces a profile that had formerWords, and writes its row. Earlier versions store no stamps.
-func (t *txn) storeProfile(x *logpb.Profile, formerWords []string, stamps *logpb.FieldStamps, destinations []string) (err error) {
+// storeProfile replaces a profile that had formerWords, and writes its row. Earlier versions store no stamps and
+// no details.
+func (t *txn) storeProfile(x *logpb.Profile, formerWords []string, destinations []string) (err error) {
 	for _, word := range formerWords {
 		for _, ending := range wordEndings(word) {
 			if err := t.delete(profileWordKey(ending, x.GetUser())); err != nil {
@@ -212,7 +213,10 @@ func (t *txn) storeProfile(x *logpb.Profile, formerWords []string, stamps *logpb
 		return err
 	}
 	stored := &logpb.Profile{User: x.GetUser(), Name: x.GetName(), PictureType: x.GetPictureType(), PictureHash: x.GetPictureHash(), Words: x.GetWords(), Ts: x.GetTs()}
-	stored.Stamps = stamps
+	if t.version >= versionFields {
+		stored.Stamps = x.GetStamps()
+		copyDetails(stored, x)
+	}
 	if err := t.put(profileKey(x.GetUser()), stored); err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package state
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"slices"
 	"strings"
@@ -29,13 +30,16 @@ func profileFields(x *logpb.Profile) *fieldSet[logpb.Profile] {
 			to.Picture, to.PictureType, to.PictureHash = x.GetPicture(), x.GetPictureType(), hash
 		})
 	}
+	addDetails(s, x)
 	return s
 }
 
 // profileOf is the inverse of profileFields.
 func profileOf(user string, s *fieldSet[logpb.Profile]) *logpb.Profile {
 	x := &logpb.Profile{User: user, Ts: s.latest}
-	x.Stamps = s.writeTo(x)
+	if x.Stamps = s.writeTo(x); x.GetStamps() == nil && len(s.fields) > 0 && s.latest > 0 {
+		x.Stamps = &logpb.FieldStamps{Latest: s.latest, Base: s.base} // or addDetails takes it for an earlier version's
+	}
 	return x
 }
 
@@ -63,11 +67,16 @@ func (r Reader) profile(user string) (*logpb.Profile, error) {
 	return x, r.AddPictures([]*logpb.Profile{x})
 }
 
-// changeProfile is putProfile from versionFields on. Only the fields that differ from the stored ones count as changed.
-func (t *txn) changeProfile(x *logpb.Profile) error {
+// changeProfile is putProfile from versionFields on. The name and picture count as changed only if they differ from the
+// stored ones.
+func (t *txn) changeProfile(change *logpb.ProfileChange) (Result, error) {
+	x := change.GetProfile()
+	if err := cmp.Or(checkProfile(x), checkDetails(change)); err != nil {
+		return refuse(BadRequest, "%v", err), nil
+	}
 	old, err := t.profile(x.GetUser())
 	if err != nil {
-		return err
+		return Result{}, err
 	}
 	changed := &logpb.Profile{Name: x.GetName(), Words: x.GetWords(), Picture: x.GetPicture(), PictureType: x.GetPictureType()}
 	if x.GetKeepsName() {
@@ -79,13 +88,14 @@ func (t *txn) changeProfile(x *logpb.Profile) error {
 		changed.Picture, changed.PictureType = old.GetPicture(), old.GetPictureType()
 	}
 	s, stamp := profileFields(old), max(t.now, old.GetTs()+1)
-	if changed.SizeVT() == 0 {
+	isEmpty := changed.SizeVT() == 0
+	if named := changeDetails(changed, old, change); isEmpty && len(named) == 0 {
 		s.erase(stamp)
 	} else {
 		// A profile with a name cannot show that it is unlisted, so no erasure may remove the flag and spare the name.
-		s.update(profileFields(changed), stamp, "listed")
+		s.update(profileFields(changed), stamp, append(named, "listed")...)
 	}
-	return t.mergeProfile(profileOf(x.GetUser(), s))
+	return Result{}, t.mergeProfile(profileOf(x.GetUser(), s))
 }
 
 // mergeProfile is addProfile from versionFields on.
@@ -103,12 +113,13 @@ func (t *txn) mergeProfile(x *logpb.Profile, destinations ...string) error {
 	merged := profileOf(x.GetUser(), s)
 	for _, former := range []*logpb.Profile{old, x} {
 		if former.GetName() != "" && former.GetName() != merged.GetName() ||
-			len(former.GetPicture()) > 0 && !bytes.Equal(former.GetPicture(), merged.GetPicture()) {
+			len(former.GetPicture()) > 0 && !bytes.Equal(former.GetPicture(), merged.GetPicture()) ||
+			losesDetail(former, merged) {
 			t.recordDeletion()
 		}
 	}
 	if !hasChanged {
 		return nil
 	}
-	return t.storeProfile(merged, old.GetWords(), merged.GetStamps(), destinations)
+	return t.storeProfile(merged, old.GetWords(), destinations)
 }
