@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/markdown/emoji"
 )
 
 // post sends an event in the open conversation.
@@ -20,6 +21,7 @@ func (m *model) post(kind, text string, ref event.ID) error {
 	if t == nil {
 		return errNoConversation
 	}
+	text = emoji.Replace(text)
 	if err := cmp.Or(t.checkWritable(kind), m.tooLong(text)); err != nil {
 		return err
 	}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+
+	"github.com/parley-chat/parley/region/markdown/emoji"
 )
 
 // blocks adds a list of Block Kit blocks.
@@ -75,7 +77,7 @@ func (c *converter) element(e *value) string {
 	case "video":
 		return c.label(rawText(e.get("title")), cmp.Or(optional("title_url"), optional("video_url")))
 	case "emoji":
-		return cmp.Or(emojiOf(optional("name")), escape(":"+optional("name")+":"))
+		return cmp.Or(emoji.Named(optional("name")), escape(":"+optional("name")+":"))
 	case "user":
 		return escape(c.mention(optional("user_id")))
 	case "broadcast":

@@ -62,6 +62,7 @@ func TestTextThatIsNotMarkupIsUnchanged(t *testing.T) {
 		">= 5 failures",
 		"snake_case_name in ~/a and ~/b",
 		"10:100:5 job:x:rate5m fe80::a:b:1 :no_such_emoji:",
+		"std::thread::spawn in std::sync::lock::Once",
 		"https://x.example/_a_/*b*/:fire:/c_",
 		"@bob and bob@x.example",
 	} {

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 	"unicode"
+
+	"github.com/parley-chat/parley/region/markdown/emoji"
 )
 
 // syntax says what is markup in a text, besides entities and emoji codes.
@@ -26,7 +28,7 @@ var (
 		`!(?:here|channel|everyone|group|(?:subteam|date)\^[^<>|\n]+) ?)(?:\|([^<>\n]*))?>`)
 	// token matches what may be markup within a line. It also matches URLs, because nothing in them is.
 	token = regexp.MustCompile("`[^`]+`|" + reference.String() + "|https?://[^\\s<>`]*[^\\s<>`*_~.,;:!?]|" +
-		`:[a-z0-9_+-]+:|@[A-Za-z0-9](?:[A-Za-z0-9._:@-]*[A-Za-z0-9])?|\*+|_+|~+`)
+		`(?::[a-z0-9_+-]+:)+|@[A-Za-z0-9](?:[A-Za-z0-9._:@-]*[A-Za-z0-9])?|\*+|_+|~+`)
 	// quoteStart matches the mark that quotes a line or, tripled, the rest of the text.
 	quoteStart = regexp.MustCompile(`^(?:(>>>|&gt;&gt;&gt;)|>|&gt;) ?`)
 	// slackUserID matches the ID of a user in Slack, which means nothing here.
@@ -124,8 +126,11 @@ func (c *converter) inline(line string, s syntax) string {
 // token returns the Markdown for a token between two characters, or "" if it is text.
 func (c *converter) token(text string, before, after rune, s syntax) string {
 	switch {
-	case text[0] == ':' && !isASCIIWord(before) && !isASCIIWord(after): // not in 10:100:5 or job:x:rate5m
-		return emojiOf(text[1 : len(text)-1])
+	case text[0] == ':' && (before != ':' || after != ':') && !isASCIIWord(before) && !isASCIIWord(after):
+		// Not in 10:100:5, job:x:rate5m or std::thread::spawn.
+		if markdown := emoji.Expand(text, escape); markdown != escape(text) {
+			return markdown
+		}
 	case s.isPlain:
 	case text[0] == '`' && s.hasMarks:
 		return codeSpan(c.code(text[1 : len(text)-1]))
