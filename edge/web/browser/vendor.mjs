@@ -15,17 +15,21 @@ function linkifyIt() {
   return `/*!\nThis file contains these packages:\n\n${licences.join('\n')}*/\n${classes}${code}`;
 }
 
-// emoji lists each emoji of a keyboard once, without skin tones: the character, its name, and further words to find it by.
-// Groups begin with an empty line.
+// emoji lists each emoji of a keyboard once, without skin tones: the character, its name, further words to find it by,
+// and its codes in Slack and on GitHub. Groups begin with an empty line.
 function emoji() {
   const skipped = new Set([undefined, 2]); // parts of emoji, such as skin tones
   const all = JSON.parse(read('emojibase-data/en/compact.json')).filter(({ group }) => !skipped.has(group)).sort((a, b) => a.order - b.order);
+  const presets = ['iamcal', 'github'].map((name) => JSON.parse(read(`emojibase-data/en/shortcodes/${name}.json`)));
+  const inSlack = new Set(Object.values(presets[0]).flat()); // where the two differ, Slack's meaning counts
+  const codesOf = (hexcode) => [[presets[0][hexcode] ?? []].flat(),
+    [presets[1][hexcode] ?? []].flat().filter((code) => !inSlack.has(code))].flat().join(' ');
   let last = all[0].group;
-  return all.map(({ unicode, label, tags = [], group }) => {
+  return all.map(({ unicode, hexcode, label, tags = [], group }) => {
     const begins = group === last ? '' : '\n';
     last = group;
     const words = tags.filter((tag) => !label.toLowerCase().includes(tag.toLowerCase()));
-    return `${begins}${reactionOf(unicode)}\t${label}\t${words.join(' ')}\n`;
+    return `${begins}${reactionOf(unicode)}\t${label}\t${words.join(' ')}\t${codesOf(hexcode)}\n`;
   }).join('');
 }
 

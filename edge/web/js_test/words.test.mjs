@@ -62,6 +62,28 @@ test('in one line, mentions show names, and other text stays', () => {
   assert.equal(withNames('@bob', undefined, nameOf), '@bob');
 });
 
+test('codes become emoji, except in code and links', () => {
+  const groups = emoji.parse(readFileSync(new URL('../static/lib/emoji.txt', import.meta.url), 'utf8'));
+  for (const [typed, sent] of Object.entries({
+    ':+1:': '👍',
+    'ok :-1:, (:100:) **:tada:** _:thinking_face:_ :thinking:': 'ok 👎, (💯) **🎉** _🤔_ 🤔',
+    ':fire::+1::skin-tone-4::nope: :flag-de:': '🔥👍🏽:nope: 🇩🇪',
+    ':female-technologist::skin-tone-6: :v::skin-tone-2:': '👩🏿‍💻 ✌🏻',
+    '> :x:\n- :warning:: 好:ok:': '> ❌\n- ⚠️: 好🆗',
+    '`:+1:` :+1: ``a :+1: b``': '`:+1:` 👍 ``a :+1: b``',
+    '```yaml\n:+1:\n```\n:+1:': '```yaml\n:+1:\n```\n👍',
+    ':0: `:+1:` :1:': ':0: `:+1:` :1:',
+  })) assert.equal(emoji.withEmoji(typed, groups), sent);
+  for (const text of [
+    '10:100:5 job:x:rate5m fe80::a:b:1 std::thread::spawn ::thread::spawn :no_such_emoji: :constructor:',
+    'https://example.org/:fire:/a [a](https://example.org/:fire:)',
+    '~~~\n:fire:\n~~~',
+    '```\n:fire: in a block that is never closed',
+  ]) assert.equal(emoji.withEmoji(text, groups), text);
+  const first = (code) => emoji.search(groups, code)[0].emoji;
+  assert.deepEqual(['+1', 'smile', 'tad', 'white_check'].map(first), ['👍', '😄', '🎉', '✅']);
+});
+
 test('emoji are found by their names and by other words', () => {
   const groups = emoji.parse(readFileSync(new URL('../static/lib/emoji.txt', import.meta.url), 'utf8'));
   assert.ok(groups.length === 9 && groups.every((group) => group.length > 50), 'of a whole keyboard');

@@ -1,11 +1,19 @@
-// Emoji by name. The list (lib/emoji.txt) is loaded when it is first needed.
+// Emoji by name, and by codes such as :+1:. The list (lib/emoji.txt) is loaded when it is first needed.
+
+import { parse as parseMarkdown } from './markdown.mjs';
 
 const LIST = new URL('../../lib/emoji.txt', import.meta.url);
 const RECENT = 24;
+// Adjacent codes, but not in 10:100:5 or std::thread::spawn.
+const CODES = /(?<![A-Za-z0-9:])(?::[a-z0-9_+-]+:)+(?!:?[A-Za-z0-9])/g;
+const VERBATIM = new Set(['code', 'pre', 'a']);
+// A skin tone belongs right after the person, also in a sequence such as a woman and a laptop.
+const TONED = /(\p{Emoji_Modifier_Base})\ufe0f?((?:\u200d\p{Extended_Pictographic}\ufe0f?)*)(\p{Emoji_Modifier})/gu;
+const SKIN_TONE = /^skin-tone-([2-6])$/;
 
 let loading = null;
 
-// load returns the groups of emoji: [[{emoji, name, words}]]. It can be called again after a failure.
+// load returns the groups of emoji: [[{emoji, name, words, codes}]]. It can be called again after a failure.
 export function load() {
   loading ??= fetch(LIST).then((response) => {
     if (!response.ok) throw new Error('the list of emoji could not be loaded');
@@ -19,18 +27,51 @@ export function load() {
 
 export function parse(text) {
   return text.trim().split('\n\n').map((group) => group.split('\n').map((line) => {
-    const [emoji, name, words = ''] = line.split('\t');
-    return { emoji, name, words };
+    const [emoji, name, words = '', codes = ''] = line.split('\t');
+    return { emoji, name, words, codes: codes.split(' ').filter(Boolean) };
   }));
 }
 
-// search returns the emoji whose name or words have a part that begins with each word of a query, those by name first.
+// search returns the emoji whose code is a query, then those whose name, code or other words have a part that begins
+// with each word of it.
 export function search(groups, query) {
   const wanted = query.toLowerCase().split(/[\s_]+/).filter(Boolean);
   const has = (text) => wanted.every((word) => ` ${text.toLowerCase()}`.includes(` ${word}`));
   const all = groups.flat();
-  const named = all.filter(({ name }) => has(name));
-  return [...named, ...all.filter((e) => !named.includes(e) && has(`${e.name} ${e.words}`))];
+  return [...new Set([
+    ...all.filter(({ codes }) => codes.includes(query)),
+    ...all.filter(({ name }) => has(name)),
+    ...all.filter(({ codes }) => has(codes.join(' ').replaceAll('_', ' '))),
+    ...all.filter(({ name, words }) => has(`${name} ${words}`)),
+  ])];
+}
+
+/**
+ * Reports whether a text may contain codes, and so whether `withEmoji` needs the list.
+ * @param {string} text
+ */
+export const hasCodes = (text) => text.search(CODES) >= 0;
+
+/**
+ * Returns a message with emoji in place of their codes. Unknown codes stay, and so does anything in code or a link.
+ * @param {string} text
+ * @param {{emoji: string, codes: string[]}[][]} groups
+ */
+export function withEmoji(text, groups) {
+  // The parser keeps no positions, so each match gets a number, by which it is found in the tree.
+  let count = 0;
+  const prose = (node) => node.text ?? (VERBATIM.has(node.tag) ? '' : node.nodes.map(prose).join(' '));
+  const numbered = parseMarkdown(text.replace(CODES, () => `:${count++}:`));
+  const inProse = new Set(numbered.map(prose).join(' ').match(CODES));
+  const all = groups.flat();
+  const emojiOf = (name) => {
+    const tone = SKIN_TONE.exec(name)?.[1];
+    if (tone) return String.fromCodePoint(0x1f3fb + Number(tone) - 2);
+    return all.find(({ codes }) => codes.includes(name))?.emoji ?? `:${name}:`;
+  };
+  const convert = (codes) => codes.slice(1, -1).split('::').map(emojiOf).join('').replace(TONED, '$1$3$2');
+  count = 0;
+  return text.replace(CODES, (codes) => (inProse.has(`:${count++}:`) ? convert(codes) : codes));
 }
 
 // recent returns the emoji that this browser's user chose last.

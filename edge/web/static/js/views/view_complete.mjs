@@ -5,8 +5,9 @@ import { h } from '../shared/dom.mjs';
 const MOST = 8;
 
 export class Completion {
-  // sources are { pattern, find }: pattern matches what stands before the caret and has the begun word as its group; find(word)
-  // resolves with [{ text, label, detail }], of which text takes the place of all that the pattern has matched.
+  // sources are { pattern, find }: pattern matches what stands before the caret and has the begun word as its group;
+  // find(word, before) resolves with [{ text, label, detail }], of which text takes the place of all that the pattern
+  // has matched.
   constructor(field, sources) {
     Object.assign(this, { field, sources });
     this.el = h('ul', { class: 'completion', id: `${field.id}-completion`, role: 'listbox', 'aria-label': 'Suggestions', hidden: true });
@@ -25,7 +26,7 @@ export class Completion {
     for (const { pattern, find } of this.sources) {
       const match = field.selectionStart === field.selectionEnd && pattern.exec(before);
       if (!match) continue;
-      const found = (await find(match[1])).slice(0, MOST);
+      const found = (await find(match[1], before)).slice(0, MOST);
       if (asked !== this.asked) return; // the user has typed on
       if (found.some(({ text }) => text.replace(/[\s,]+$/, '') === match[0])) this.close(); // nothing is left to complete
       else this.#show(found, match[0].length);

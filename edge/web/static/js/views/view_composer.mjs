@@ -2,17 +2,18 @@
 // outlives a reload. While a message is edited the draft waits.
 
 import { h, iconButton, setText } from '../shared/dom.mjs';
-import { load, search } from '../shared/emoji.mjs';
+import { hasCodes, load, withEmoji } from '../shared/emoji.mjs';
 import { clip, count } from '../shared/format.mjs';
 import { plain } from '../shared/markdown.mjs';
 import { EVERYONE } from '../shared/mentions.mjs';
 import { Completion } from './view_complete.mjs';
-import { chooseEmoji } from './view_emoji.mjs';
+import { chooseEmoji, emojiCodes } from './view_emoji.mjs';
 import { isControl } from './view_keys.mjs';
 import { AddedFiles, measure } from './view_files.mjs';
 import { ReadOnlyView } from './view_read_only.mjs';
 
 const TALLEST = 180; // px
+const EMOJI_WAIT = 2000; // ms for which a message waits for the list of emoji
 const MARKS = { b: '**', i: '*', e: '`' }; // by the key that is pressed with Ctrl or ⌘
 
 // brief is a name that fits one line of the field on a phone.
@@ -38,7 +39,7 @@ export class ComposerView {
     });
     this.completion = new Completion(this.field, [
       { pattern: /(?<![A-Za-z0-9._:@-])@([A-Za-z0-9._:-]*)$/, find: (word) => this.#people(word) },
-      { pattern: /(?<![\p{L}\p{N}:]):([a-z][a-z_]+)$/u, find: (word) => this.#emoji(word) },
+      emojiCodes,
     ]);
     this.problem = h('p', { class: 'problem', role: 'alert' });
     this.aboutText = h('span', {});
@@ -99,9 +100,21 @@ export class ComposerView {
     })), ...room];
   }
 
-  async #emoji(word) {
-    const groups = await load().catch(() => []);
-    return search(groups, word).map(({ emoji, name }) => ({ text: emoji, label: emoji, detail: name }));
+  #emoji = null; // the list, once it is loaded
+  #isWaitingForEmoji = false;
+
+  async #loadEmoji() {
+    this.#emoji = await load().catch(() => null);
+  }
+
+  // sendAfterEmoji sends the draft once the list is there. If that takes too long, its codes stay as typed.
+  async #sendAfterEmoji() {
+    if (this.#isWaitingForEmoji) return;
+    this.#isWaitingForEmoji = true;
+    const draft = this.#draft();
+    await Promise.race([this.#loadEmoji(), new Promise((resolve) => { setTimeout(resolve, EMOJI_WAIT); })]);
+    this.#isWaitingForEmoji = false;
+    if (draft === this.#draft()) this.#send(this.#emoji ?? []);
   }
 
   #insert(emoji) {
@@ -225,8 +238,13 @@ export class ComposerView {
     this.focus();
   }
 
-  #send() {
-    const text = this.field.value.trim();
+  #send(emoji = this.#emoji) {
+    let text = this.field.value.trim();
+    if (hasCodes(text) && !emoji) {
+      this.#sendAfterEmoji();
+      return;
+    }
+    if (hasCodes(text)) text = withEmoji(text, emoji);
     const editing = this.about?.kind === 'edit';
     const uploads = editing ? [] : this.client.files.of(this.#draft());
     if ((!text && uploads.length === 0) || this.field.disabled) return;
@@ -259,6 +277,7 @@ export class ComposerView {
   #typed() {
     this.#size();
     this.completion.update();
+    if (!this.#emoji && hasCodes(this.field.value)) this.#loadEmoji();
     setText(this.problem, tooLong(this.field.value.trim(), this.#most));
     this.#keep();
     if (this.on.staysInThread?.()) return; // the room would expect a message

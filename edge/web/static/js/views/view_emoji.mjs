@@ -1,10 +1,26 @@
-// The choice of an emoji: those used last, all others in groups, and a search.
+// The choice of an emoji: those used last, all others in groups, and a search; or by its code, while typing.
 
 import { h } from '../shared/dom.mjs';
 import { load, recent, search, used } from '../shared/emoji.mjs';
 import { modal, place } from './view_dialog.mjs';
 
 const GROUPS = ['Smileys', 'People', 'Animals & nature', 'Food & drink', 'Travel & places', 'Activities', 'Objects', 'Symbols', 'Flags'];
+
+/** The source of a Completion for a code that is being typed. It offers nothing in code, even if that is still open. */
+export const emojiCodes = {
+  pattern: /(?<![\p{L}\p{N}:]):([a-z][a-z0-9_-]+|[+-]1|100)$/u,
+  /**
+   * @param {string} word
+   * @param {string} before all text before the caret
+   */
+  async find(word, before) {
+    if (/`|^ {0,3}~~~/m.test(before.replace(/(?<!`)(`+)(?!`).*?(?<!`)\1(?!`)|^ {0,3}~~~.*?~~~$/gms, ''))) return [];
+    return search(await load().catch(() => []), word).map(({ emoji, name, codes }) => {
+      const code = codes.find((c) => c.startsWith(word)) ?? codes[0];
+      return { text: emoji, label: `${emoji} ${name}`, detail: code && `:${code}:` };
+    });
+  },
+};
 
 // chooseEmoji opens the choice beside an element. chosen is called with an emoji, after it is closed.
 export async function chooseEmoji(beside, store, chosen) {
