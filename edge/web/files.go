@@ -41,7 +41,14 @@ var fixed = []string{"manifest.webmanifest", "reload.js", "worker.js"}
 
 // lazyFolders have the modules that the page imports on demand. It doesn't preload them, and so the service worker
 // doesn't either.
-var lazyFolders = []string{pageFolder + "js/account", pageFolder + "js/activity", pageFolder + "js/admin"}
+var lazyFolders = []string{
+	pageFolder + "js/account",
+	pageFolder + "js/activity",
+	pageFolder + "js/admin",
+	pageFolder + "js/code",
+	pageFolder + "js/panel",
+	pageFolder + "lib/highlight",
+}
 
 // Cache-Control headers.
 const (

@@ -162,7 +162,8 @@ func policy(regions []string, files string) string {
 		media = append(media, u.Scheme+"://"+u.Host)
 	}
 	return "default-src 'none'; script-src 'self'; worker-src 'self'; manifest-src 'self'; style-src 'self'; img-src " + strings.Join(media, " ") + "; media-src " + strings.Join(media, " ") + "; connect-src " +
-		strings.Join(connect, " ") + "; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types worker"
+		strings.Join(connect, " ") + "; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; " +
+		"require-trusted-types-for 'script'; trusted-types worker highlighter"
 }
 
 // acceptsGzip reports whether an Accept-Encoding header accepts gzip.

@@ -15,6 +15,15 @@ function linkifyIt() {
   return `/*!\nThis file contains these packages:\n\n${licences.join('\n')}*/\n${classes}${code}`;
 }
 
+// The languages that highlight.js gets in addition to its common ones.
+const LANGUAGES = ['dockerfile', 'http', 'nginx', 'powershell', 'protobuf'];
+
+function highlightJs() {
+  const part = (path) => read(`@highlightjs/cdn-assets/${path}`).trim();
+  const scripts = ['highlight', ...LANGUAGES.map((name) => `languages/${name}`)].map((name) => part(`${name}.min.js`));
+  return `/*!\nhighlight.js\n\n${part('LICENSE')}\n*/\n${scripts.join('\n')}\nexport default hljs;\n`;
+}
+
 // emoji lists each emoji of a keyboard once, without skin tones: the character, its name, further words to find it by,
 // and its codes in Slack and on GitHub. Groups begin with an empty line.
 function emoji() {
@@ -34,7 +43,9 @@ function emoji() {
 }
 
 // vendored are the files of static/lib, by name.
-export const vendored = () => ({ 'linkify-it.mjs': linkifyIt(), 'emoji.txt': emoji() });
+export const vendored = () => ({
+  'linkify-it.mjs': linkifyIt(), 'highlight/highlight.mjs': highlightJs(), 'emoji.txt': emoji(),
+});
 
 if (process.argv[1] === new URL(import.meta.url).pathname) {
   for (const [name, content] of Object.entries(vendored())) writeFileSync(new URL(`../static/lib/${name}`, import.meta.url), content);

@@ -4,6 +4,7 @@ import { parse as addressOf } from '../shared/address.mjs';
 import { h } from '../shared/dom.mjs';
 import { parse } from '../shared/markdown.mjs';
 import { mentions, ROOM } from '../shared/mentions.mjs';
+import { codeBlock } from './view_code.mjs';
 
 const BLOCKS = new Set(['p', 'li', 'blockquote']);
 
@@ -17,15 +18,17 @@ export function written(text, users, on, author) {
 function drawn(node, names, on) {
   const { tag, nodes, text, href, marker, language } = node;
   if (text !== undefined) return names.size === 0 ? text : mentions(text, names).map((part) => (part.user ? mention(part.user, part.name, on) : part.text));
-  const marked = tag === 'code' || tag === 'pre' || tag === 'a' ? new Map() : names;
+  if (tag === 'pre') return codeBlock(nodes[0].text, language);
+  const marked = tag === 'code' || tag === 'a' ? new Map() : names;
   const inside = nodes.flatMap((child) => drawn(child, marked, on));
   if (tag === 'a') return link(href, inside, on);
-  if (tag === 'pre') return h('pre', { tabindex: -1 }, language && h('span', { class: 'language' }, language), h('code', {}, ...inside));
   return h(tag, { dir: BLOCKS.has(tag) ? 'auto' : null, value: marker?.length > 1 ? parseInt(marker, 10) : null }, ...inside);
 }
 
 function mention(user, name, on) {
-  return h('span', { class: `mention${user === on.me || user === ROOM ? ' of-me' : ''}`, title: name !== user && user !== ROOM && user }, '@', name);
+  const person = user !== ROOM && user;
+  const classes = `mention${user === on.me || !person ? ' of-me' : ''}`;
+  return h('span', { class: classes, title: name !== user && person, 'data-person': person }, '@', name);
 }
 
 // link leads out of the page, which the other page does not learn, or to a message of this one.

@@ -1,0 +1,5 @@
+// The worker that highlights code, so that no message can hold up the page. views/view_code.mjs starts it.
+
+import { tokenize } from './tokens.mjs';
+
+addEventListener('message', ({ data: { code, language } }) => postMessage(tokenize(code, language)));
