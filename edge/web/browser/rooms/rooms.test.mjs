@@ -149,7 +149,8 @@ test('an owner publishes, archives and unarchives a room', async () => {
   await audit('an archived room');
   await alice.message('We are live').press('Enter');
   assert.deepEqual(await page.getByRole('menuitem').allTextContents(),
-    ['Forward…', 'Copy text', 'Copy link', 'Message bob', 'Report message…', 'Ban from room…', 'Delete message…']);
+    ['Forward…', 'Copy text', 'Copy link', 'View profile', 'Message bob', 'Report message…', 'Ban from room…',
+      'Delete message…']);
   await keyboard.press('Escape');
   await noDialog();
   await tabTo('Unarchive');

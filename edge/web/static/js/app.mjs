@@ -194,6 +194,9 @@ function start(token) {
     on: {
       changed,
       notice,
+      profile: (user) => import('./panel/profile_card.mjs').catch(failedToLoad)
+        .then(({ profileCard }) => profileCard(client, user, write))
+        .catch((error) => notice(error.message)),
       signedOut: () => {
         unsubscribe(client).catch(() => {}); // who is signed out from elsewhere is not notified here either
         signedOut(client.connection.welcome ? 'You’ve been signed out. Sign in again to continue.'

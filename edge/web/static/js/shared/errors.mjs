@@ -55,6 +55,13 @@ const GENERAL = {
   unsupported: 'This feature isn’t available. Contact your administrator for help.',
 };
 
+/** @type {Record<string, string>} by the field that the server's message names */
+const INVALID_PROFILE = {
+  status: 'Couldn’t save your status. Remove any special characters and try again.',
+  status_until: 'Couldn’t save your status. Choose a later time to clear it, or check your device’s clock.',
+  time_zone: 'Couldn’t share your local time. Check your device’s time zone.',
+};
+
 /** @type {Record<string, Sentences>} by the result of actionOf */
 const BY_ACTION = {
   message: { too_large: 'This message is too long. Shorten it and try again.' },
@@ -128,7 +135,8 @@ const BY_ACTION = {
   },
   profile: {
     too_large: 'This name is too long. Shorten it and try again.',
-    bad_request: 'Couldn’t save your profile. Remove any special characters from your name, or try another photo.',
+    bad_request: (_, message) => INVALID_PROFILE[message.split(':')[0]]
+      ?? 'Couldn’t save your profile. Remove any special characters from your name, or try another photo.',
   },
   search: {
     bad_request: ({ query = '' }, message) => invalidSearch(query, message),

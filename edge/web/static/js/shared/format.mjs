@@ -11,6 +11,45 @@ const graphemes = new Intl.Segmenter();
 export const time = (ts) => clock.format(ts);
 export const exactTime = (ts) => exact.format(ts);
 
+/** Returns the IANA name of this device's time zone. */
+export const ownZone = () => new Intl.DateTimeFormat().resolvedOptions().timeZone;
+
+/** @type {Map<string, Intl.DateTimeFormat | null>} by time zone; null if the browser doesn't know it */
+const offsets = new Map();
+
+/**
+ * Returns how many minutes the clocks in a time zone are ahead of this device's, or null for an unknown zone.
+ * @param {string} timeZone
+ * @param {number} ts
+ */
+export function minutesAhead(timeZone, ts) {
+  if (!offsets.has(timeZone)) {
+    try {
+      offsets.set(timeZone, new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' }));
+    } catch {
+      offsets.set(timeZone, null);
+    }
+  }
+  const text = offsets.get(timeZone)?.format(ts);
+  if (!text) return null;
+  const [, sign, hours = 0, minutes = 0] = /GMT(\D)(\d+):(\d+)/.exec(text) ?? [];
+  return (sign === '+' ? 1 : -1) * (hours * 60 + Number(minutes)) + new Date(ts).getTimezoneOffset();
+}
+
+/**
+ * Returns the time in a time zone, with the weekday if that isn't this device's. It is empty for an unknown zone.
+ * @param {string} timeZone
+ * @param {number} ts
+ */
+export function timeIn(timeZone, ts) {
+  const ahead = minutesAhead(timeZone, ts);
+  if (ahead === null) return '';
+  const date = new Date(ts);
+  const minute = date.getHours() * 60 + date.getMinutes() + ahead;
+  const weekday = minute < 0 || minute >= 24 * 60 ? 'short' : undefined;
+  return date.toLocaleString(undefined, { timeZone, weekday, hour: 'numeric', minute: '2-digit' });
+}
+
 // dayAt is when the day of a time begins, or one as many days later. It has neither to begin at midnight nor to last 24 hours.
 export function dayAt(ts, later = 0) {
   const date = new Date(ts);
@@ -38,6 +77,16 @@ export function clip(text, most) {
 export function when(ts, now = Date.now()) {
   if (dayAt(ts) === dayAt(now)) return clock.format(ts);
   return (new Date(ts).getFullYear() === new Date(now).getFullYear() ? dayMonth : date).format(ts);
+}
+
+/**
+ * Says when something ends: "Until 3:00 PM", with the day unless that is today. Midnight ends the day before it.
+ * @param {number} ts
+ */
+export function until(ts, now = Date.now()) {
+  const isToday = dayAt(ts - 1) === dayAt(now);
+  if (ts === dayAt(ts)) return `Until the end of ${isToday ? 'today' : when(ts - 1, now)}`;
+  return `Until ${isToday ? '' : `${when(ts, now)}, `}${time(ts)}`;
 }
 
 export function duration(ms) {

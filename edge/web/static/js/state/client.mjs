@@ -29,15 +29,28 @@ const SCROLLED = 5000; // events held of one that the user has scrolled back and
 const LISTED = 200; // members that one answer lists
 const NEARBY = 50; // of the list, as many others of direct conversations are watched
 const CURSOR_EXTRA = 48; // bytes of an entry of hello besides the cursor
+const OBSERVED_EVERY = 16; // ms in which changes are collected for onChange
 const ROOM_CHANGES = new Set(['rename', 'topic', 'role', 'setting']);
 const WORDED = new Set(['message', 'edit']); // what can mention users
 
 export class Client {
   // on: { changed(), notice(message), signedOut(message), message?(conversation, event): a new message of another user }
+  // Views also call on.profile(user), which shows a user's profile.
   // env.now() is a clock that nobody sets: it tells how long something takes. env.date() is the time of day.
   // user is the one that the token names, for the time before the server has confirmed it.
   constructor({ url, token, user = '', store, away, on, env }) {
-    this.on = on;
+    this.observers = new Set();
+    let isDue = false;
+    const changed = () => {
+      on.changed();
+      if (isDue || this.observers.size === 0) return;
+      isDue = true;
+      this.after(() => {
+        isDue = false;
+        for (const f of this.observers) f();
+      }, OBSERVED_EVERY);
+    };
+    this.on = { ...on, changed };
     this.user = user;
     this.now = env.now;
     this.after = env.setTimeout;
@@ -58,7 +71,7 @@ export class Client {
     this.pages = new Pages(this);
     this.sender = new Sender(this);
     this.marks = new Marks(this);
-    this.profiles = new Profiles(this);
+    this.profiles = new Profiles(this, env);
     this.files = new Files(this, env);
     this.search = new Search(this);
     this.activity = new Activity(this, env.random);
@@ -80,7 +93,7 @@ export class Client {
         signedOut: (message) => on.signedOut(message),
       },
     });
-    this.signals = new Signals({ now: env.now, after: env.setTimeout, connection: this.connection, changed: on.changed });
+    this.signals = new Signals({ now: env.now, after: env.setTimeout, connection: this.connection, changed });
   }
 
   // restore takes up the records of an archive, unless the server is about to list the conversations, or has done so. It returns
@@ -191,6 +204,12 @@ export class Client {
   // `welcome` is one: what the server has to be asked for on each connection is asked for then.
   onFrame(type, f) {
     this.listeners.push({ type, f });
+  }
+
+  // onChange calls f after changes, until the returned function is called. It is for dialogs that draw themselves.
+  onChange(f) {
+    this.observers.add(f);
+    return () => this.observers.delete(f);
   }
 
   // notifyListeners returns whether there are listeners for the type of the frame.

@@ -1,15 +1,27 @@
-// Profiles: the names and pictures of users. They are requested when a view needs them, many at once.
+// Profiles: the names, pictures, statuses and time zones of users. They are requested when a view needs them, many at
+// once.
 
+import { ownZone, timeIn } from '../shared/format.mjs';
 import { foldName } from '../shared/mentions.mjs';
 
 const USERNAMES = /^[\w.:@-]+( [\w.:@-]+)+$/;
 const ASKED = 200; // users in one request
 const TOGETHER = 30; // ms in which requests are collected
 const FRESH = 300_000; // ms after which the profile of a user who writes is requested again: changes can be lost
+const MINUTE = 60_000;
+
+/** @typedef {{status?: string, status_until?: number, time_zone?: string, hide_time?: boolean}} Details */
 
 export class Profiles {
-  constructor(client) {
+  /** @type {Map<string, Details>} by user. They aren't stored, because they go out of date */
+  #details = new Map();
+  #date;
+  #isTicking = false;
+
+  constructor(client, env) {
     this.client = client;
+    this.#date = env.date;
+    this.canSetStatus = false; // and a time zone
     this.isSupported = true; // until the server refuses
     this.known = new Map(); // user -> {name, picture, bot?}
     this.asked = new Map(); // user whose profile was requested on this connection -> local time
@@ -51,6 +63,53 @@ export class Profiles {
     return this.of(user).name || user;
   }
 
+  /**
+   * Returns the details of a user's profile as far as they are known, without a status that has expired.
+   * @param {string} user
+   * @returns {Details}
+   */
+  detailsOf(user) {
+    this.of(user);
+    const { status, status_until: until, ...rest } = this.#details.get(user) ?? {};
+    const isCurrent = status && !(until <= this.#date());
+    if (rest.time_zone || (isCurrent && until)) this.#tick();
+    return isCurrent ? { status, status_until: until, ...rest } : rest;
+  }
+
+  /** @param {string} user */
+  statusOf(user) {
+    return this.detailsOf(user).status ?? '';
+  }
+
+  /**
+   * Returns a phrase such as "3:04 PM local time", or nothing if the user doesn't share it.
+   * @param {string} user
+   */
+  localTimeOf(user) {
+    const zone = this.detailsOf(user).time_zone;
+    const time = zone && timeIn(zone, this.#date());
+    return time ? `${time} local time` : '';
+  }
+
+  /** Has the views drawn again at the next full minute. */
+  #tick() {
+    if (this.#isTicking) return;
+    this.#isTicking = true;
+    this.client.after(() => {
+      this.#isTicking = false;
+      this.client.on.changed();
+    }, MINUTE - (this.#date() % MINUTE));
+  }
+
+  /**
+   * Requests a profile again. The server sends the changes of watched users only.
+   * @param {string} user
+   */
+  refresh(user) {
+    this.asked.delete(user);
+    this.of(user);
+  }
+
   // find returns the profiles of users by the beginnings of words in their names.
   async find(text) {
     const { users } = await this.client.request({ t: 'find', text, limit: 8 });
@@ -75,10 +134,26 @@ export class Profiles {
   }
 
   // set changes the profile of this user. Fields that are undefined stay as they are.
-  async set({ name, picture }) {
-    await this.client.request({ t: 'profile', name, picture });
+  async set(fields) {
+    await this.client.request({ t: 'profile', ...fields });
     this.asked.delete(this.client.me);
     this.client.on.changed();
+  }
+
+  /**
+   * Puts this device's time zone into the user's profile, unless they hide it. A device reports each zone once, so that
+   * one left at home doesn't undo the report of one that travels.
+   */
+  async #reportZone() {
+    const { store, me } = this.client;
+    const [key, zone, own] = [`profiles.${me}/zone`, ownZone(), this.#details.get(me)];
+    if (!this.canSetStatus || !zone || own?.hide_time || store.get(key) === zone) return;
+    try {
+      if (own?.time_zone !== zone) await this.set({ time_zone: zone });
+      store.set(key, zone);
+    } catch {
+      // The next connection tries again.
+    }
   }
 
   async #ask() {
@@ -88,6 +163,10 @@ export class Profiles {
     try {
       const answer = await this.client.request({ t: 'users', users });
       for (const profile of answer.users) this.#take(profile);
+      if (users.includes(this.client.me)) {
+        this.canSetStatus = Boolean(answer.can_set_status);
+        this.#reportZone();
+      }
       this.#keep();
       this.client.on.changed();
     } catch (error) {
@@ -96,7 +175,10 @@ export class Profiles {
     }
   }
 
-  #take({ user, name = '', picture = '', bot = this.known.get(user)?.bot }) { // a change doesn't repeat bot
+  #take(profile) {
+    const { user, name = '', picture = '', bot = this.known.get(user)?.bot } = profile; // a change doesn't repeat bot
+    const { status, status_until, time_zone, hide_time } = profile;
+    this.#details.set(user, { status, status_until, time_zone, hide_time });
     this.asked.set(user, this.client.now());
     this.known.set(user, { name, picture, bot });
   }

@@ -27,6 +27,17 @@ export class Actions {
       view.openThread
         && iconButton('thread', 'Reply in thread', of((id) => view.openThread(id)), { tabindex: -1, class: 'posts' }));
     view.list.addEventListener('pointerover', (event) => this.#hover(event));
+    view.list.addEventListener('click', (event) => this.#clickPerson(event), true); // before a tap opens the menu
+  }
+
+  // clickPerson opens the profile of a message's sender, or of someone whom it mentions.
+  #clickPerson(event) {
+    const el = event.target.closest('.msg > .avatar, .msg .sender, [data-person]');
+    const id = el?.closest('[data-id]')?.dataset.id;
+    const user = el?.dataset.person ?? (id && this.view.items.find((item) => item.id === id)?.event.from);
+    if (!user) return;
+    event.stopPropagation();
+    this.client.on.profile(user);
   }
 
   // hover puts the buttons beside the message under the pointer.
@@ -73,6 +84,7 @@ export class Actions {
       item.text && ['Copy text', () => this.#copy(item.text)],
       ['Copy link', () => this.#copy(`${location.origin}/${addressOf(c.id, id, item.event.in_thread && item.root)}`)],
       can && client.pins.may(c) && this.#pin(item),
+      !mine && ['View profile', () => client.on.profile(item.event.from)],
       !c.direct && !mine && [`Message ${client.profiles.name(item.event.from)}`, () => view.write(item.event.from)],
       canPost && mine && item.text && !item.forwarded && ['Edit message', () => view.composer.edit(item)],
       can && !mine && ['Report message…', () => report(client, c, item)],

@@ -1,0 +1,81 @@
+// The card with a person's profile: who they are, whether they are there, their status and their local time.
+
+import { avatar, h, icon, setText } from '../shared/dom.mjs';
+import { count, minutesAhead, until, when } from '../shared/format.mjs';
+import { dialog } from '../views/view_dialog.mjs';
+
+/** @import { Client } from '../state/client.mjs' */
+
+/**
+ * Opens the card.
+ * @param {Client} client
+ * @param {string} user
+ * @param {(user: string) => void} onWrite opens the direct conversation
+ */
+export function profileCard(client, user, onWrite) {
+  const { profiles, signals } = client;
+  const [face, name, about] = [h('span', {}), h('bdi', {}), h('p', { class: 'hint' })];
+  const [status, time] = [fact('smile'), fact('clock')];
+  const write = () => {
+    box.close();
+    onWrite(user);
+  };
+  const box = dialog('Profile',
+    h('div', { class: 'profile-head' }, face, h('div', {}, h('p', { class: 'profile-name' }, name), about)),
+    status.el,
+    time.el,
+    user !== client.me && !profiles.of(user).bot
+      && h('button', { class: 'secondary', type: 'button', onclick: write }, 'Message'));
+  box.classList.add('profile-card');
+
+  let drawn = ''; // what the avatar shows
+  const update = () => {
+    const { picture, bot } = profiles.of(user);
+    const { status: text = '', status_until: end, time_zone: zone } = profiles.detailsOf(user);
+    const sign = JSON.stringify([profiles.name(user), picture, signals.statusOf(user)]);
+    if (sign !== drawn) {
+      face.replaceChildren(avatar(user, 'person', signals.statusOf(user), { name: profiles.name(user), picture }));
+    }
+    drawn = sign;
+    setText(name, profiles.name(user));
+    const presence = bot ? 'Bot' : describePresence(signals.presence.get(user));
+    setText(about, [`@${user}`, user === client.me ? 'You' : presence].filter(Boolean).join(' · '));
+    status.show(text, end ? until(end) : '');
+    const ahead = zone && user !== client.me ? minutesAhead(zone, Date.now()) : null;
+    time.show(profiles.localTimeOf(user), ahead === null ? '' : describeOffset(ahead));
+  };
+  profiles.refresh(user);
+  if (user !== client.me) signals.watch([user]);
+  update();
+  box.addEventListener('close', client.onChange(update));
+}
+
+/**
+ * Returns a line with an icon, a text and a note, which is hidden without a text.
+ * @param {string} symbol
+ */
+function fact(symbol) {
+  const [text, note] = [h('bdi', {}), h('p', { class: 'hint' })];
+  const el = h('div', { class: 'profile-fact' }, icon(symbol), h('div', {}, text, note));
+  const show = (/** @type {string} */ value, /** @type {string} */ remark) => {
+    el.hidden = !value;
+    setText(text, value);
+    setText(note, remark);
+  };
+  return { el, show };
+}
+
+/** @param {{status?: string, since?: number, unreachable?: boolean}} [presence] */
+function describePresence({ status, since, unreachable } = {}) {
+  if (unreachable || !status) return '';
+  if (status === 'offline') return since ? `Last seen ${when(since)}` : '';
+  return status === 'away' ? 'Away' : 'Online';
+}
+
+/** @param {number} ahead in minutes */
+function describeOffset(ahead) {
+  if (ahead === 0) return 'Same time as you';
+  const [hours, minutes] = [Math.floor(Math.abs(ahead) / 60), Math.abs(ahead) % 60];
+  const parts = [hours && count(hours, 'hour'), minutes && count(minutes, 'minute')].filter(Boolean);
+  return `${parts.join(' ')} ${ahead > 0 ? 'ahead of' : 'behind'} you`;
+}
