@@ -1,54 +1,99 @@
-// The dialog that forwards a message to other conversations.
+// The dialog that forwards a message to other conversations, or to people.
 
 import { avatar, h, Rows, setText } from '../shared/dom.mjs';
 import { authorOf, plain } from '../shared/markdown.mjs';
 import { contentOf } from '../state/items.mjs';
+import { Lookup } from '../state/lookup.mjs';
 import { dialog, field } from './view_dialog.mjs';
 
-const MOST = 50; // conversations listed
+const MOST = 50; // conversations and people listed
+const USERNAME = /^[\w.:@-]{1,64}$/;
+
+/**
+ * A room, or a person with whom there may be no conversation yet.
+ * @typedef {{key: string, title: string, conv?: string, user?: string}} Target
+ */
 
 export function forward(client, c, item) {
-  const sent = new Set(); // conversations to which it was forwarded
-  const order = new Map(); // id of each conversation -> its place, which stays while the dialog is open
+  const { me, profiles } = client;
+  const states = new Map(); // key of a target -> "Sending…" or "Sent"
+  const order = new Map(); // key of a target -> its place, which stays while the dialog is open
+  const directory = new Lookup(client, async (text) => ({ results: await profiles.find(text) }));
   const problem = h('p', { class: 'problem', role: 'alert' });
   const none = h('p', { class: 'hint', role: 'status' });
-  const search = field('To', '', { type: 'search', autofocus: true, placeholder: 'Search conversations', dir: 'auto', oninput: () => update() });
+  const typed = () => search.input.value.trim().replace(/^[@#]/, '');
+  const search = field('To', '', {
+    type: 'search', autofocus: true, placeholder: c.zone ? 'Search rooms' : 'Search rooms and people', dir: 'auto',
+    oninput: () => {
+      directory.search((!c.zone && typed()) || null);
+      update();
+    },
+  });
   const list = h('ul', { class: 'members targets' });
-  const send = (id) => {
-    if (sent.has(id)) return;
+
+  /** @param {Target} target */
+  const send = async ({ key, conv, user }) => {
+    if (states.has(key)) return;
     setText(problem, '');
+    states.set(key, 'Sending…');
+    update();
     try {
-      client.forward(c, item, id);
-      sent.add(id);
+      client.forward(c, item, conv ?? await client.create({ kind: 'dm', members: [user] }));
+      states.set(key, 'Sent');
     } catch (error) {
-      setText(problem, error.message);
+      states.delete(key);
+      if (box.isConnected) setText(problem, error.message);
+      else client.on.notice(`Couldn’t forward the message. ${error.message}`);
     }
     update();
   };
   const rows = new Rows(list, {
-    face: (to) => {
-      const other = to.other(client.me)?.user;
-      return { key: to.id, title: client.title(to), user: other ?? to.title(client.me), direct: to.direct, picture: other ? client.profiles.of(other).picture : '', isSent: sent.has(to.id) };
-    },
-    make: ({ key, title, user, direct, picture, isSent }) => h('li', {}, avatar(user, direct ? 'person' : 'room', '', { name: title, picture }),
-      h('strong', { class: 'member' }, h('bdi', {}, title)),
-      h('button', { class: 'link', type: 'button', 'aria-disabled': String(isSent), 'aria-label': isSent ? `Sent to ${title}` : `Send to ${title}`, onclick: () => send(key) }, isSent ? 'Sent' : 'Send')),
+    face: (to) => ({ ...to, picture: to.user ? profiles.of(to.user).picture : '', state: states.get(to.key) }),
+    make: ({ picture, state, ...to }) => h('li', {},
+      avatar(to.user ?? to.title, to.user ? 'person' : 'room', '', { name: to.title, picture }),
+      h('span', { class: 'member' }, h('strong', {}, h('bdi', {}, to.title)),
+        to.user && to.user !== to.title && h('span', { class: 'meta' }, to.user)),
+      h('button', {
+        class: 'link', type: 'button', 'aria-disabled': String(Boolean(state)), onclick: () => send(to),
+        'aria-label': `${state === 'Sent' ? state : 'Send'} to ${to.title}`,
+      }, state ?? 'Send')),
   });
+
+  /** @returns {Target} */
+  const person = (user) => ({ key: `@${user}`, title: profiles.name(user), user });
+  /** @returns {Target} */
+  const targetOf = (to) => ({
+    ...to.direct ? person(to.other(me)?.user ?? me) : { key: to.id }, title: client.title(to), conv: to.id,
+  });
+
+  /** Returns the user's conversations that match the search, and then people with whom there is none. */
+  const find = () => {
+    const words = typed().toLowerCase().split(/\s+/).filter(Boolean);
+    const matches = ({ title, user = '' }) => words.every((word) => `${title}\n${user}`.toLowerCase().includes(word));
+    const isListed = ({ user }) => directory.results.some((profile) => profile.user === user); // it ignores accents
+    const isOpen = (to) => to.canPost && !to.blocked && (!c.zone || to.zone === c.zone);
+    const found = client.list().filter(isOpen).map(targetOf).filter((to) => matches(to) || isListed(to));
+    if (c.zone) return found; // a direct conversation is in no zone
+    const known = new Set(client.list().filter((to) => to.member).map((to) => targetOf(to).key));
+    const members = c.people.map(({ user }) => user).filter((user) => words.length > 0 && matches(person(user)));
+    const users = new Set([...members, ...directory.results.map(({ user }) => user)]);
+    // The directory may be off, or list only contacts.
+    if (found.length + users.size === 0 && !directory.isLoading && USERNAME.test(typed())) users.add(typed());
+    return [...found, ...[...users].map(person).filter(({ key, user }) => !known.has(key) && !profiles.of(user).bot)];
+  };
   const update = () => {
-    const words = search.input.value.toLowerCase().split(/\s+/).filter(Boolean);
-    const found = client.list().filter((to) => {
-      const names = `${client.title(to)}\n${to.title(client.me)}`.toLowerCase();
-      return to.canPost && !to.blocked && (!c.zone || to.zone === c.zone) && words.every((word) => names.includes(word));
-    });
-    for (const to of client.list()) if (!order.has(to.id)) order.set(to.id, order.size);
-    found.sort((a, b) => order.get(a.id) - order.get(b.id));
+    const found = find();
+    for (const { key } of found) if (!order.has(key)) order.set(key, order.size);
+    found.sort((a, b) => order.get(a.key) - order.get(b.key));
     rows.update(found.slice(0, MOST));
-    setText(none, found.length === 0 ? 'No conversations found' : found.length > MOST ? 'Search to see more conversations.' : '');
+    const empty = directory.isLoading ? 'Searching…' : 'No results';
+    setText(none, found.length === 0 ? empty : found.length > MOST ? 'Search to see more.' : '');
   };
   const preview = item.text ? plain(item.text, authorOf(item)) : contentOf(item.event);
   const box = dialog('Forward message', h('p', { class: 'quoted', dir: 'auto' }, preview),
     c.zone && h('p', { class: 'hint' }, `This message can only be forwarded to rooms stored in ${c.zone}.`),
     item.files && h('p', { class: 'hint' }, 'Attachments may become unavailable if the original message is deleted.'), search.el, list, none, problem);
   update();
+  box.addEventListener('close', client.onChange(update));
   client.directory.listAll().then(() => { if (box.isConnected) update(); });
 }
