@@ -152,6 +152,7 @@ check-web: ## test the web client's accessibility, speed, offline use and three-
 	go test -count=1 -timeout 10m ./edge/web/browser/layout
 	go test -count=1 -timeout 10m ./edge/web/browser/rooms
 	go test -count=1 -timeout 10m ./edge/web/browser/threads
+	go test -count=1 -timeout 10m ./edge/web/browser/content
 	go test -count=1 -timeout 10m ./edge/web/browser/admin
 	go test -count=1 -timeout 10m ./edge/web/browser/regions
 	go test -count=1 -timeout 10m ./edge/web/browser/accounts

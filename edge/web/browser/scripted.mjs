@@ -21,6 +21,7 @@ export class Scripted {
     this.pushKey = undefined; // with one, it has notifications
     this.zones = undefined; // to which rooms can be pinned
     this.notified = new Map(); // user -> their settings
+    this.profiles = new Map(); // user -> the fields that they have set
     this.subscriptions = new Map(); // endpoint -> user
     this.unreachable = []; // regions that don't answer for the directory of rooms
     this.gate = null; // a promise that pages of history wait for
@@ -72,6 +73,18 @@ export class Scripted {
       this.conversations.get(id).settings[name] = settings[name];
       this.send(by, id, { kind: 'setting', text: settings[name] ? name : off });
     }
+  }
+
+  // setProfile changes fields of a user's profile, and tells the user and their watchers.
+  setProfile(user, fields) {
+    const profile = { ...this.profiles.get(user), ...'status' in fields && { status_until: undefined }, ...fields };
+    this.profiles.set(user, { ...profile, ...profile.hide_time && { time_zone: undefined } });
+    const frame = { t: 'profile', ...this.#profileOf(user) };
+    for (const s of this.sessions) if (s.user === user || s.watched.has(user)) s.send(frame);
+  }
+
+  #profileOf(user) {
+    return { user, name: '', bot: user.includes(':'), ...this.profiles.get(user) };
   }
 
   // rooms returns a page of the directory.
@@ -173,7 +186,7 @@ export class Scripted {
         break;
       case 'find': {
         const users = Object.keys(this.homes).filter((user) => user.startsWith(frame.text.toLowerCase()));
-        answer({ t: 'profiles', users: users.map((user) => ({ user, name: '', bot: user.includes(':') })) });
+        answer({ t: 'profiles', users: users.map((user) => this.#profileOf(user)) });
         break;
       }
       case 'pin': case 'unpin':
@@ -215,8 +228,9 @@ export class Scripted {
         break;
       }
       case 'users':
-        answer({ t: 'profiles', users: frame.users.map((user) => ({ user, name: '', bot: user.includes(':') })) });
+        answer({ t: 'profiles', users: frame.users.map((user) => this.#profileOf(user)), can_set_status: true });
         break;
+      case 'profile': this.setProfile(session.user, frame); answer({ t: 'ok' }); break;
       case 'push':
         this.subscriptions.set(frame.subscription.endpoint, session.user);
         this.pushSecret = frame.secret;

@@ -56,6 +56,12 @@ func TestActivityInThreeRegions(t *testing.T) {
 	browser.Run(t, "activity.test.mjs", linksOf(t, people), "PARLEY_PROGRAM="+program, "PARLEY_ADMIN="+admin)
 }
 
+func TestProfilesAndForwardingInThreeRegions(t *testing.T) {
+	slowtest.Mark(t, "check-web")
+	program, people, admin := startDev(t)
+	browser.Run(t, "profiles.test.mjs", linksOf(t, people), "PARLEY_PROGRAM="+program, "PARLEY_ADMIN="+admin)
+}
+
 // TestPictures writes docs/chat.png and pictures of the other screens, to look at.
 func TestPictures(t *testing.T) {
 	if *pictures == "" {
