@@ -184,6 +184,8 @@ for (const [where, options] of Object.entries({ 'a desk': {}, 'a phone': PHONE }
     const header = on.locator('.conversation-body .conversation-title');
     await header.getByText('5:30 PM local time').waitFor();
     await header.getByText('In a meeting').waitFor();
+    const [line, shown] = [await header.boundingBox(), await header.getByText('In a meeting').boundingBox()];
+    assert.ok(shown.x + shown.width <= line.x + line.width, 'the status isn’t cut off');
     await audit(`the header on ${where}`, on);
 
     await on.clock.setFixedTime(NOON + 120_000);

@@ -253,10 +253,11 @@ export class ConversationView {
     const few = !c.topic && names.length > 0 && names.length < 6 && names.length >= c.count - 1;
     const members = few ? `You, ${names.join(', ')}` : count(c.count, 'member');
     const cut = this.#cut(c);
-    const time = other && this.client.profiles.localTimeOf(other.user);
+    const time = other && !this.client.signals.isUnreachable(other.user)
+      && this.client.profiles.localTimeOf(other.user);
     const topic = other ? this.client.profiles.statusOf(other.user) : c.topic;
-    this.about.className = c.direct || cut ? '' : 'count';
-    const person = [other && this.client.profiles.of(other.user).name && other.user, this.#status(other), time];
+    this.about.className = c.direct ? 'whereabouts' : cut ? '' : 'count';
+    const person = [other && this.client.profiles.of(other.user).name && other.user, time, this.#status(other)];
     setText(this.about, c.direct ? person.filter(Boolean).join(' · ') : cut || members);
     setText(this.topic, topic);
     this.topic.title = topic;
