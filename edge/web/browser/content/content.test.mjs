@@ -100,6 +100,23 @@ test('a message is sent as typed if the list of emoji can’t be loaded', async 
   await leave();
 });
 
+test('a draft isn’t sent in place of an edit that was canceled while it waited for the list', async () => {
+  const { id, send } = room('Slow list');
+  send('bob', 'Typo');
+  const [bob, leave] = await openAlone('bob', { routes: (p) => p.route(/emoji\.txt/, () => {}) });
+  await bob.choose('Slow list');
+  await bob.field.fill('Not finished');
+  await bob.act('Typo', 'Edit message');
+  await bob.field.fill('Fixed :tada:');
+  await bob.page.clock.install({ time: 0 });
+  await bob.page.clock.pauseAt(60_000);
+  await bob.field.press('Enter');
+  await bob.field.press('Escape');
+  await bob.page.clock.runFor(2000);
+  assert.deepEqual([await bob.field.inputValue(), lastText(id)], ['Not finished', 'Typo']);
+  await leave();
+});
+
 test('a message is forwarded to a person without a conversation, once', async () => {
   room('Plans').send('bob', 'the plan');
   await alice.choose('Plans');

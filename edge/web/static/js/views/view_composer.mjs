@@ -111,10 +111,10 @@ export class ComposerView {
   async #sendAfterEmoji() {
     if (this.#isWaitingForEmoji) return;
     this.#isWaitingForEmoji = true;
-    const draft = this.#draft();
+    const [draft, about] = [this.#draft(), this.about];
     await Promise.race([this.#loadEmoji(), new Promise((resolve) => { setTimeout(resolve, EMOJI_WAIT); })]);
     this.#isWaitingForEmoji = false;
-    if (draft === this.#draft()) this.#send(this.#emoji ?? []);
+    if (draft === this.#draft() && about === this.about) this.#send(this.#emoji ?? []);
   }
 
   #insert(emoji) {
