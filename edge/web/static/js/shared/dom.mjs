@@ -108,25 +108,26 @@ export class Rows {
   // face(item, index) is {key, ...all that it shows}; make(face) is its node.
   constructor(parent, { face, make }) {
     Object.assign(this, { parent, face, make });
-    this.nodes = new Map(); // key -> {node, sign}
+    this.nodes = new Map(); // key -> {node, face, sign}
   }
 
-  update(items) {
-    const faces = items.map((item, i) => this.face(item, i));
+  // update draws items. isScrolling says that those drawn already haven't changed; they must have their face's key then.
+  update(items, isScrolling = false) {
+    const faces = items.map((item, i) => (isScrolling && this.nodes.get(item.key)?.face) || this.face(item, i));
     const keys = new Set(faces.map(({ key }) => key));
     for (const [key, { node }] of this.nodes) if (!keys.has(key)) node.remove();
     const seen = new Map();
     let at = this.parent.firstChild;
     for (const face of faces) {
-      const sign = JSON.stringify(face);
       let held = this.nodes.get(face.key);
+      const sign = face === held?.face && isScrolling ? held.sign : JSON.stringify(face);
       if (held?.sign !== sign && !held?.node.contains(document.fullscreenElement)) { // a redraw ends full screen
         const node = this.make(face);
         if (held) {
           if (held.node === at) at = node;
           replace(held.node, node);
         }
-        held = { node, sign };
+        held = { node, face, sign };
       }
       seen.set(face.key, held);
       if (held.node === at) at = at.nextSibling;

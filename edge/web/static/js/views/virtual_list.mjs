@@ -4,8 +4,8 @@
 // Estimates are corrected when rows are drawn. The caller then adjusts the scroll position, so that visible rows do not move.
 
 const ESTIMATED_HEIGHT = 44; // px of a row that was never in the page
-const MARGIN = 1600; // px of rows that are drawn above the view, and below it
-const MIN_MARGIN = 1200; // px of rows that must remain there; then more rows are drawn: few at a time, so that no frame takes long
+const MARGIN = 1200; // px of rows that are drawn above the view, and below it
+const MIN_MARGIN = 800; // px of rows that must remain there; then more rows are drawn: few at a time, so that no frame takes long
 
 export class VirtualList {
   // rows (dom.mjs) draws into list, an element of scroller.
@@ -29,6 +29,7 @@ export class VirtualList {
   // present scroll position. Infinity shows the end.
   show(items, at = null) {
     this.#measure();
+    const isScrolling = items === this.items;
     this.items = items;
     const height = (i) => this.heights.get(items[i].key) ?? ESTIMATED_HEIGHT;
     let from = Math.min(at ?? this.#indexAtTop(height), items.length);
@@ -37,7 +38,7 @@ export class VirtualList {
     for (let px = at === Infinity ? -view : 0; from > 0 && px < MARGIN; from--) px += height(from - 1);
     for (let px = -view; to < items.length && px < MARGIN; to++) px += height(to);
     const focused = this.list.contains(document.activeElement);
-    this.rows.update(items.slice(from, to));
+    this.rows.update(items.slice(from, to), isScrolling);
     if (focused && !this.list.contains(document.activeElement)) this.scroller.focus({ preventScroll: true }); // its row is gone
     this.from = from;
     this.to = to;
