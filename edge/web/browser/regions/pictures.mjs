@@ -9,7 +9,7 @@ const browser = await launch();
 const sharp = { deviceScaleFactor: 2 };
 const picture = ({ page }, name) => page.screenshot({ path: path.join(process.env.PARLEY_PICTURES, `${name}.png`), animations: 'disabled', caret: 'hide' });
 
-const [alice, bob, carol] = await Promise.all(['alice', 'bob', 'carol'].map((name) => Person.open(browser, name, LINKS[name], { ...sharp, viewport: { width: 1000, height: 640 } })));
+const [alice, bob, carol] = await Promise.all(['alice', 'bob', 'carol'].map((name) => Person.open(browser, name, LINKS[name], { ...sharp, viewport: { width: 1000, height: 654 } })));
 const all = [alice, bob, carol];
 const { page } = alice;
 
