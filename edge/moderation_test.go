@@ -49,3 +49,15 @@ func TestMembersReportAndOwnersBan(t *testing.T) {
 	ben.send(&wire.JoinRoom{ID: 58, Conv: room})
 	answer[*wire.Conversation](ben, 58)
 }
+
+func TestOwnerBansAndUnbansOverHTTP(t *testing.T) {
+	t.Parallel()
+	n := start(t, nil)
+	n.connect("ben")
+	ann := n.apiUser("ann")
+	bans := "/v1/conversations/" + ann.must("POST", "/v1/conversations", `{"members":["ben"]}`)["id"].(string) + "/bans"
+	ann.must("PUT", bans+"/ben", "")
+	require.Len(t, ann.must("GET", bans, "")["bans"], 1)
+	ann.must("DELETE", bans+"/ben", "")
+	require.Empty(t, ann.must("GET", bans, "")["bans"])
+}

@@ -126,6 +126,7 @@ func pathFields(r *http.Request, fields frameFields, user string) *wire.Error {
 		}
 	}
 	if member := r.PathValue("user"); member != "" {
+		fields.set("user", member) // a frame has one of these, and ignores the other
 		fields.set("users", []string{member})
 	}
 	return nil
