@@ -56,6 +56,8 @@ channels:
       client.add_bot: { $ref: '#/components/messages/client.add_bot' }
       client.list_bots: { $ref: '#/components/messages/client.list_bots' }
       client.remove_bot: { $ref: '#/components/messages/client.remove_bot' }
+      client.room_bots: { $ref: '#/components/messages/client.room_bots' }
+      client.revoke_bot: { $ref: '#/components/messages/client.revoke_bot' }
       client.file: { $ref: '#/components/messages/client.file' }
       client.profile: { $ref: '#/components/messages/client.profile' }
       client.users: { $ref: '#/components/messages/client.users' }
@@ -330,6 +332,22 @@ operations:
     summary: Revokes a bot's access.
     channel: { $ref: '#/channels/socket' }
     messages: [{ $ref: '#/channels/socket/messages/client.remove_bot' }]
+    reply:
+      channel: { $ref: '#/channels/socket' }
+      messages: [{ $ref: '#/channels/socket/messages/server.ok' }, { $ref: '#/channels/socket/messages/server.error' }]
+  room_bots:
+    action: receive
+    summary: Lists the bots in a room.
+    channel: { $ref: '#/channels/socket' }
+    messages: [{ $ref: '#/channels/socket/messages/client.room_bots' }]
+    reply:
+      channel: { $ref: '#/channels/socket' }
+      messages: [{ $ref: '#/channels/socket/messages/server.bots' }, { $ref: '#/channels/socket/messages/server.error' }]
+  revoke_bot:
+    action: receive
+    summary: Deletes a bot that is limited to a room that the user owns.
+    channel: { $ref: '#/channels/socket' }
+    messages: [{ $ref: '#/channels/socket/messages/client.revoke_bot' }]
     reply:
       channel: { $ref: '#/channels/socket' }
       messages: [{ $ref: '#/channels/socket/messages/server.ok' }, { $ref: '#/channels/socket/messages/server.error' }]
@@ -618,6 +636,14 @@ components:
       name: remove_bot
       summary: Revokes a bot's access.
       payload: { $ref: '#/components/schemas/client.remove_bot' }
+    client.room_bots:
+      name: room_bots
+      summary: Lists the bots in a room.
+      payload: { $ref: '#/components/schemas/client.room_bots' }
+    client.revoke_bot:
+      name: revoke_bot
+      summary: Deletes a bot that is limited to a room that the user owns.
+      payload: { $ref: '#/components/schemas/client.revoke_bot' }
     client.file:
       name: file
       summary: Checks whether the user can download a file.
@@ -768,7 +794,7 @@ components:
       payload: { $ref: '#/components/schemas/server.bot' }
     server.bots:
       name: bots
-      summary: The response to `list_bots`.
+      summary: The response to `list_bots` or `room_bots`.
       payload: { $ref: '#/components/schemas/server.bots' }
     server.profile:
       name: profile
@@ -1168,6 +1194,22 @@ components:
         t: { const: remove_bot }
         id: { $ref: '#/components/schemas/id' }
         name: { $ref: '#/components/schemas/botName' }
+    client.room_bots:
+      type: object
+      required: [t, id, conv]
+      properties:
+        t: { const: room_bots }
+        id: { $ref: '#/components/schemas/id' }
+        conv: { $ref: '#/components/schemas/conv' }
+        after: { $ref: '#/components/schemas/user', description: The `next` of the previous page. }
+    client.revoke_bot:
+      type: object
+      required: [t, id, conv, user]
+      properties:
+        t: { const: revoke_bot }
+        id: { $ref: '#/components/schemas/id' }
+        conv: { $ref: '#/components/schemas/conv' }
+        user: { $ref: '#/components/schemas/user' }
     client.file:
       type: object
       required: [t, id, conv, file]
@@ -1612,6 +1654,7 @@ components:
         convs: { type: array, items: { $ref: '#/components/schemas/conv' } }
         access: { type: string, enum: [read, write] }
         created: { $ref: '#/components/schemas/ms' }
+        shared: { type: boolean, description: 'In the response to `room_bots`, which omits `convs`: the token is not limited to this room.' }
     server.bots:
       type: object
       required: [t, re, bots]
@@ -1619,6 +1662,7 @@ components:
         t: { const: bots }
         re: { $ref: '#/components/schemas/id' }
         bots: { type: array, items: { $ref: '#/components/schemas/server.bot' } }
+        next: { $ref: '#/components/schemas/user', description: 'The `after` for the next page of `room_bots`. Even an empty page can have one.' }
     server.profile:
       type: object
       required: [t, user, name]

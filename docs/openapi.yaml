@@ -467,6 +467,29 @@ paths:
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
+  /v1/conversations/{conv}/bots:
+    parameters:
+      - { $ref: '#/components/parameters/conv' }
+    get:
+      operationId: listRoomBots
+      summary: List the bots in a room, sorted by username
+      tags: [bots]
+      parameters:
+        - { name: after, in: query, description: The `next` of the previous page, schema: { $ref: '#/components/schemas/user' } }
+      responses:
+        '200': { description: A page of bots, content: { application/json: { schema: { $ref: '#/components/schemas/server.bots' } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/conversations/{conv}/bots/{user}:
+    parameters:
+      - { $ref: '#/components/parameters/conv' }
+      - { name: user, in: path, required: true, description: The bot's username, schema: { $ref: '#/components/schemas/user' } }
+    delete:
+      operationId: revokeRoomBot
+      summary: Delete a bot that is limited to a room that you own, whoever created it
+      tags: [bots]
+      responses:
+        '204': { description: Success }
+        default: { $ref: '#/components/responses/problem' }
   /v1/hooks/{conv}/{token}:
     parameters:
       - { name: conv, in: path, required: true, description: The room, schema: { $ref: '#/components/schemas/conv' } }

@@ -96,6 +96,8 @@ type Bot struct {
 	Convs   []event.Conv // to which the token is limited
 	Access  string       // AccessRead, AccessWrite, or "" for both
 	Created int64        // Unix milliseconds
+	// IsShared says that the token isn't limited to the room of a RoomBots. It takes the place of Convs there.
+	IsShared bool
 }
 
 // Type returns "bot".
@@ -115,6 +117,7 @@ func (f *Bot) appendTo(dst []byte) []byte {
 	}
 	dst = optStrField(dst, "access", f.Access)
 	dst = intField(dst, "created", f.Created)
+	dst = optBoolField(dst, "shared", f.IsShared)
 	return append(dst, '}')
 }
 
@@ -126,6 +129,7 @@ func (f *Bot) decode(r reader) *Error {
 	f.Convs = r.convs("convs", anySize)
 	f.Access = r.optStr("access", anySize)
 	f.Created = r.number("created")
+	f.IsShared = r.boolean("shared")
 	return r.err
 }
 
@@ -151,10 +155,11 @@ func (f *ListBots) decode(r reader) *Error {
 	return r.err
 }
 
-// Bots answers a list_bots.
+// Bots answers a list_bots or a room_bots.
 type Bots struct {
 	Re   uint64
 	Bots []*Bot
+	Next string // RoomBots.After for the next page, or "" on the last one
 }
 
 // Type returns "bots".
@@ -167,12 +172,14 @@ func (f *Bots) appendTo(dst []byte) []byte {
 	dst = beginFrame(dst, TypeBots)
 	dst = intField(dst, "re", f.Re)
 	dst = listField(dst, "bots", f.Bots, appendNested)
+	dst = optStrField(dst, "next", f.Next)
 	return append(dst, '}')
 }
 
 func (f *Bots) decode(r reader) *Error {
 	f.Re = r.positive("re")
 	f.Bots = objects(&r, "bots", nested[Bot])
+	f.Next = r.optStr("next", anySize)
 	return r.err
 }
 

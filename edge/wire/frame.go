@@ -58,6 +58,8 @@ var clientTypes = map[string]func() ClientFrame{
 	TypeProfile:     func() ClientFrame { return new(SetProfile) },
 	TypePush:        func() ClientFrame { return new(Push) },
 	TypeRemove:      func() ClientFrame { return new(Remove) },
+	TypeRoomBots:    func() ClientFrame { return new(RoomBots) },
+	TypeRevokeBot:   func() ClientFrame { return new(RevokeBot) },
 	TypeRemoveBot:   func() ClientFrame { return new(RemoveBot) },
 	TypeRename:      func() ClientFrame { return new(Rename) },
 	TypeReport:      func() ClientFrame { return new(Report) },

@@ -87,8 +87,8 @@ type storedBot interface {
 
 // appendUnlessRevoked appends a bot to a list if its token is valid.
 func (b *Backend) appendUnlessRevoked(ctx context.Context, list []Bot, bot storedBot) ([]Bot, error) {
-	revoked, err := b.Region.Accounts.Revocations(ctx, bot.GetUser(), "")
-	if err != nil || len(revoked) > 0 && bot.GetCreated()/1000 <= revoked[0].GetUpto() {
+	isRevoked, err := b.Region.Accounts.IsBotRevoked(ctx, bot.GetUser(), bot.GetCreated())
+	if err != nil || isRevoked {
 		return list, err
 	}
 	listed := Bot{

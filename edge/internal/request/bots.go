@@ -135,7 +135,7 @@ func registerBot(ctx context.Context, s *Session, user string) (created time.Tim
 }
 
 func putBot(ctx context.Context, s *Session, bot *logpb.Bot) error {
-	_, err := s.Region.UserShard(s.User).Execute(ctx, &logpb.Command{PutBot: bot})
+	_, err := s.Region.UserShard(state.BotCreator(bot.GetUser())).Execute(ctx, &logpb.Command{PutBot: bot})
 	return err
 }
 
@@ -172,13 +172,17 @@ func wireBot(b *logpb.Bot) *wire.Bot {
 	}
 }
 
-// removeBot ends the access of a bot first, and then its profile and its memberships.
 func removeBot(ctx context.Context, s *Session, f *wire.RemoveBot) (wire.ServerFrame, error) {
-	user := state.BotUser(s.User, f.Name)
-	bot, err := s.findBot(ctx, user)
+	bot, err := s.findBot(ctx, state.BotUser(s.User, f.Name))
 	if err != nil {
 		return nil, err
 	}
+	return deleteBot(ctx, s, f.ID, bot)
+}
+
+// deleteBot ends the access of a bot first, and then its profile and its memberships.
+func deleteBot(ctx context.Context, s *Session, id uint64, bot *logpb.Bot) (wire.ServerFrame, error) {
+	user := bot.GetUser()
 	if err := putBot(ctx, s, &logpb.Bot{User: user}); err != nil {
 		return nil, err
 	}
@@ -194,7 +198,7 @@ func removeBot(ctx context.Context, s *Session, f *wire.RemoveBot) (wire.ServerF
 			return nil, err
 		}
 		for _, v := range views {
-			_, err := s.execute(ctx, f.ID, v.ID, &logpb.Command{RemoveMembers: &logpb.ConversationChange{
+			_, err := s.execute(ctx, id, v.ID, &logpb.Command{RemoveMembers: &logpb.ConversationChange{
 				Conv: v.ID[:], By: user, Members: []*logpb.Member{{User: user}},
 			}})
 			if err != nil {
@@ -202,7 +206,7 @@ func removeBot(ctx context.Context, s *Session, f *wire.RemoveBot) (wire.ServerF
 			}
 		}
 	}
-	return &wire.OK{Re: f.ID}, nil
+	return &wire.OK{Re: id}, nil
 }
 
 // A bot leaves a room with its creator. An owner of the room can adopt it: they get a bot of their own with the same

@@ -31,6 +31,7 @@ var records = newTable(
 	profileRecords,
 	readMarkRecords,
 	roomRecords,
+	roomBotRecords,
 	roomDirectoryRecords,
 	roomSettingRecords,
 	searchRecords,

@@ -69,7 +69,9 @@ func TestBotAccessOfFrames(t *testing.T) {
 	require.ElementsMatch(t, slices.Concat(always, writes), permitted(&policy.Scope{Access: wire.AccessWrite}))
 	require.ElementsMatch(t, slices.Concat(always, reads), permitted(&policy.Scope{Access: wire.AccessRead}))
 	require.ElementsMatch(t, slices.Concat(always, reads, writes), permitted(&policy.Scope{Convs: []event.Conv{event.NewRoom()}}))
-	forPeople := []string{wire.TypeAddBot, wire.TypeListBots, wire.TypeRemoveBot, wire.TypeReport}
+	forPeople := []string{
+		wire.TypeAddBot, wire.TypeListBots, wire.TypeRemoveBot, wire.TypeRoomBots, wire.TypeRevokeBot, wire.TypeReport,
+	}
 	require.ElementsMatch(t, permitted(nil), slices.Concat(permitted(&policy.Scope{}), forPeople))
 }
 

@@ -62,6 +62,8 @@ type FromClient struct {
 	//	*FromClient_AddBot
 	//	*FromClient_ListBots
 	//	*FromClient_RemoveBot
+	//	*FromClient_RoomBots
+	//	*FromClient_RevokeBot
 	//	*FromClient_File
 	//	*FromClient_Profile
 	//	*FromClient_Users
@@ -400,6 +402,24 @@ func (x *FromClient) GetRemoveBot() *RemoveBot {
 	return nil
 }
 
+func (x *FromClient) GetRoomBots() *RoomBots {
+	if x != nil {
+		if x, ok := x.Frame.(*FromClient_RoomBots); ok {
+			return x.RoomBots
+		}
+	}
+	return nil
+}
+
+func (x *FromClient) GetRevokeBot() *RevokeBot {
+	if x != nil {
+		if x, ok := x.Frame.(*FromClient_RevokeBot); ok {
+			return x.RevokeBot
+		}
+	}
+	return nil
+}
+
 func (x *FromClient) GetFile() *OpenFile {
 	if x != nil {
 		if x, ok := x.Frame.(*FromClient_File); ok {
@@ -681,6 +701,14 @@ type FromClient_RemoveBot struct {
 	RemoveBot *RemoveBot `protobuf:"bytes,332,opt,name=remove_bot,json=removeBot,proto3,oneof"`
 }
 
+type FromClient_RoomBots struct {
+	RoomBots *RoomBots `protobuf:"bytes,1780,opt,name=room_bots,json=roomBots,proto3,oneof"`
+}
+
+type FromClient_RevokeBot struct {
+	RevokeBot *RevokeBot `protobuf:"bytes,1781,opt,name=revoke_bot,json=revokeBot,proto3,oneof"`
+}
+
 type FromClient_File struct {
 	File *OpenFile `protobuf:"bytes,370,opt,name=file,proto3,oneof"`
 }
@@ -810,6 +838,10 @@ func (*FromClient_AddBot) isFromClient_Frame() {}
 func (*FromClient_ListBots) isFromClient_Frame() {}
 
 func (*FromClient_RemoveBot) isFromClient_Frame() {}
+
+func (*FromClient_RoomBots) isFromClient_Frame() {}
+
+func (*FromClient_RevokeBot) isFromClient_Frame() {}
 
 func (*FromClient_File) isFromClient_Frame() {}
 
@@ -3557,6 +3589,126 @@ func (x *RemoveBot) GetName() string {
 	return ""
 }
 
+type RoomBots struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Conv          string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
+	After         *string                `protobuf:"bytes,3,opt,name=after,proto3,oneof" json:"after,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RoomBots) Reset() {
+	*x = RoomBots{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RoomBots) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RoomBots) ProtoMessage() {}
+
+func (x *RoomBots) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RoomBots.ProtoReflect.Descriptor instead.
+func (*RoomBots) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{35}
+}
+
+func (x *RoomBots) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *RoomBots) GetConv() string {
+	if x != nil {
+		return x.Conv
+	}
+	return ""
+}
+
+func (x *RoomBots) GetAfter() string {
+	if x != nil && x.After != nil {
+		return *x.After
+	}
+	return ""
+}
+
+type RevokeBot struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Conv          string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
+	User          string                 `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RevokeBot) Reset() {
+	*x = RevokeBot{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RevokeBot) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RevokeBot) ProtoMessage() {}
+
+func (x *RevokeBot) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RevokeBot.ProtoReflect.Descriptor instead.
+func (*RevokeBot) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{36}
+}
+
+func (x *RevokeBot) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *RevokeBot) GetConv() string {
+	if x != nil {
+		return x.Conv
+	}
+	return ""
+}
+
+func (x *RevokeBot) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
 type SetProfile struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -3572,7 +3724,7 @@ type SetProfile struct {
 
 func (x *SetProfile) Reset() {
 	*x = SetProfile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3584,7 +3736,7 @@ func (x *SetProfile) String() string {
 func (*SetProfile) ProtoMessage() {}
 
 func (x *SetProfile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3597,7 +3749,7 @@ func (x *SetProfile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetProfile.ProtoReflect.Descriptor instead.
 func (*SetProfile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{35}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *SetProfile) GetId() uint64 {
@@ -3660,7 +3812,7 @@ type Find struct {
 
 func (x *Find) Reset() {
 	*x = Find{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3672,7 +3824,7 @@ func (x *Find) String() string {
 func (*Find) ProtoMessage() {}
 
 func (x *Find) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3685,7 +3837,7 @@ func (x *Find) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Find.ProtoReflect.Descriptor instead.
 func (*Find) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{36}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Find) GetId() uint64 {
@@ -3721,7 +3873,7 @@ type Invite struct {
 
 func (x *Invite) Reset() {
 	*x = Invite{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3733,7 +3885,7 @@ func (x *Invite) String() string {
 func (*Invite) ProtoMessage() {}
 
 func (x *Invite) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3746,7 +3898,7 @@ func (x *Invite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invite.ProtoReflect.Descriptor instead.
 func (*Invite) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{37}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Invite) GetId() uint64 {
@@ -3788,7 +3940,7 @@ type Uninvite struct {
 
 func (x *Uninvite) Reset() {
 	*x = Uninvite{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3800,7 +3952,7 @@ func (x *Uninvite) String() string {
 func (*Uninvite) ProtoMessage() {}
 
 func (x *Uninvite) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3813,7 +3965,7 @@ func (x *Uninvite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Uninvite.ProtoReflect.Descriptor instead.
 func (*Uninvite) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{38}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Uninvite) GetId() uint64 {
@@ -3847,7 +3999,7 @@ type Join struct {
 
 func (x *Join) Reset() {
 	*x = Join{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3859,7 +4011,7 @@ func (x *Join) String() string {
 func (*Join) ProtoMessage() {}
 
 func (x *Join) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3872,7 +4024,7 @@ func (x *Join) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Join.ProtoReflect.Descriptor instead.
 func (*Join) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{39}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Join) GetId() uint64 {
@@ -3904,7 +4056,7 @@ type Search struct {
 
 func (x *Search) Reset() {
 	*x = Search{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3916,7 +4068,7 @@ func (x *Search) String() string {
 func (*Search) ProtoMessage() {}
 
 func (x *Search) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3929,7 +4081,7 @@ func (x *Search) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Search.ProtoReflect.Descriptor instead.
 func (*Search) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{40}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Search) GetId() uint64 {
@@ -3994,7 +4146,7 @@ type ListActivity struct {
 
 func (x *ListActivity) Reset() {
 	*x = ListActivity{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4006,7 +4158,7 @@ func (x *ListActivity) String() string {
 func (*ListActivity) ProtoMessage() {}
 
 func (x *ListActivity) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4019,7 +4171,7 @@ func (x *ListActivity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActivity.ProtoReflect.Descriptor instead.
 func (*ListActivity) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{41}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *ListActivity) GetId() uint64 {
@@ -4068,7 +4220,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4080,7 +4232,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4093,7 +4245,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{42}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Push) GetId() uint64 {
@@ -4127,7 +4279,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4139,7 +4291,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4152,7 +4304,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{43}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -4179,7 +4331,7 @@ type PushKeys struct {
 
 func (x *PushKeys) Reset() {
 	*x = PushKeys{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4191,7 +4343,7 @@ func (x *PushKeys) String() string {
 func (*PushKeys) ProtoMessage() {}
 
 func (x *PushKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4204,7 +4356,7 @@ func (x *PushKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushKeys.ProtoReflect.Descriptor instead.
 func (*PushKeys) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{44}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *PushKeys) GetP256Dh() string {
@@ -4231,7 +4383,7 @@ type Unpush struct {
 
 func (x *Unpush) Reset() {
 	*x = Unpush{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4243,7 +4395,7 @@ func (x *Unpush) String() string {
 func (*Unpush) ProtoMessage() {}
 
 func (x *Unpush) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4256,7 +4408,7 @@ func (x *Unpush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unpush.ProtoReflect.Descriptor instead.
 func (*Unpush) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{45}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Unpush) GetId() uint64 {
@@ -4289,7 +4441,7 @@ type Notify struct {
 
 func (x *Notify) Reset() {
 	*x = Notify{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4301,7 +4453,7 @@ func (x *Notify) String() string {
 func (*Notify) ProtoMessage() {}
 
 func (x *Notify) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4314,7 +4466,7 @@ func (x *Notify) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notify.ProtoReflect.Descriptor instead.
 func (*Notify) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{46}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Notify) GetId() uint64 {
@@ -4384,7 +4536,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4396,7 +4548,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4409,7 +4561,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *QuietHours) GetFrom() string {
@@ -4445,7 +4597,7 @@ type Activity struct {
 
 func (x *Activity) Reset() {
 	*x = Activity{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4457,7 +4609,7 @@ func (x *Activity) String() string {
 func (*Activity) ProtoMessage() {}
 
 func (x *Activity) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4470,7 +4622,7 @@ func (x *Activity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Activity.ProtoReflect.Descriptor instead.
 func (*Activity) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Activity) GetRe() uint64 {
@@ -4514,7 +4666,7 @@ type ActivityItem struct {
 
 func (x *ActivityItem) Reset() {
 	*x = ActivityItem{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4526,7 +4678,7 @@ func (x *ActivityItem) String() string {
 func (*ActivityItem) ProtoMessage() {}
 
 func (x *ActivityItem) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4539,7 +4691,7 @@ func (x *ActivityItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityItem.ProtoReflect.Descriptor instead.
 func (*ActivityItem) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *ActivityItem) GetKind() string {
@@ -4590,7 +4742,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4602,7 +4754,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4615,7 +4767,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Found) GetRe() uint64 {
@@ -4663,7 +4815,7 @@ type FoundMessage struct {
 
 func (x *FoundMessage) Reset() {
 	*x = FoundMessage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4675,7 +4827,7 @@ func (x *FoundMessage) String() string {
 func (*FoundMessage) ProtoMessage() {}
 
 func (x *FoundMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4688,7 +4840,7 @@ func (x *FoundMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundMessage.ProtoReflect.Descriptor instead.
 func (*FoundMessage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *FoundMessage) GetEvent() *Event {
@@ -4716,7 +4868,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4728,7 +4880,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4741,7 +4893,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Span) GetStart() uint64 {
@@ -4775,7 +4927,7 @@ type Notifications struct {
 
 func (x *Notifications) Reset() {
 	*x = Notifications{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4787,7 +4939,7 @@ func (x *Notifications) String() string {
 func (*Notifications) ProtoMessage() {}
 
 func (x *Notifications) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4800,7 +4952,7 @@ func (x *Notifications) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notifications.ProtoReflect.Descriptor instead.
 func (*Notifications) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Notifications) GetRe() uint64 {
@@ -4877,7 +5029,7 @@ type LevelOfConv struct {
 
 func (x *LevelOfConv) Reset() {
 	*x = LevelOfConv{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4889,7 +5041,7 @@ func (x *LevelOfConv) String() string {
 func (*LevelOfConv) ProtoMessage() {}
 
 func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4902,7 +5054,7 @@ func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LevelOfConv.ProtoReflect.Descriptor instead.
 func (*LevelOfConv) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *LevelOfConv) GetConv() string {
@@ -4935,7 +5087,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4947,7 +5099,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4960,7 +5112,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Profile) GetUser() string {
@@ -5030,7 +5182,7 @@ type Profiles struct {
 
 func (x *Profiles) Reset() {
 	*x = Profiles{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5042,7 +5194,7 @@ func (x *Profiles) String() string {
 func (*Profiles) ProtoMessage() {}
 
 func (x *Profiles) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5055,7 +5207,7 @@ func (x *Profiles) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profiles.ProtoReflect.Descriptor instead.
 func (*Profiles) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Profiles) GetRe() uint64 {
@@ -5095,7 +5247,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5107,7 +5259,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5120,7 +5272,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Invitation) GetRe() uint64 {
@@ -5190,7 +5342,7 @@ type Invitations struct {
 
 func (x *Invitations) Reset() {
 	*x = Invitations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5202,7 +5354,7 @@ func (x *Invitations) String() string {
 func (*Invitations) ProtoMessage() {}
 
 func (x *Invitations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5215,7 +5367,7 @@ func (x *Invitations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitations.ProtoReflect.Descriptor instead.
 func (*Invitations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Invitations) GetRe() uint64 {
@@ -5248,13 +5400,14 @@ type Bot struct {
 	Convs         []string               `protobuf:"bytes,5,rep,name=convs,proto3" json:"convs,omitempty"`
 	Access        *string                `protobuf:"bytes,6,opt,name=access,proto3,oneof" json:"access,omitempty"`
 	Created       uint64                 `protobuf:"varint,7,opt,name=created,proto3" json:"created,omitempty"`
+	Shared        *bool                  `protobuf:"varint,1780,opt,name=shared,proto3,oneof" json:"shared,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Bot) Reset() {
 	*x = Bot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5266,7 +5419,7 @@ func (x *Bot) String() string {
 func (*Bot) ProtoMessage() {}
 
 func (x *Bot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5279,7 +5432,7 @@ func (x *Bot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bot.ProtoReflect.Descriptor instead.
 func (*Bot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Bot) GetRe() uint64 {
@@ -5331,17 +5484,25 @@ func (x *Bot) GetCreated() uint64 {
 	return 0
 }
 
+func (x *Bot) GetShared() bool {
+	if x != nil && x.Shared != nil {
+		return *x.Shared
+	}
+	return false
+}
+
 type Bots struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Re            uint64                 `protobuf:"varint,1,opt,name=re,proto3" json:"re,omitempty"`
 	Bots          []*Bot                 `protobuf:"bytes,2,rep,name=bots,proto3" json:"bots,omitempty"`
+	Next          *string                `protobuf:"bytes,1780,opt,name=next,proto3,oneof" json:"next,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Bots) Reset() {
 	*x = Bots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5353,7 +5514,7 @@ func (x *Bots) String() string {
 func (*Bots) ProtoMessage() {}
 
 func (x *Bots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5366,7 +5527,7 @@ func (x *Bots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bots.ProtoReflect.Descriptor instead.
 func (*Bots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Bots) GetRe() uint64 {
@@ -5381,6 +5542,13 @@ func (x *Bots) GetBots() []*Bot {
 		return x.Bots
 	}
 	return nil
+}
+
+func (x *Bots) GetNext() string {
+	if x != nil && x.Next != nil {
+		return *x.Next
+	}
+	return ""
 }
 
 type Welcome struct {
@@ -5406,7 +5574,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5418,7 +5586,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5431,7 +5599,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Welcome) GetRe() uint64 {
@@ -5553,7 +5721,7 @@ type Limits struct {
 
 func (x *Limits) Reset() {
 	*x = Limits{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5565,7 +5733,7 @@ func (x *Limits) String() string {
 func (*Limits) ProtoMessage() {}
 
 func (x *Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5578,7 +5746,7 @@ func (x *Limits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limits.ProtoReflect.Descriptor instead.
 func (*Limits) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Limits) GetFrameBytes() uint64 {
@@ -5633,7 +5801,7 @@ type Place struct {
 
 func (x *Place) Reset() {
 	*x = Place{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5645,7 +5813,7 @@ func (x *Place) String() string {
 func (*Place) ProtoMessage() {}
 
 func (x *Place) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5658,7 +5826,7 @@ func (x *Place) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Place.ProtoReflect.Descriptor instead.
 func (*Place) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Place) GetName() string {
@@ -5687,7 +5855,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5699,7 +5867,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5712,7 +5880,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Conversations) GetRe() uint64 {
@@ -5771,7 +5939,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5783,7 +5951,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5796,7 +5964,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Conversation) GetRe() uint64 {
@@ -5951,7 +6119,7 @@ type Bans struct {
 
 func (x *Bans) Reset() {
 	*x = Bans{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5963,7 +6131,7 @@ func (x *Bans) String() string {
 func (*Bans) ProtoMessage() {}
 
 func (x *Bans) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5976,7 +6144,7 @@ func (x *Bans) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bans.ProtoReflect.Descriptor instead.
 func (*Bans) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Bans) GetRe() uint64 {
@@ -6018,7 +6186,7 @@ type BannedUser struct {
 
 func (x *BannedUser) Reset() {
 	*x = BannedUser{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6030,7 +6198,7 @@ func (x *BannedUser) String() string {
 func (*BannedUser) ProtoMessage() {}
 
 func (x *BannedUser) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6043,7 +6211,7 @@ func (x *BannedUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BannedUser.ProtoReflect.Descriptor instead.
 func (*BannedUser) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *BannedUser) GetUser() string {
@@ -6079,7 +6247,7 @@ type Rooms struct {
 
 func (x *Rooms) Reset() {
 	*x = Rooms{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6091,7 +6259,7 @@ func (x *Rooms) String() string {
 func (*Rooms) ProtoMessage() {}
 
 func (x *Rooms) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6104,7 +6272,7 @@ func (x *Rooms) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rooms.ProtoReflect.Descriptor instead.
 func (*Rooms) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Rooms) GetRe() uint64 {
@@ -6150,7 +6318,7 @@ type Room struct {
 
 func (x *Room) Reset() {
 	*x = Room{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6162,7 +6330,7 @@ func (x *Room) String() string {
 func (*Room) ProtoMessage() {}
 
 func (x *Room) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6175,7 +6343,7 @@ func (x *Room) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Room.ProtoReflect.Descriptor instead.
 func (*Room) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Room) GetId() string {
@@ -6241,7 +6409,7 @@ type Unread struct {
 
 func (x *Unread) Reset() {
 	*x = Unread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6253,7 +6421,7 @@ func (x *Unread) String() string {
 func (*Unread) ProtoMessage() {}
 
 func (x *Unread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6266,7 +6434,7 @@ func (x *Unread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unread.ProtoReflect.Descriptor instead.
 func (*Unread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Unread) GetMessages() uint64 {
@@ -6322,7 +6490,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6334,7 +6502,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6347,7 +6515,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Member) GetUser() string {
@@ -6383,7 +6551,7 @@ type Members struct {
 
 func (x *Members) Reset() {
 	*x = Members{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6395,7 +6563,7 @@ func (x *Members) String() string {
 func (*Members) ProtoMessage() {}
 
 func (x *Members) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6408,7 +6576,7 @@ func (x *Members) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Members.ProtoReflect.Descriptor instead.
 func (*Members) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Members) GetRe() uint64 {
@@ -6465,7 +6633,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6477,7 +6645,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6490,7 +6658,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Event) GetConv() string {
@@ -6634,7 +6802,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6646,7 +6814,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6659,7 +6827,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{74}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *File) GetId() string {
@@ -6727,7 +6895,7 @@ type Sent struct {
 
 func (x *Sent) Reset() {
 	*x = Sent{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6739,7 +6907,7 @@ func (x *Sent) String() string {
 func (*Sent) ProtoMessage() {}
 
 func (x *Sent) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6752,7 +6920,7 @@ func (x *Sent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sent.ProtoReflect.Descriptor instead.
 func (*Sent) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{75}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Sent) GetRe() uint64 {
@@ -6824,7 +6992,7 @@ type Page struct {
 
 func (x *Page) Reset() {
 	*x = Page{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6836,7 +7004,7 @@ func (x *Page) String() string {
 func (*Page) ProtoMessage() {}
 
 func (x *Page) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6849,7 +7017,7 @@ func (x *Page) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Page.ProtoReflect.Descriptor instead.
 func (*Page) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{76}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Page) GetRe() uint64 {
@@ -6907,7 +7075,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6919,7 +7087,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6932,7 +7100,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{77}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Thread) GetRe() uint64 {
@@ -7031,7 +7199,7 @@ type Preview struct {
 
 func (x *Preview) Reset() {
 	*x = Preview{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7043,7 +7211,7 @@ func (x *Preview) String() string {
 func (*Preview) ProtoMessage() {}
 
 func (x *Preview) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7056,7 +7224,7 @@ func (x *Preview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Preview.ProtoReflect.Descriptor instead.
 func (*Preview) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{78}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Preview) GetId() string {
@@ -7099,7 +7267,7 @@ type Threads struct {
 
 func (x *Threads) Reset() {
 	*x = Threads{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7111,7 +7279,7 @@ func (x *Threads) String() string {
 func (*Threads) ProtoMessage() {}
 
 func (x *Threads) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7124,7 +7292,7 @@ func (x *Threads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Threads.ProtoReflect.Descriptor instead.
 func (*Threads) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{79}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Threads) GetRe() uint64 {
@@ -7167,7 +7335,7 @@ type ThreadMark struct {
 
 func (x *ThreadMark) Reset() {
 	*x = ThreadMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7179,7 +7347,7 @@ func (x *ThreadMark) String() string {
 func (*ThreadMark) ProtoMessage() {}
 
 func (x *ThreadMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7192,7 +7360,7 @@ func (x *ThreadMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadMark.ProtoReflect.Descriptor instead.
 func (*ThreadMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{80}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *ThreadMark) GetConv() string {
@@ -7233,7 +7401,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7245,7 +7413,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7258,7 +7426,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{81}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Gap) GetConv() string {
@@ -7288,7 +7456,7 @@ type MarkNotice struct {
 
 func (x *MarkNotice) Reset() {
 	*x = MarkNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7300,7 +7468,7 @@ func (x *MarkNotice) String() string {
 func (*MarkNotice) ProtoMessage() {}
 
 func (x *MarkNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7313,7 +7481,7 @@ func (x *MarkNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MarkNotice.ProtoReflect.Descriptor instead.
 func (*MarkNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{82}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *MarkNotice) GetConv() string {
@@ -7361,7 +7529,7 @@ type DmSettings struct {
 
 func (x *DmSettings) Reset() {
 	*x = DmSettings{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7373,7 +7541,7 @@ func (x *DmSettings) String() string {
 func (*DmSettings) ProtoMessage() {}
 
 func (x *DmSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7386,7 +7554,7 @@ func (x *DmSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DmSettings.ProtoReflect.Descriptor instead.
 func (*DmSettings) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{83}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *DmSettings) GetLeft() bool {
@@ -7413,7 +7581,7 @@ type MemberMark struct {
 
 func (x *MemberMark) Reset() {
 	*x = MemberMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7425,7 +7593,7 @@ func (x *MemberMark) String() string {
 func (*MemberMark) ProtoMessage() {}
 
 func (x *MemberMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7438,7 +7606,7 @@ func (x *MemberMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberMark.ProtoReflect.Descriptor instead.
 func (*MemberMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{84}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *MemberMark) GetFrom() string {
@@ -7465,7 +7633,7 @@ type TypingNotice struct {
 
 func (x *TypingNotice) Reset() {
 	*x = TypingNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7477,7 +7645,7 @@ func (x *TypingNotice) String() string {
 func (*TypingNotice) ProtoMessage() {}
 
 func (x *TypingNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7490,7 +7658,7 @@ func (x *TypingNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingNotice.ProtoReflect.Descriptor instead.
 func (*TypingNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{85}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *TypingNotice) GetConv() string {
@@ -7519,7 +7687,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7531,7 +7699,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7544,7 +7712,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{86}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Presence) GetUser() string {
@@ -7585,7 +7753,7 @@ type OK struct {
 
 func (x *OK) Reset() {
 	*x = OK{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7597,7 +7765,7 @@ func (x *OK) String() string {
 func (*OK) ProtoMessage() {}
 
 func (x *OK) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7610,7 +7778,7 @@ func (x *OK) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OK.ProtoReflect.Descriptor instead.
 func (*OK) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{87}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *OK) GetRe() uint64 {
@@ -7640,7 +7808,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7652,7 +7820,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7665,7 +7833,7 @@ func (x *Error) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Error.ProtoReflect.Descriptor instead.
 func (*Error) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{88}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Error) GetRe() uint64 {
@@ -7714,7 +7882,7 @@ type Goaway struct {
 
 func (x *Goaway) Reset() {
 	*x = Goaway{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7726,7 +7894,7 @@ func (x *Goaway) String() string {
 func (*Goaway) ProtoMessage() {}
 
 func (x *Goaway) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7739,7 +7907,7 @@ func (x *Goaway) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goaway.ProtoReflect.Descriptor instead.
 func (*Goaway) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{89}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Goaway) GetReason() string {
@@ -7772,7 +7940,7 @@ type Outage struct {
 
 func (x *Outage) Reset() {
 	*x = Outage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7784,7 +7952,7 @@ func (x *Outage) String() string {
 func (*Outage) ProtoMessage() {}
 
 func (x *Outage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7797,7 +7965,7 @@ func (x *Outage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outage.ProtoReflect.Descriptor instead.
 func (*Outage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{90}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Outage) GetConvs() []string {
@@ -7811,7 +7979,7 @@ var File_edge_wire_wirepb_wire_proto protoreflect.FileDescriptor
 
 const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
-	"\x1bedge/wire/wirepb/wire.proto\x12\x10parley.client.v1\"\xe2\x13\n" +
+	"\x1bedge/wire/wirepb/wire.proto\x12\x10parley.client.v1\"\xdd\x14\n" +
 	"\n" +
 	"FromClient\x12/\n" +
 	"\x05hello\x18\x01 \x01(\v2\x17.parley.client.v1.HelloH\x00R\x05hello\x12,\n" +
@@ -7851,7 +8019,10 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\aadd_bot\x18\xca\x02 \x01(\v2\x18.parley.client.v1.AddBotH\x00R\x06addBot\x12:\n" +
 	"\tlist_bots\x18\xcb\x02 \x01(\v2\x1a.parley.client.v1.ListBotsH\x00R\blistBots\x12=\n" +
 	"\n" +
-	"remove_bot\x18\xcc\x02 \x01(\v2\x1b.parley.client.v1.RemoveBotH\x00R\tremoveBot\x121\n" +
+	"remove_bot\x18\xcc\x02 \x01(\v2\x1b.parley.client.v1.RemoveBotH\x00R\tremoveBot\x12:\n" +
+	"\troom_bots\x18\xf4\r \x01(\v2\x1a.parley.client.v1.RoomBotsH\x00R\broomBots\x12=\n" +
+	"\n" +
+	"revoke_bot\x18\xf5\r \x01(\v2\x1b.parley.client.v1.RevokeBotH\x00R\trevokeBot\x121\n" +
 	"\x04file\x18\xf2\x02 \x01(\v2\x1a.parley.client.v1.OpenFileH\x00R\x04file\x129\n" +
 	"\aprofile\x18\xfc\x02 \x01(\v2\x1c.parley.client.v1.SetProfileH\x00R\aprofile\x120\n" +
 	"\x05users\x18\xfd\x02 \x01(\v2\x17.parley.client.v1.WatchH\x00R\x05users\x12-\n" +
@@ -8119,7 +8290,16 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\"/\n" +
 	"\tRemoveBot\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
-	"\x04name\x18\x02 \x01(\tR\x04name\"\xae\x02\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\"S\n" +
+	"\bRoomBots\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
+	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x19\n" +
+	"\x05after\x18\x03 \x01(\tH\x00R\x05after\x88\x01\x01B\b\n" +
+	"\x06_after\"C\n" +
+	"\tRevokeBot\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
+	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x12\n" +
+	"\x04user\x18\x03 \x01(\tR\x04user\"\xae\x02\n" +
 	"\n" +
 	"SetProfile\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x17\n" +
@@ -8315,7 +8495,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\vInvitations\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12>\n" +
 	"\vinvitations\x18\x02 \x03(\v2\x1c.parley.client.v1.InvitationR\vinvitations\x12 \n" +
-	"\vunreachable\x18\x03 \x03(\tR\vunreachable\"\xc6\x01\n" +
+	"\vunreachable\x18\x03 \x03(\tR\vunreachable\"\xef\x01\n" +
 	"\x03Bot\x12\x13\n" +
 	"\x02re\x18\x01 \x01(\x04H\x00R\x02re\x88\x01\x01\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -8323,13 +8503,17 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x05token\x18\x04 \x01(\tH\x01R\x05token\x88\x01\x01\x12\x14\n" +
 	"\x05convs\x18\x05 \x03(\tR\x05convs\x12\x1b\n" +
 	"\x06access\x18\x06 \x01(\tH\x02R\x06access\x88\x01\x01\x12\x18\n" +
-	"\acreated\x18\a \x01(\x04R\acreatedB\x05\n" +
+	"\acreated\x18\a \x01(\x04R\acreated\x12\x1c\n" +
+	"\x06shared\x18\xf4\r \x01(\bH\x03R\x06shared\x88\x01\x01B\x05\n" +
 	"\x03_reB\b\n" +
 	"\x06_tokenB\t\n" +
-	"\a_access\"A\n" +
+	"\a_accessB\t\n" +
+	"\a_shared\"d\n" +
 	"\x04Bots\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12)\n" +
-	"\x04bots\x18\x02 \x03(\v2\x15.parley.client.v1.BotR\x04bots\"\x91\x04\n" +
+	"\x04bots\x18\x02 \x03(\v2\x15.parley.client.v1.BotR\x04bots\x12\x18\n" +
+	"\x04next\x18\xf4\r \x01(\tH\x00R\x04next\x88\x01\x01B\a\n" +
+	"\x05_next\"\x91\x04\n" +
 	"\aWelcome\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x18\n" +
@@ -8639,7 +8823,7 @@ func file_edge_wire_wirepb_wire_proto_rawDescGZIP() []byte {
 	return file_edge_wire_wirepb_wire_proto_rawDescData
 }
 
-var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 91)
+var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 93)
 var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*FromClient)(nil),       // 0: parley.client.v1.FromClient
 	(*FromServer)(nil),       // 1: parley.client.v1.FromServer
@@ -8676,62 +8860,64 @@ var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*AddBot)(nil),           // 32: parley.client.v1.AddBot
 	(*ListBots)(nil),         // 33: parley.client.v1.ListBots
 	(*RemoveBot)(nil),        // 34: parley.client.v1.RemoveBot
-	(*SetProfile)(nil),       // 35: parley.client.v1.SetProfile
-	(*Find)(nil),             // 36: parley.client.v1.Find
-	(*Invite)(nil),           // 37: parley.client.v1.Invite
-	(*Uninvite)(nil),         // 38: parley.client.v1.Uninvite
-	(*Join)(nil),             // 39: parley.client.v1.Join
-	(*Search)(nil),           // 40: parley.client.v1.Search
-	(*ListActivity)(nil),     // 41: parley.client.v1.ListActivity
-	(*Push)(nil),             // 42: parley.client.v1.Push
-	(*PushSubscription)(nil), // 43: parley.client.v1.PushSubscription
-	(*PushKeys)(nil),         // 44: parley.client.v1.PushKeys
-	(*Unpush)(nil),           // 45: parley.client.v1.Unpush
-	(*Notify)(nil),           // 46: parley.client.v1.Notify
-	(*QuietHours)(nil),       // 47: parley.client.v1.QuietHours
-	(*Activity)(nil),         // 48: parley.client.v1.Activity
-	(*ActivityItem)(nil),     // 49: parley.client.v1.ActivityItem
-	(*Found)(nil),            // 50: parley.client.v1.Found
-	(*FoundMessage)(nil),     // 51: parley.client.v1.FoundMessage
-	(*Span)(nil),             // 52: parley.client.v1.Span
-	(*Notifications)(nil),    // 53: parley.client.v1.Notifications
-	(*LevelOfConv)(nil),      // 54: parley.client.v1.LevelOfConv
-	(*Profile)(nil),          // 55: parley.client.v1.Profile
-	(*Profiles)(nil),         // 56: parley.client.v1.Profiles
-	(*Invitation)(nil),       // 57: parley.client.v1.Invitation
-	(*Invitations)(nil),      // 58: parley.client.v1.Invitations
-	(*Bot)(nil),              // 59: parley.client.v1.Bot
-	(*Bots)(nil),             // 60: parley.client.v1.Bots
-	(*Welcome)(nil),          // 61: parley.client.v1.Welcome
-	(*Limits)(nil),           // 62: parley.client.v1.Limits
-	(*Place)(nil),            // 63: parley.client.v1.Place
-	(*Conversations)(nil),    // 64: parley.client.v1.Conversations
-	(*Conversation)(nil),     // 65: parley.client.v1.Conversation
-	(*Bans)(nil),             // 66: parley.client.v1.Bans
-	(*BannedUser)(nil),       // 67: parley.client.v1.BannedUser
-	(*Rooms)(nil),            // 68: parley.client.v1.Rooms
-	(*Room)(nil),             // 69: parley.client.v1.Room
-	(*Unread)(nil),           // 70: parley.client.v1.Unread
-	(*Member)(nil),           // 71: parley.client.v1.Member
-	(*Members)(nil),          // 72: parley.client.v1.Members
-	(*Event)(nil),            // 73: parley.client.v1.Event
-	(*File)(nil),             // 74: parley.client.v1.File
-	(*Sent)(nil),             // 75: parley.client.v1.Sent
-	(*Page)(nil),             // 76: parley.client.v1.Page
-	(*Thread)(nil),           // 77: parley.client.v1.Thread
-	(*Preview)(nil),          // 78: parley.client.v1.Preview
-	(*Threads)(nil),          // 79: parley.client.v1.Threads
-	(*ThreadMark)(nil),       // 80: parley.client.v1.ThreadMark
-	(*Gap)(nil),              // 81: parley.client.v1.Gap
-	(*MarkNotice)(nil),       // 82: parley.client.v1.MarkNotice
-	(*DmSettings)(nil),       // 83: parley.client.v1.DmSettings
-	(*MemberMark)(nil),       // 84: parley.client.v1.MemberMark
-	(*TypingNotice)(nil),     // 85: parley.client.v1.TypingNotice
-	(*Presence)(nil),         // 86: parley.client.v1.Presence
-	(*OK)(nil),               // 87: parley.client.v1.OK
-	(*Error)(nil),            // 88: parley.client.v1.Error
-	(*Goaway)(nil),           // 89: parley.client.v1.Goaway
-	(*Outage)(nil),           // 90: parley.client.v1.Outage
+	(*RoomBots)(nil),         // 35: parley.client.v1.RoomBots
+	(*RevokeBot)(nil),        // 36: parley.client.v1.RevokeBot
+	(*SetProfile)(nil),       // 37: parley.client.v1.SetProfile
+	(*Find)(nil),             // 38: parley.client.v1.Find
+	(*Invite)(nil),           // 39: parley.client.v1.Invite
+	(*Uninvite)(nil),         // 40: parley.client.v1.Uninvite
+	(*Join)(nil),             // 41: parley.client.v1.Join
+	(*Search)(nil),           // 42: parley.client.v1.Search
+	(*ListActivity)(nil),     // 43: parley.client.v1.ListActivity
+	(*Push)(nil),             // 44: parley.client.v1.Push
+	(*PushSubscription)(nil), // 45: parley.client.v1.PushSubscription
+	(*PushKeys)(nil),         // 46: parley.client.v1.PushKeys
+	(*Unpush)(nil),           // 47: parley.client.v1.Unpush
+	(*Notify)(nil),           // 48: parley.client.v1.Notify
+	(*QuietHours)(nil),       // 49: parley.client.v1.QuietHours
+	(*Activity)(nil),         // 50: parley.client.v1.Activity
+	(*ActivityItem)(nil),     // 51: parley.client.v1.ActivityItem
+	(*Found)(nil),            // 52: parley.client.v1.Found
+	(*FoundMessage)(nil),     // 53: parley.client.v1.FoundMessage
+	(*Span)(nil),             // 54: parley.client.v1.Span
+	(*Notifications)(nil),    // 55: parley.client.v1.Notifications
+	(*LevelOfConv)(nil),      // 56: parley.client.v1.LevelOfConv
+	(*Profile)(nil),          // 57: parley.client.v1.Profile
+	(*Profiles)(nil),         // 58: parley.client.v1.Profiles
+	(*Invitation)(nil),       // 59: parley.client.v1.Invitation
+	(*Invitations)(nil),      // 60: parley.client.v1.Invitations
+	(*Bot)(nil),              // 61: parley.client.v1.Bot
+	(*Bots)(nil),             // 62: parley.client.v1.Bots
+	(*Welcome)(nil),          // 63: parley.client.v1.Welcome
+	(*Limits)(nil),           // 64: parley.client.v1.Limits
+	(*Place)(nil),            // 65: parley.client.v1.Place
+	(*Conversations)(nil),    // 66: parley.client.v1.Conversations
+	(*Conversation)(nil),     // 67: parley.client.v1.Conversation
+	(*Bans)(nil),             // 68: parley.client.v1.Bans
+	(*BannedUser)(nil),       // 69: parley.client.v1.BannedUser
+	(*Rooms)(nil),            // 70: parley.client.v1.Rooms
+	(*Room)(nil),             // 71: parley.client.v1.Room
+	(*Unread)(nil),           // 72: parley.client.v1.Unread
+	(*Member)(nil),           // 73: parley.client.v1.Member
+	(*Members)(nil),          // 74: parley.client.v1.Members
+	(*Event)(nil),            // 75: parley.client.v1.Event
+	(*File)(nil),             // 76: parley.client.v1.File
+	(*Sent)(nil),             // 77: parley.client.v1.Sent
+	(*Page)(nil),             // 78: parley.client.v1.Page
+	(*Thread)(nil),           // 79: parley.client.v1.Thread
+	(*Preview)(nil),          // 80: parley.client.v1.Preview
+	(*Threads)(nil),          // 81: parley.client.v1.Threads
+	(*ThreadMark)(nil),       // 82: parley.client.v1.ThreadMark
+	(*Gap)(nil),              // 83: parley.client.v1.Gap
+	(*MarkNotice)(nil),       // 84: parley.client.v1.MarkNotice
+	(*DmSettings)(nil),       // 85: parley.client.v1.DmSettings
+	(*MemberMark)(nil),       // 86: parley.client.v1.MemberMark
+	(*TypingNotice)(nil),     // 87: parley.client.v1.TypingNotice
+	(*Presence)(nil),         // 88: parley.client.v1.Presence
+	(*OK)(nil),               // 89: parley.client.v1.OK
+	(*Error)(nil),            // 90: parley.client.v1.Error
+	(*Goaway)(nil),           // 91: parley.client.v1.Goaway
+	(*Outage)(nil),           // 92: parley.client.v1.Outage
 }
 var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	2,   // 0: parley.client.v1.FromClient.hello:type_name -> parley.client.v1.Hello
@@ -8765,97 +8951,99 @@ var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	32,  // 28: parley.client.v1.FromClient.add_bot:type_name -> parley.client.v1.AddBot
 	33,  // 29: parley.client.v1.FromClient.list_bots:type_name -> parley.client.v1.ListBots
 	34,  // 30: parley.client.v1.FromClient.remove_bot:type_name -> parley.client.v1.RemoveBot
-	7,   // 31: parley.client.v1.FromClient.file:type_name -> parley.client.v1.OpenFile
-	35,  // 32: parley.client.v1.FromClient.profile:type_name -> parley.client.v1.SetProfile
-	28,  // 33: parley.client.v1.FromClient.users:type_name -> parley.client.v1.Watch
-	36,  // 34: parley.client.v1.FromClient.find:type_name -> parley.client.v1.Find
-	37,  // 35: parley.client.v1.FromClient.invite:type_name -> parley.client.v1.Invite
-	10,  // 36: parley.client.v1.FromClient.invitations:type_name -> parley.client.v1.Info
-	38,  // 37: parley.client.v1.FromClient.uninvite:type_name -> parley.client.v1.Uninvite
-	39,  // 38: parley.client.v1.FromClient.join:type_name -> parley.client.v1.Join
-	40,  // 39: parley.client.v1.FromClient.search:type_name -> parley.client.v1.Search
-	41,  // 40: parley.client.v1.FromClient.activity:type_name -> parley.client.v1.ListActivity
-	42,  // 41: parley.client.v1.FromClient.push:type_name -> parley.client.v1.Push
-	45,  // 42: parley.client.v1.FromClient.unpush:type_name -> parley.client.v1.Unpush
-	46,  // 43: parley.client.v1.FromClient.notify:type_name -> parley.client.v1.Notify
-	16,  // 44: parley.client.v1.FromClient.topic:type_name -> parley.client.v1.Topic
-	21,  // 45: parley.client.v1.FromClient.pin:type_name -> parley.client.v1.Pin
-	21,  // 46: parley.client.v1.FromClient.unpin:type_name -> parley.client.v1.Pin
-	22,  // 47: parley.client.v1.FromClient.pins:type_name -> parley.client.v1.Pins
-	61,  // 48: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
-	64,  // 49: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
-	65,  // 50: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
-	72,  // 51: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
-	66,  // 52: parley.client.v1.FromServer.bans:type_name -> parley.client.v1.Bans
-	68,  // 53: parley.client.v1.FromServer.rooms:type_name -> parley.client.v1.Rooms
-	73,  // 54: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
-	75,  // 55: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
-	76,  // 56: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
-	81,  // 57: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
-	82,  // 58: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
-	77,  // 59: parley.client.v1.FromServer.thread:type_name -> parley.client.v1.Thread
-	79,  // 60: parley.client.v1.FromServer.threads:type_name -> parley.client.v1.Threads
-	80,  // 61: parley.client.v1.FromServer.thread_mark:type_name -> parley.client.v1.ThreadMark
-	85,  // 62: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
-	86,  // 63: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
-	87,  // 64: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
-	87,  // 65: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
-	88,  // 66: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
-	89,  // 67: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
-	90,  // 68: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
-	59,  // 69: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
-	60,  // 70: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
-	55,  // 71: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
-	56,  // 72: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
-	57,  // 73: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
-	58,  // 74: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
-	50,  // 75: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
-	48,  // 76: parley.client.v1.FromServer.activity:type_name -> parley.client.v1.Activity
-	53,  // 77: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
-	3,   // 78: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
-	6,   // 79: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
-	5,   // 80: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
-	31,  // 81: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
-	30,  // 82: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
-	43,  // 83: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
-	44,  // 84: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
-	47,  // 85: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
-	49,  // 86: parley.client.v1.Activity.items:type_name -> parley.client.v1.ActivityItem
-	73,  // 87: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
-	73,  // 88: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
-	51,  // 89: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
-	73,  // 90: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
-	52,  // 91: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
-	54,  // 92: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
-	47,  // 93: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
-	55,  // 94: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
-	57,  // 95: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
-	59,  // 96: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
-	65,  // 97: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
-	62,  // 98: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
-	63,  // 99: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
-	65,  // 100: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
-	71,  // 101: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
-	73,  // 102: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
-	73,  // 103: parley.client.v1.Conversation.last_in_room:type_name -> parley.client.v1.Event
-	70,  // 104: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
-	67,  // 105: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
-	69,  // 106: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
-	71,  // 107: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
-	74,  // 108: parley.client.v1.Event.files:type_name -> parley.client.v1.File
-	73,  // 109: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
-	77,  // 110: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
-	78,  // 111: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
-	78,  // 112: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
-	77,  // 113: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
-	84,  // 114: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
-	83,  // 115: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
-	63,  // 116: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
-	117, // [117:117] is the sub-list for method output_type
-	117, // [117:117] is the sub-list for method input_type
-	117, // [117:117] is the sub-list for extension type_name
-	117, // [117:117] is the sub-list for extension extendee
-	0,   // [0:117] is the sub-list for field type_name
+	35,  // 31: parley.client.v1.FromClient.room_bots:type_name -> parley.client.v1.RoomBots
+	36,  // 32: parley.client.v1.FromClient.revoke_bot:type_name -> parley.client.v1.RevokeBot
+	7,   // 33: parley.client.v1.FromClient.file:type_name -> parley.client.v1.OpenFile
+	37,  // 34: parley.client.v1.FromClient.profile:type_name -> parley.client.v1.SetProfile
+	28,  // 35: parley.client.v1.FromClient.users:type_name -> parley.client.v1.Watch
+	38,  // 36: parley.client.v1.FromClient.find:type_name -> parley.client.v1.Find
+	39,  // 37: parley.client.v1.FromClient.invite:type_name -> parley.client.v1.Invite
+	10,  // 38: parley.client.v1.FromClient.invitations:type_name -> parley.client.v1.Info
+	40,  // 39: parley.client.v1.FromClient.uninvite:type_name -> parley.client.v1.Uninvite
+	41,  // 40: parley.client.v1.FromClient.join:type_name -> parley.client.v1.Join
+	42,  // 41: parley.client.v1.FromClient.search:type_name -> parley.client.v1.Search
+	43,  // 42: parley.client.v1.FromClient.activity:type_name -> parley.client.v1.ListActivity
+	44,  // 43: parley.client.v1.FromClient.push:type_name -> parley.client.v1.Push
+	47,  // 44: parley.client.v1.FromClient.unpush:type_name -> parley.client.v1.Unpush
+	48,  // 45: parley.client.v1.FromClient.notify:type_name -> parley.client.v1.Notify
+	16,  // 46: parley.client.v1.FromClient.topic:type_name -> parley.client.v1.Topic
+	21,  // 47: parley.client.v1.FromClient.pin:type_name -> parley.client.v1.Pin
+	21,  // 48: parley.client.v1.FromClient.unpin:type_name -> parley.client.v1.Pin
+	22,  // 49: parley.client.v1.FromClient.pins:type_name -> parley.client.v1.Pins
+	63,  // 50: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
+	66,  // 51: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
+	67,  // 52: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
+	74,  // 53: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
+	68,  // 54: parley.client.v1.FromServer.bans:type_name -> parley.client.v1.Bans
+	70,  // 55: parley.client.v1.FromServer.rooms:type_name -> parley.client.v1.Rooms
+	75,  // 56: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
+	77,  // 57: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
+	78,  // 58: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
+	83,  // 59: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
+	84,  // 60: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
+	79,  // 61: parley.client.v1.FromServer.thread:type_name -> parley.client.v1.Thread
+	81,  // 62: parley.client.v1.FromServer.threads:type_name -> parley.client.v1.Threads
+	82,  // 63: parley.client.v1.FromServer.thread_mark:type_name -> parley.client.v1.ThreadMark
+	87,  // 64: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
+	88,  // 65: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
+	89,  // 66: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
+	89,  // 67: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
+	90,  // 68: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
+	91,  // 69: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
+	92,  // 70: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
+	61,  // 71: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
+	62,  // 72: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
+	57,  // 73: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
+	58,  // 74: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
+	59,  // 75: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
+	60,  // 76: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
+	52,  // 77: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
+	50,  // 78: parley.client.v1.FromServer.activity:type_name -> parley.client.v1.Activity
+	55,  // 79: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
+	3,   // 80: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
+	6,   // 81: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
+	5,   // 82: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
+	31,  // 83: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
+	30,  // 84: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
+	45,  // 85: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
+	46,  // 86: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
+	49,  // 87: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
+	51,  // 88: parley.client.v1.Activity.items:type_name -> parley.client.v1.ActivityItem
+	75,  // 89: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
+	75,  // 90: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
+	53,  // 91: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
+	75,  // 92: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
+	54,  // 93: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
+	56,  // 94: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
+	49,  // 95: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
+	57,  // 96: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
+	59,  // 97: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
+	61,  // 98: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
+	67,  // 99: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
+	64,  // 100: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
+	65,  // 101: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
+	67,  // 102: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
+	73,  // 103: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
+	75,  // 104: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
+	75,  // 105: parley.client.v1.Conversation.last_in_room:type_name -> parley.client.v1.Event
+	72,  // 106: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
+	69,  // 107: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
+	71,  // 108: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
+	73,  // 109: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
+	76,  // 110: parley.client.v1.Event.files:type_name -> parley.client.v1.File
+	75,  // 111: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
+	79,  // 112: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
+	80,  // 113: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
+	80,  // 114: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
+	79,  // 115: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
+	86,  // 116: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
+	85,  // 117: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
+	65,  // 118: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
+	119, // [119:119] is the sub-list for method output_type
+	119, // [119:119] is the sub-list for method input_type
+	119, // [119:119] is the sub-list for extension type_name
+	119, // [119:119] is the sub-list for extension extendee
+	0,   // [0:119] is the sub-list for field type_name
 }
 
 func init() { file_edge_wire_wirepb_wire_proto_init() }
@@ -8895,6 +9083,8 @@ func file_edge_wire_wirepb_wire_proto_init() {
 		(*FromClient_AddBot)(nil),
 		(*FromClient_ListBots)(nil),
 		(*FromClient_RemoveBot)(nil),
+		(*FromClient_RoomBots)(nil),
+		(*FromClient_RevokeBot)(nil),
 		(*FromClient_File)(nil),
 		(*FromClient_Profile)(nil),
 		(*FromClient_Users)(nil),
@@ -8962,47 +9152,49 @@ func file_edge_wire_wirepb_wire_proto_init() {
 	file_edge_wire_wirepb_wire_proto_msgTypes[30].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[32].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[35].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[36].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[37].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[40].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[41].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[38].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[39].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[42].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[46].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[47].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[43].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[44].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[48].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[49].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[50].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[53].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[51].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[52].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[55].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[56].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[57].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[58].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[59].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[61].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[62].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[63].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[64].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[65].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[68].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[69].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[66].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[67].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[70].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[71].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[72].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[73].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[74].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[75].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[76].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[77].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[78].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[79].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[80].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[81].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[82].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[86].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[87].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[84].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[88].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[89].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[90].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_edge_wire_wirepb_wire_proto_rawDesc), len(file_edge_wire_wirepb_wire_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   91,
+			NumMessages:   93,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
