@@ -153,6 +153,7 @@ check-web: ## test the web client's accessibility, speed, offline use and three-
 	go test -count=1 -timeout 10m ./edge/web/browser/rooms
 	go test -count=1 -timeout 10m ./edge/web/browser/threads
 	go test -count=1 -timeout 10m ./edge/web/browser/content
+	go test -count=1 -timeout 10m ./edge/web/browser/panel
 	go test -count=1 -timeout 10m ./edge/web/browser/admin
 	go test -count=1 -timeout 10m ./edge/web/browser/regions
 	go test -count=1 -timeout 10m ./edge/web/browser/accounts
@@ -164,6 +165,7 @@ pictures: ## retake docs/chat.png, and write the other screenshots to .tools/pic
 	go test -count=1 -run TestPictures ./edge/web/browser/regions -pictures $(TOOLS)/pictures
 	SLOW_TESTS=1 go test -count=1 ./edge/web/browser/layout -pictures $(TOOLS)/pictures
 	SLOW_TESTS=1 go test -count=1 -run TestScreens ./edge/web/browser/accounts -pictures $(TOOLS)/pictures
+	SLOW_TESTS=1 go test -count=1 ./edge/web/browser/panel -pictures $(TOOLS)/pictures
 	SLOW_TESTS=1 go test -count=1 ./edge/web/browser/admin -pictures $(TOOLS)/pictures
 	pngquant --force --output docs/chat.png $(TOOLS)/pictures/chat.png
 

@@ -75,6 +75,7 @@ func TestPageNamesFilesByVersion(t *testing.T) {
 	})
 	assert.NotContains(t, page, "/js/account/", "signed-in users don't download the sign-in screens")
 	assert.NotContains(t, page, "/lib/highlight/", "the first block of code downloads it")
+	assert.NotContains(t, page, "/js/panel/", "the first screen has no details panel")
 	assert.NotContains(t, page, "/js/admin/", "only administrators download the console")
 	assert.Equal(t, len(files)+len(nested)+len(client)+1, modules, "each module once, and the one that starts")
 }

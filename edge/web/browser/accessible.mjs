@@ -12,7 +12,7 @@ export async function check(page, what, colorSchemes = ['light']) {
     await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' });
     const found = await page.evaluate(async () => {
       const { violations } = await window.axe.run(document, { resultTypes: ['violations'] });
-      const wide = [document.documentElement, ...document.querySelectorAll('.scroller, .convs, dialog')].filter((e) => e.scrollWidth > e.clientWidth);
+      const wide = [document.documentElement, ...document.querySelectorAll('.scroller, .convs, .tab-panel, dialog')].filter((e) => e.scrollWidth > e.clientWidth);
       return [
         ...violations.flatMap((v) => v.nodes.map((n) => `${v.id}: ${n.html.slice(0, 160)} ${n.any.map((a) => a.message).join('; ').slice(0, 160)}`)),
         ...wide.map((e) => `wider than its place: ${e.localName} ${e.className}`),
@@ -26,7 +26,7 @@ export async function check(page, what, colorSchemes = ['light']) {
 export async function touch(page, what) {
   const small = await page.evaluate(() => [...document.querySelectorAll('button, a, input, textarea, [role=menuitem]')]
     .filter((e) => e.checkVisibility({ visibilityProperty: true }) && getComputedStyle(e).clipPath === 'none')
-    .map((e) => (e.type === 'checkbox' ? e.labels[0] : e)) // a tap on the label toggles it
+    .map((e) => (['checkbox', 'radio'].includes(e.type) ? e.labels[0] : e)) // a tap on the label toggles it
     .map((e) => [e.getAttribute('aria-label') || e.textContent, e.getBoundingClientRect(), e.matches('.chip') ? 33.5 : 43.5])
     .filter(([, box, least]) => Math.min(box.width, box.height) < least)
     .map(([name, box]) => `${name.slice(0, 30)}: ${box.width.toFixed()}x${box.height.toFixed()}`));

@@ -91,12 +91,44 @@ export class Person {
       c.firstChild.textContent, Number(c.lastChild.textContent), c.getAttribute('aria-pressed') === 'true']));
   }
 
-  // editRoom fills in a field of the open room's settings, and saves them.
-  async editRoom(label, text) {
-    await this.page.getByRole('button', { name: 'Room settings' }).click();
-    await this.page.getByRole('textbox', { name: label }).fill(text);
-    await this.page.getByRole('button', { name: 'Save' }).click();
+  get panel() { return this.page.getByRole('complementary', { name: 'Details' }); }
+
+  // details shows a tab of the open conversation's details.
+  async details(tab) {
+    if (!await this.panel.isVisible()) await this.page.locator('.conversation-body .conversation-title').click();
+    await this.panel.getByRole('tab', { name: tab }).click();
+  }
+
+  async closeDetails() {
+    await this.page.getByRole('button', { name: 'Close details' }).click();
+    await this.panel.waitFor({ state: 'detached' });
+  }
+
+  // manage chooses from a member's menu in the Members tab.
+  async manage(user, action) {
+    await this.page.getByRole('button', { name: `Manage ${user}`, exact: true }).click();
+    await this.page.getByRole('menuitem', { name: action }).click();
+  }
+
+  // answer confirms the question of a dialog.
+  async answer(label) {
+    await this.page.getByRole('dialog').getByRole('button', { name: label, exact: true }).click();
     await this.page.getByRole('dialog').waitFor({ state: 'detached' });
+  }
+
+  // settings opens a section of the settings.
+  async settings(section) {
+    await this.page.locator('.me').click();
+    await this.page.getByRole('tab', { name: section }).click();
+  }
+
+  // editRoom changes a field of the open room.
+  async editRoom(label, text) {
+    await this.details('About');
+    await this.page.getByRole('button', { name: 'Edit…' }).click();
+    await this.page.getByRole('textbox', { name: label }).fill(text);
+    await this.answer('Save');
+    await this.closeDetails();
   }
 
   // start makes a conversation.

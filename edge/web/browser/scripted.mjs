@@ -66,6 +66,16 @@ export class Scripted {
     conv.users = conv.users.filter((user) => !users.includes(user));
   }
 
+  // addBot creates a bot in one room.
+  addBot(by, { name, convs: [id], access }) {
+    const bot = { t: 'bot', name, user: `${by}:${name}`, access, created: this.now() };
+    const conv = this.conversations.get(id);
+    this.homes[bot.user] = this.homes[by];
+    (conv.bots ??= []).push(bot);
+    this.#join(conv, by, [bot.user]);
+    return { ...bot, token: `bot~${this.homes[by]}~${bot.user}~${randomUUID()}` };
+  }
+
   // configure changes the settings of a room.
   configure(by, id, settings) {
     for (const [name, off] of [['public', 'private'], ['announcement', 'discussion'], ['archived', 'unarchived']]) {
@@ -102,13 +112,13 @@ export class Scripted {
 
   // send appends an event and delivers it. late is how long ago it was accepted. With at, it has that time, and
   // sorts before later events.
-  send(from, id, { kind = 'message', text, ref, key = randomUUID(), late = 0, at, forward, data, thread, in_thread, mentions }) {
+  send(from, id, { kind = 'message', text, ref, key = randomUUID(), late = 0, at, forward, data, thread, in_thread, mentions, files }) {
     const conv = this.conversations.get(id);
     const origin = `${this.homes[from]}.k3f9ab`;
     const seq = (conv.heads.get(origin) ?? 0) + 1;
     this.ts = Math.max(this.ts + 1, this.now() - late);
     const event = { conv: id, origin, seq, ts: at ?? this.ts, n: at ? seq : 0, from, key, kind, text, data, ref, forwarded: forward && this.#author(forward) };
-    Object.assign(event, { thread, in_thread, mentions });
+    Object.assign(event, { thread, in_thread, mentions, files });
     conv.heads.set(origin, seq);
     conv.events.splice(conv.events.findLastIndex(({ ts }) => ts <= event.ts) + 1, 0, event);
     for (const s of this.sessions) {
@@ -170,7 +180,13 @@ export class Scripted {
       case 'ping': answer({ t: 'pong', now: this.now() }); break;
       case 'info': answer({ t: 'conversation', ...this.#frame(conv, session.user) }); break;
       case 'create': answer({ t: 'conversation', ...this.#frame(this.create(session.user, frame), session.user) }); break;
-      case 'members': answer({ t: 'members', conv: conv.id, more: false, members: conv.users.map((user) => ({ user, home: this.homes[user], role: user === conv.owner ? 'owner' : 'member' })) }); break;
+      case 'members': {
+        const rest = conv.users.filter((user) => user > (frame.after ?? '')).sort();
+        const members = rest.slice(0, frame.limit)
+          .map((user) => ({ user, home: this.homes[user], role: user === conv.owner ? 'owner' : 'member' }));
+        answer({ t: 'members', conv: conv.id, members, more: rest.length > members.length });
+        break;
+      }
       case 'rename': case 'topic':
         conv[t === 'topic' ? t : 'name'] = frame[t === 'topic' ? t : 'name'];
         this.send(session.user, conv.id, { kind: t, text: frame.topic ?? frame.name });
@@ -198,6 +214,11 @@ export class Scripted {
       case 'pins': answer({ t: 'page', conv: conv.id, events: (conv.pins ?? []).map((ref) => conv.events.find((e) => `${e.origin}/${e.seq}` === ref)), more: false }); break;
       case 'add': this.#join(conv, session.user, frame.users); answer({ t: 'ok' }); break;
       case 'remove': this.remove(session.user, conv.id, frame.users); answer({ t: 'ok' }); break;
+      case 'block': case 'unblock': conv.settings.blocked = t === 'block'; answer({ t: 'ok' }); break;
+      case 'invitations': answer({ t: 'invitations', invitations: [] }); break;
+      case 'list_bots': answer({ t: 'bots', bots: [] }); break;
+      case 'room_bots': answer({ t: 'bots', bots: conv.bots ?? [] }); break;
+      case 'add_bot': answer(this.addBot(session.user, frame)); break;
       case 'report': (conv.reports ??= []).push(frame); answer({ t: 'ok' }); break;
       case 'bans': answer({ t: 'bans', conv: conv.id, bans: conv.bans ?? [], more: false }); break;
       case 'ban': case 'unban':
@@ -282,10 +303,11 @@ export class Scripted {
     const words = query.toLowerCase().split(/\s+/);
     const from = words.find((word) => word.startsWith('from:'))?.slice(5);
     if (from === '') throw refusal('bad_request', "query: from: isn't a valid filter. Use a username, such as from:bob.");
-    const texts = words.filter((word) => !word.startsWith('from:'));
+    const texts = words.filter((word) => !/^(from|has):/.test(word));
+    const hasFiles = (e) => e.files || !words.includes('has:file');
     const spans = ({ text }) => texts.flatMap((word) => [...text.toLowerCase().matchAll(word)].map(({ index }) => [index, index + word.length])).sort((a, b) => a[0] - b[0]);
     const found = [...this.conversations.values()].filter((c) => c.users.includes(user) && (!conv || c.id === conv)).flatMap((c) => c.events)
-      .filter((e) => e.kind === 'message' && (!from || e.from === from) && texts.every((word) => e.text.toLowerCase().includes(word)))
+      .filter((e) => e.kind === 'message' && hasFiles(e) && (!from || e.from === from) && texts.every((word) => e.text.toLowerCase().includes(word)))
       .sort((a, b) => (order === 'best' ? spans(b).length - spans(a).length : 0) || b.ts - a.ts);
     const end = Number(after) + limit;
     return { t: 'found', results: found.slice(Number(after), end).map((event) => ({ event, spans: spans(event) })), more: found.length > end, after: String(end) };

@@ -20,8 +20,8 @@ export function open(name, options = {}) {
 }
 
 // stay opens a page that is closed after the last test.
-export async function stay(name) {
-  const person = await open(name);
+export async function stay(name, options = {}) {
+  const person = await open(name, options);
   staying.push(person);
   return person;
 }

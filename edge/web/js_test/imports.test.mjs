@@ -7,7 +7,7 @@ const JS = new URL('../static/js/', import.meta.url);
 /** Each directory may import from itself and from those before it. */
 const LAYERS = ['code', 'shared', 'state', 'views', 'panel', 'activity', 'account', 'admin'];
 
-test('imports point from admin and account to views to state to shared, and never back', () => {
+test('imports point from admin, account and panel to views to state to shared, and never back', () => {
   assert.deepEqual(readdirSync(JS).sort(), ['app.mjs', ...LAYERS].sort());
   for (const [i, layer] of LAYERS.entries()) {
     const forbidden = ['app.mjs', ...LAYERS.slice(i + 1)].map((name) => new URL(name, JS).href);

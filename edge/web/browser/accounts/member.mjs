@@ -82,14 +82,14 @@ export class Member extends Person {
   async signOut() {
     // Autofill may sign in again at once, so this waits for the old element and not for the selector.
     const shell = await this.page.locator('.shell').elementHandle();
-    await this.page.locator('.me').click();
+    await this.settings('Account');
     await this.button('Sign out').click();
     await shell?.waitForElementState('hidden');
   }
 
   async openAccount() {
-    await this.page.locator('.me').click();
-    await this.button('Password, passkeys and devices').click();
+    await this.settings('Account');
+    await this.button('Manage sign-in').click();
     await this.reaches('Account');
   }
 

@@ -128,8 +128,9 @@ for (const [where, options] of Object.entries({ desk: DESK, phone: PHONE })) {
     await judge('Invite people');
     await alice.closeDialogs();
     await page.locator('.me').click();
+    await page.getByRole('tab', { name: 'Account' }).click();
     await judge('Settings');
-    await alice.button('Password, passkeys and devices').click();
+    await alice.button('Manage sign-in').click();
     await judge('Account');
     await alice.button('Change password').click();
     await judge('Change password');
@@ -147,7 +148,7 @@ test('users download their data, or learn why they can’t', async () => {
   const busy = 'Another export is running. Try again when it has finished.';
   const alice = await arrive('', { 'GET /v1/export': refusal(429, 'rate_limited', '', busy) });
   await signInWithToken(alice);
-  await alice.page.locator('.me').click();
+  await alice.settings('Account');
   await alice.button('Download my data').click();
   await alice.page.getByText(busy).waitFor();
   alice.responses['GET /v1/export'] = {};

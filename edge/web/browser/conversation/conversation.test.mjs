@@ -46,6 +46,7 @@ test('a message shows its time, and in the network view its region and delivery 
   await alice.message('said before').hover();
   assert.match(await meta('said before'), /^[\d:]+ [AP]M\s+eu-west$/, 'the pointer shows more');
   await page.locator('.me').click();
+  await page.getByRole('tab', { name: 'Network' }).click();
   await page.getByRole('checkbox', { name: 'Network view' }).check();
   await page.keyboard.press('Escape');
   await alice.field.hover();
@@ -58,6 +59,7 @@ test('a message shows its time, and in the network view its region and delivery 
   await alice.receives('my own');
   assert.match(await meta('my own'), /^[\d:]+ [AP]M\s+us-east\s+(<1 ms|[\d.]+ m?s)$/);
   await page.locator('.me').click();
+  await page.getByRole('tab', { name: 'Network' }).click();
   await page.getByRole('checkbox', { name: 'Network view' }).uncheck();
   await page.keyboard.press('Escape');
 });
@@ -332,8 +334,8 @@ test('a room has a topic and pinned messages, and a message can be forwarded', a
   await alice.act('message 2', 'Pin message');
   await page.getByRole('button', { name: 'Jump to latest' }).click();
   await page.getByRole('button', { name: 'Pinned messages' }).click();
-  const pinned = page.getByRole('dialog', { name: 'Pinned messages' });
-  assert.deepEqual(await pinned.locator('.excerpt').allTextContents(), ['message 2', 'the plan']);
+  const pinned = alice.panel;
+  await eventually(async () => assert.deepEqual(await pinned.locator('.excerpt').allTextContents(), ['message 2', 'the plan']));
   await pinned.getByRole('button', { name: 'Unpin message from carol' }).click();
   await eventually(async () => assert.deepEqual(await pinned.locator('.excerpt').allTextContents(), ['the plan']));
   await pinned.getByRole('button', { name: /the plan/ }).click();

@@ -47,6 +47,7 @@ test('late messages stay unread and notify, until the bar has led to each of the
     };
   });
   await page.locator('.me').click();
+  await page.getByRole('tab', { name: 'Notifications' }).click();
   await page.getByRole('checkbox', { name: 'Notifications' }).check();
   await page.keyboard.press('Escape');
   const { id, send, late } = await busyRoom('Launch', 150);

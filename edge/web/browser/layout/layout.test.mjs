@@ -44,11 +44,9 @@ async function audit({ page }, name) {
   }
 }
 
-async function chooseLayout({ page }, label) {
-  await page.locator('.me').click();
-  await page.getByRole('dialog').waitFor();
-  const tab = page.getByRole('tab', { name: 'Appearance' });
-  if (await tab.count() > 0) await tab.click();
+async function chooseLayout(person, label) {
+  const { page } = person;
+  await person.settings('Appearance');
   await page.getByRole('radio', { name: label }).check();
   await page.keyboard.press('Escape');
   await page.getByRole('dialog').waitFor({ state: 'detached' });

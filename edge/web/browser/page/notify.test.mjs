@@ -31,6 +31,7 @@ test('the server adopts the muted rooms of a browser, and notifies the browser',
   await eventually(async () => assert.deepEqual(settings()?.convs, { [rooms[0]]: 'mentions' }));
   await page.evaluate(async () => { await navigator.serviceWorker.ready; });
   await page.locator('.me').click();
+  await page.getByRole('tab', { name: 'Notifications' }).click();
   await page.getByRole('checkbox', { name: 'Notifications' }).check();
   assert.equal(await page.getByLabel('Email for unread messages').count(), 0, 'the server sends none');
   await page.keyboard.press('Escape');
@@ -49,6 +50,7 @@ test('levels, quiet hours and an address for e-mail apply to all devices', async
   await page.getByRole('menuitem', { name: 'Use my default (mentions only)' }).click();
   await eventually(async () => assert.deepEqual(settings().convs, { [rooms[1]]: 'none' }));
   await page.locator('.me').click();
+  await page.getByRole('tab', { name: 'Notifications' }).click();
   await page.getByRole('combobox', { name: 'Notify me about' }).selectOption('Mentions only');
   await page.getByRole('checkbox', { name: 'Quiet hours' }).check();
   await page.getByLabel('To', { exact: true }).fill('06:30');
@@ -127,6 +129,7 @@ test('a page that signs in again sends its subscription again, because that ends
 
 test('signing out ends notifications', async () => {
   await page.locator('.me').click();
+  await page.getByRole('tab', { name: 'Account' }).click();
   await page.getByRole('button', { name: 'Sign out', exact: true }).click();
   await page.getByRole('textbox', { name: 'Token' }).waitFor();
   assert.equal(world.subscriptions.size, 0);

@@ -70,6 +70,7 @@ test('messages outside the view notify once, and those of muted rooms only if th
     };
   });
   await page.locator('.me').click();
+  await page.getByRole('tab', { name: 'Notifications' }).click();
   await page.getByRole('checkbox', { name: 'Notifications' }).check();
   await page.keyboard.press('Escape');
   room('Elsewhere');
@@ -168,13 +169,13 @@ test('Alt with the arrow keys selects conversations in the list, which shows dra
   await page.keyboard.press('Escape');
 });
 
-test('leaving a room asks for confirmation, also for screen readers, and removes it from the list', async () => {
+test('leaving a room asks for confirmation, and removes it from the list', async () => {
   const { page } = alice;
   await alice.start('bob', 'Leaving');
-  await page.getByRole('button', { name: 'Members' }).click();
-  await page.getByRole('button', { name: 'Leave room' }).click();
-  await page.getByRole('alert').filter({ hasText: 'Leave room: press again to confirm' }).waitFor({ state: 'attached' });
-  await page.getByRole('button', { name: 'Confirm: Leave room' }).click();
+  await alice.details('About');
+  await page.getByRole('button', { name: 'Leave…' }).click();
+  await page.getByRole('dialog', { name: 'Leave this room?' }).waitFor();
+  await alice.answer('Leave room');
   await alice.conv('Leaving').waitFor({ state: 'detached' });
   await page.getByRole('heading', { name: 'Welcome, alice' }).waitFor();
 });
@@ -185,15 +186,15 @@ test('the owner of a room removes a member, and adds them again', async () => {
   const { users } = world.conversations.get(id);
   await alice.choose('Guests');
   await page.getByRole('button', { name: 'Members' }).click();
-  const remove = page.getByRole('button', { name: 'Remove bob' });
-  await remove.click();
-  await remove.click(); // confirms
-  await remove.waitFor({ state: 'detached' });
+  const row = page.locator('[data-user="bob"]');
+  await alice.manage('bob', 'Remove from room…');
+  await alice.answer('Remove');
+  await row.waitFor({ state: 'detached' });
   assert.deepEqual(world.conversations.get(id).users, users.filter((user) => user !== 'bob'));
   await page.getByRole('textbox', { name: 'Add people' }).fill('bob');
   await page.getByRole('button', { name: 'Add', exact: true }).click();
-  await remove.waitFor();
-  await page.keyboard.press('Escape');
+  await row.waitFor();
+  await alice.closeDetails();
 });
 
 test('everything can be done with the keyboard', async () => {
@@ -205,7 +206,7 @@ test('everything can be done with the keyboard', async () => {
   await alice.receives('message 30');
   await check(page, 'a conversation');
   const stops = (await order(page, 15)).filter((stop) => !/^(Turn on|No thanks)$/.test(stop)); // without the offer of notifications, which may be decided
-  const want = [/^Browse rooms$/, /^New conversation$/, /^Search people, rooms, and messages$/, /Keys/, /^More options for Keys$/, /alice/, /^Search this conversation$/, /^Mute$/, /^Members$/, /^Room settings$/, /^Messages$/, /^Message$/, /^Insert emoji$/];
+  const want = [/^Browse rooms$/, /^New conversation$/, /^Search people, rooms, and messages$/, /Keys/, /^More options for Keys$/, /alice/, /^Search this conversation$/, /^Mute$/, /^Members$/, /^Details$/, /^Messages$/, /^Message$/, /^Insert emoji$/];
   want.forEach((stop, i) => assert.match(stops[i], stop));
   const focused = () => page.evaluate(() => document.activeElement.querySelector('.bubble > p')?.innerText ?? document.activeElement.getAttribute('aria-label'));
   const press = async (key, want) => {
@@ -259,7 +260,7 @@ test('on a phone one pane fills the window, and all targets are large enough for
   await page.getByRole('button', { name: 'Members' }).tap();
   await page.locator('.member').nth(2).waitFor();
   await looks('the members');
-  await page.getByRole('button', { name: 'Close' }).tap();
+  await carol.closeDetails();
   await page.getByRole('button', { name: 'Back to conversations' }).tap();
   await carol.choose(name);
   await page.goBack();
@@ -268,7 +269,7 @@ test('on a phone one pane fills the window, and all targets are large enough for
   await carol.leave();
 });
 
-test('a room can be pinned to a zone, which its header, its members and the list for forwarding show', async () => {
+test('a room can be pinned to a zone, which its header, its details and the list for forwarding show', async () => {
   await alice.page.getByRole('button', { name: 'New conversation' }).click();
   assert.equal(await alice.page.getByLabel('Data residency').count(), 0, 'a server without zones');
   await alice.page.keyboard.press('Escape');
@@ -291,9 +292,9 @@ test('a room can be pinned to a zone, which its header, its members and the list
   assert.equal([...world.conversations.values()].find(({ name }) => name === 'Payroll').zone, 'eu');
   await check(page, 'a pinned room');
 
-  await page.getByRole('button', { name: 'Members' }).click();
-  await page.getByRole('dialog').getByText('stored only in the eu zone').waitFor();
-  await page.keyboard.press('Escape');
+  await bob.details('About');
+  await bob.panel.getByText('stored only in the eu zone').waitFor();
+  await bob.closeDetails();
   world.create('bob', { kind: 'room', name: 'Anywhere' });
   await bob.send('salaries');
   await bob.act('salaries', 'Forward…');

@@ -35,7 +35,7 @@ const closed = async () => {
   await page.locator('dialog').waitFor({ state: 'detached' });
 };
 const set = async (name, how) => {
-  await page.locator('.me').click();
+  await alice.settings('Network');
   await page.getByLabel(name, { exact: true })[how]();
   await closed();
 };
@@ -127,12 +127,12 @@ async function look(theme) {
   await picture(alice, `${theme}-search`);
   await page.getByRole('searchbox').fill('');
   await page.getByRole('button', { name: 'Pinned messages' }).click();
+  await alice.panel.waitFor();
   await picture(alice, `${theme}-pins`);
-  await closed();
-  await page.getByRole('button', { name: 'Members' }).click();
+  await alice.details('Members');
   await page.getByRole('button', { name: 'Create link' }).waitFor();
   await picture(alice, `${theme}-members`);
-  await closed();
+  await alice.closeDetails();
   await page.locator('.me').click();
   await picture(alice, `${theme}-settings`);
   await closed();
@@ -141,14 +141,11 @@ async function look(theme) {
   await closed();
 }
 await look('light');
-await page.getByRole('button', { name: 'Members' }).click();
-await closed();
 await alice.choose('bob');
 await picture(alice, 'direct');
-await page.getByRole('button', { name: 'Members' }).click();
-await page.locator('.member').nth(1).waitFor();
-await picture(alice, 'direct-members');
-await closed();
+await alice.details('About');
+await picture(alice, 'direct-details');
+await alice.closeDetails();
 await alice.choose('Release 2.4');
 await alice.act('Dublin is done 🎉', 'Forward…');
 await picture(alice, 'forward');
@@ -163,7 +160,7 @@ await closed();
 await look('dark');
 
 const phone = await Person.open(browser, 'alice', LINKS.alice, { ...PHONE, ...sharp });
-await phone.page.locator('.me').tap();
+await phone.settings('Network');
 await phone.page.getByLabel('Network view').uncheck();
 await phone.page.getByRole('button', { name: 'Close' }).tap();
 await picture(phone, 'phone-list');
@@ -176,6 +173,6 @@ await phone.page.keyboard.press('Escape');
 await phone.page.getByRole('button', { name: 'Members' }).tap();
 await phone.page.getByRole('button', { name: 'Create link' }).waitFor();
 await picture(phone, 'phone-members');
-await phone.page.getByRole('button', { name: 'Close' }).tap();
+await phone.closeDetails();
 for (const person of [phone, ...all]) await person.leave();
 await browser.close();

@@ -24,12 +24,6 @@ async function room(from, name) {
   await all((p) => p.choose(name));
 }
 
-async function members({ page }, f) {
-  await page.getByRole('button', { name: 'Members' }).click();
-  await f(page);
-  await page.keyboard.press('Escape');
-}
-
 // dialogs: after a dialog, the focus is where the user expects it. After a reload, the user is still signed in, and the list has the edited text.
 async function dialogs() {
   const { bob, carol } = people;
@@ -61,7 +55,7 @@ async function late() {
       return createOscillator.call(this);
     };
   });
-  await carol.page.locator('.me').click();
+  await carol.settings('Notifications');
   await carol.page.getByRole('checkbox', { name: 'Sound' }).check();
   await carol.page.keyboard.press('Escape');
   await wan('--cut');
@@ -211,26 +205,23 @@ async function rooms() {
   const { alice, bob, carol } = people;
   await room(alice, 'Rooms');
   await alice.send('the plan');
-  await members(alice, async (page) => {
-    await page.getByRole('listitem').filter({ hasText: 'bob' }).getByRole('button', { name: 'Make owner' }).click();
-    await page.getByRole('button', { name: 'Make member' }).waitFor();
-  });
+  await alice.details('Members');
+  await alice.manage('bob', 'Make owner');
+  await alice.page.locator('[data-user="bob"]').getByText('Owner').waitFor();
+  await alice.closeDetails();
   await bob.page.locator('.notice', { hasText: 'alice made bob an owner' }).waitFor();
   await bob.editRoom('Topic', 'All plans');
   await all((p) => p.page.locator('.conversation-title .topic', { hasText: 'All plans' }).waitFor());
   await bob.act('the plan', 'Pin message');
   await carol.page.getByRole('button', { name: 'Pinned messages' }).click();
-  await carol.page.getByRole('dialog', { name: 'Pinned messages' }).getByRole('button', { name: /the plan/ }).click();
+  await carol.panel.getByRole('button', { name: /the plan/ }).click();
   await carol.page.locator('.flash', { hasText: 'the plan' }).waitFor();
   await carol.act('the plan', 'Forward…');
   await carol.page.getByRole('button', { name: 'Send to Plans' }).click();
   await carol.page.keyboard.press('Escape');
-  await members(carol, async (page) => {
-    await page.getByRole('button', { name: 'Leave room' }).click();
-    await page.getByRole('alert').filter({ hasText: 'press again to confirm' }).waitFor({ state: 'attached' });
-    await page.getByRole('button', { name: 'Confirm: Leave room' }).click();
-    await page.getByRole('dialog').waitFor({ state: 'detached' });
-  });
+  await carol.details('About');
+  await carol.page.getByRole('button', { name: 'Leave…' }).click();
+  await carol.answer('Leave room');
   await carol.conv('Rooms').waitFor({ state: 'detached' });
   await bob.page.locator('.notice', { hasText: 'carol left the room' }).waitFor();
   await all((p) => p.choose('Plans'));
@@ -259,7 +250,7 @@ async function lists() {
 async function calm() {
   const { alice, bob } = people;
   const view = async (how) => {
-    await alice.page.locator('.me').click();
+    await alice.settings('Network');
     await alice.page.getByRole('checkbox', { name: 'Network view' })[how]();
     await alice.page.keyboard.press('Escape');
   };

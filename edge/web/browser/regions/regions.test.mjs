@@ -230,7 +230,7 @@ async function invited() {
   await alice.page.getByRole('button', { name: 'Members' }).click();
   await alice.page.getByRole('button', { name: 'Create link' }).click();
   const { hash } = new URL(await alice.page.locator('.address').innerText());
-  await alice.page.keyboard.press('Escape');
+  await alice.closeDetails();
   const phone = await Person.open(browser, 'carol', LINKS.carol, PHONE);
   await phone.page.goto(new URL(`/${hash}`, LINKS.carol).href);
   await phone.page.getByRole('button', { name: 'Join' }).tap();
@@ -280,15 +280,15 @@ async function removed() {
   const { alice, bob, carol } = people;
   await all((p) => p.choose('Launch'));
   await alice.page.getByRole('button', { name: 'Members' }).click();
-  const remove = alice.page.getByRole('button', { name: 'Remove bob' });
-  await remove.click();
-  await remove.click();
-  await remove.waitFor({ state: 'detached' });
+  const row = alice.page.locator('[data-user="bob"]');
+  await alice.manage('bob', 'Remove from room…');
+  await alice.answer('Remove');
+  await row.waitFor({ state: 'detached' });
   await eventually(async () => assert.equal(await bob.field.isDisabled(), true));
   await alice.page.getByRole('textbox', { name: 'Add people' }).fill('Bob');
   await alice.page.getByRole('button', { name: 'Add', exact: true }).click();
-  await alice.page.getByRole('button', { name: 'Remove bob' }).waitFor();
-  await alice.page.keyboard.press('Escape');
+  await row.waitFor();
+  await alice.closeDetails();
   await eventually(async () => assert.equal(await bob.field.isDisabled(), false));
   await carol.choose('Launch');
   await carol.send('welcome back');
@@ -329,6 +329,7 @@ async function levels() {
       };
     });
     await page.locator('.me').click();
+    await page.getByRole('tab', { name: 'Notifications' }).click();
     await page.getByRole('checkbox', { name: 'Notifications' }).check();
     await page.keyboard.press('Escape');
     await page.getByRole('button', { name: 'Mute', exact: true }).click();

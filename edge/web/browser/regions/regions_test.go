@@ -62,6 +62,12 @@ func TestProfilesAndForwardingInThreeRegions(t *testing.T) {
 	browser.Run(t, "profiles.test.mjs", linksOf(t, people), "PARLEY_PROGRAM="+program, "PARLEY_ADMIN="+admin)
 }
 
+func TestDetailsInThreeRegions(t *testing.T) {
+	slowtest.Mark(t, "check-web")
+	_, people, _ := startDev(t)
+	browser.Run(t, "details.test.mjs", linksOf(t, people))
+}
+
 // TestPictures writes docs/chat.png and pictures of the other screens, to look at.
 func TestPictures(t *testing.T) {
 	if *pictures == "" {

@@ -57,22 +57,22 @@ test('the search finds a person in another region', async () => {
 });
 
 test('only the owner posts announcements, and members react', async () => {
-  await button(bob, 'Room settings').click();
+  await bob.details('About');
+  await button(bob, 'Edit…').click();
   await bob.page.getByRole('checkbox', { name: 'Announcement room' }).check();
   await button(bob, 'Save').click();
   await sees(alice, 'Only owners can post in this room.');
   await noDialog(bob);
+  await bob.closeDetails();
   await bob.send('Chapter two');
   await alice.act('Chapter two', 'React with 👍');
   await eventually(async () => assert.deepEqual(await carol.reactions('Chapter two'), [['👍', 1, false]]));
 });
 
 test('an archived room is read-only everywhere, and a deleted one is gone', async () => {
-  await button(bob, 'Room settings').click();
+  await bob.details('About');
   await button(bob, 'Archive').click();
-  await all((p) => sees(p, 'This room is archived.'));
-  await noDialog(bob);
-  await button(bob, 'Room settings').click();
+  await all((p) => p.page.getByText('This room is archived.').filter({ visible: true }).waitFor());
   await button(bob, 'Delete…').click();
   await bob.page.getByRole('textbox', { name: 'to confirm' }).fill('Book club');
   await button(bob, 'Delete room').click();

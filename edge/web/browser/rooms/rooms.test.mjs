@@ -120,7 +120,10 @@ test('a member of an announcement room can react, and is told why they cannot po
   await page.locator('.notice', { hasText: 'bob limited posting to owners' }).waitFor();
   await eventually(async () => assert.equal(await focused(), 'Only owners can post in this room.'));
   assert.equal(await alice.field.count(), 0);
-  assert.equal(await button('Room settings').count(), 0);
+  await alice.details('About');
+  await page.getByText('Owners only').waitFor();
+  assert.equal(await button('Edit…').count(), 0);
+  await alice.closeDetails();
   await audit('an announcement room');
   await alice.message('We have moved').press('Enter');
   assert.equal(await page.getByRole('menuitem', { name: /Reply/ }).count(), 0);
@@ -134,18 +137,20 @@ test('an owner publishes, archives and unarchives a room', async () => {
   const { id, send } = room('Launch');
   send('bob', 'We are live');
   await alice.choose('Launch');
-  await tabTo('Room settings');
+  await tabTo('Details');
+  await alice.panel.waitFor();
+  await tabTo('Edit…');
   await audit('the settings');
   await tabTo('Public room', 'Space');
   await tabTo('Save');
-  await page.locator('.notice', { hasText: 'alice made this room public' }).waitFor();
+  await page.locator('.notice', { hasText: 'alice made this room public' }).waitFor({ state: 'attached' });
   assert.deepEqual(world.conversations.get(id).events.slice(2).map(({ text }) => text), ['public']);
   await noDialog();
-  await tabTo('Room settings');
   await tabTo('Archive');
   await page.getByRole('list', { name: 'Archived' }).getByText('Launch').waitFor();
+  await eventually(async () => assert.equal(await focused(), 'Unarchive'));
+  await alice.closeDetails();
   await page.getByText('This room is archived.').waitFor();
-  await noDialog();
   await audit('an archived room');
   await alice.message('We are live').press('Enter');
   assert.deepEqual(await page.getByRole('menuitem').allTextContents(),
@@ -163,7 +168,7 @@ test('an owner deletes a room by typing its name, and it closes for a member', a
   await carol.choose('Old plans');
   await button('Members', carol.page).click();
   await alice.choose('Old plans');
-  await tabTo('Room settings');
+  await alice.details('About');
   await tabTo('Delete…');
   await keyboard.type('Old');
   await keyboard.press('Enter');
@@ -175,6 +180,7 @@ test('an owner deletes a room by typing its name, and it closes for a member', a
     await person.page.getByText(`${by} deleted “Old plans”.`).waitFor();
     await person.page.getByRole('heading', { name: 'Welcome' }).waitFor();
     await noDialog(person.page);
+    assert.equal(await person.panel.count(), 0);
     assert.equal(await person.conv('Old plans').count(), 0);
   }
   assert.equal(await page.evaluate(() => document.activeElement.matches('.conv')), true);
@@ -196,17 +202,16 @@ test('an owner reports a message, bans its author, and lifts the ban', async () 
 
   await noDialog();
   await button('Members').click();
-  await button('Ban bob').click();
+  await alice.manage('bob', 'Ban from room…');
   await audit('the question before a ban');
   await button('Ban').click();
-  await page.locator('.notice', { hasText: 'alice banned bob' }).waitFor();
+  await page.locator('.notice', { hasText: 'alice banned bob' }).waitFor({ state: 'attached' });
   await button('Unban bob').waitFor();
   await audit('the banned people');
   await button('Unban bob').click();
   await page.getByRole('heading', { name: 'Banned' }).waitFor({ state: 'hidden' });
-  await page.locator('.notice', { hasText: 'alice unbanned bob' }).waitFor();
   await keyboard.press('Escape');
-  await noDialog();
+  await page.locator('.notice', { hasText: 'alice unbanned bob' }).waitFor();
 });
 
 test('on a phone the screens fit, and all targets are large enough', async () => {
@@ -227,12 +232,15 @@ test('on a phone the screens fit, and all targets are large enough', async () =>
   await looks('the directory');
   await button(`Open ${name}`, phone).tap();
   await button('Members', phone).tap();
-  await button('Ban carol', phone).waitFor();
+  await button('Manage carol', phone).waitFor();
   await looks('the members');
-  await button('Room settings', phone).tap();
+  await bob.details('About');
+  await looks('the details');
+  await button('Edit…', phone).tap();
   await looks('the settings');
+  await bob.answer('Close');
   await button('Archive', phone).tap();
-  await noDialog(phone);
+  await bob.closeDetails();
   await button('Unarchive', phone).waitFor();
   await looks('an archived room');
   await bob.leave();

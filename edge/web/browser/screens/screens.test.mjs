@@ -149,6 +149,7 @@ for (const [where, options] of Object.entries({ 'a desk': DESK, 'a phone': PHONE
     await closed();
     await page.locator('.me').click();
     await judged(page, 'the dialog about oneself');
+    await page.getByRole('tab', { name: 'Network' }).click();
     await page.getByRole('checkbox', { name: 'Network view' }).check();
     await closed();
     await alice.choose('Launch');
@@ -168,7 +169,7 @@ for (const [where, options] of Object.entries({ 'a desk': DESK, 'a phone': PHONE
     await page.getByRole('button', { name: 'Members' }).click();
     await page.locator('.member').nth(2).waitFor();
     await judged(page, 'the members');
-    await closed();
+    await alice.closeDetails();
     await alice.message('an answer').focus();
     await page.keyboard.press('t');
     await page.getByRole('complementary', { name: 'Thread' }).getByText('an answer').waitFor();
@@ -180,8 +181,9 @@ for (const [where, options] of Object.entries({ 'a desk': DESK, 'a phone': PHONE
     await judged(page, 'the choice of where to forward');
     await closed();
     await page.getByRole('button', { name: 'Pinned messages' }).click();
+    await alice.panel.waitFor();
     await judged(page, 'the pinned messages');
-    await closed();
+    await alice.closeDetails();
     alice.cut();
     await page.locator('.offline').waitFor();
     await alice.send(`offline on ${where}`);

@@ -22,6 +22,7 @@ test('a link signs the user in, and its token disappears from the address', asyn
   await page.getByRole('button', { name: 'Sign in' }).click();
   await bob.online();
   await page.locator('.me').click();
+  await page.getByRole('tab', { name: 'Account' }).click();
   await page.locator('.facts', { hasText: /Region\s*eu-west\s*Server\s*eu-west-1\s*Latency\s*\S+ m?s/ }).waitFor();
   await page.getByRole('button', { name: 'Sign out', exact: true }).click();
   await page.getByRole('textbox', { name: 'Token' }).waitFor();
@@ -102,6 +103,7 @@ test('other tabs are signed out with the user, and not with a token that is refu
   await page.evaluate(() => window.removal);
   assert.equal(await page.locator('.me strong').count(), 1);
   await other.locator('.me').click();
+  await other.getByRole('tab', { name: 'Account' }).click();
   await other.getByRole('button', { name: 'Sign out', exact: true }).click();
   await page.getByRole('textbox', { name: 'Token' }).waitFor();
   await other.close();

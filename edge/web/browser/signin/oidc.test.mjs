@@ -95,6 +95,7 @@ test('another region accepts the session while the page’s own host does not an
   own.isLost = true;
   for (const socket of own.sockets) socket.close({ code: 1001 });
   await page.locator('.me').click();
+  await page.getByRole('tab', { name: 'Account' }).click();
   await page.locator('.facts', { hasText: /Region\s*eu\s*Server/ }).waitFor();
   await page.getByRole('button', { name: 'Sign out', exact: true }).click();
   await page.getByRole('alert').getByText('You’re still signed in.').waitFor();
@@ -104,6 +105,7 @@ test('another region accepts the session while the page’s own host does not an
 test('the user signs out everywhere', async () => {
   const tab = await Person.open(browser, 'alice', US, { context: alice.context, enter: () => {} });
   await tab.page.locator('.me').click();
+  await tab.page.getByRole('tab', { name: 'Account' }).click();
   await tab.page.getByRole('button', { name: 'Sign out everywhere' }).click();
   await tab.page.getByRole('button', { name: 'Confirm: Sign out everywhere' }).click();
   for (const person of [tab, alice]) await person.page.getByRole('link', { name: 'Sign in' }).waitFor();

@@ -2,7 +2,8 @@
 // them once per frame when something changed.
 
 import {
-  consoleAddress, consoleIn, format as addressOf, invitationIn, oneTimeLinkIn, parse as parseAddress,
+  consoleAddress, consoleIn, detailsAddress, detailsIn, format as addressOf, invitationIn, oneTimeLinkIn,
+  parse as parseAddress,
 } from './shared/address.mjs';
 import { call } from './state/accounts.mjs';
 import { ActivityLink } from './views/view_activity_link.mjs';
@@ -25,7 +26,7 @@ import { invited } from './views/view_invitations.mjs';
 import { isControl, shortcuts } from './views/view_keys.mjs';
 import { ListView } from './views/view_list.mjs';
 import { me } from './views/view_me.mjs';
-import { members, newConversation } from './views/view_people.mjs';
+import { newConversation } from './views/view_people.mjs';
 import { RoomBrowser } from './views/view_rooms.mjs';
 import { hasAccounts, loadFailure, question, restoreAddress, signIn, single } from './views/view_signin.mjs';
 import { ConversationView } from './views/view_conversation.mjs';
@@ -34,6 +35,7 @@ import { WelcomeView } from './views/view_welcome.mjs';
 const NOTICE_FOR = 6000; // ms
 const LINKS_EVERY = 5000; // ms
 const SAVE_AFTER = 2000; // ms after a change
+const PRELOAD_AFTER = 5000; // ms after a welcome
 const LINK = /^#(token|join|setup|reset|email|terminal)=/; // the fragments that arrive handles
 
 const root = document.getElementById('app');
@@ -213,7 +215,7 @@ function start(token) {
   // The address names the conversation in view: a reload opens it again, Back leads to the one before, and on a phone to the list.
   const open = (id, message = null, thread = null) => {
     const now = parseAddress(location.hash);
-    if (id !== now.conv || now.thread) history.pushState({ within: true }, '', location.pathname + addressOf(id));
+    if (id !== now.conv || now.thread || details?.isCovering) history.pushState({ within: true }, '', location.pathname + addressOf(id));
     if (thread) history.pushState({ within: true, thread: true }, '', location.pathname + addressOf(id, null, thread));
     show(id, message, thread);
   };
@@ -222,6 +224,7 @@ function start(token) {
     const scrolled = conversation.leave();
     shell.dataset.pane = id ? 'conversation' : 'list';
     client.select(id, scrolled);
+    details?.update();
     conversation.show(message, thread);
     if (!id) sidebar().focus();
     else if (!message && !thread && !matchMedia('(pointer: coarse)').matches) conversation.composer.focus();
@@ -293,6 +296,40 @@ function start(token) {
     tab.set('invite', null);
   });
   const account = async () => (await import('./account/settings.mjs').catch(failedToLoad)).openAccount(token);
+
+  // The details panel is open while the address names one of its tabs. On a phone, Back closes it.
+  let details = null;
+  let detailsLoad = null;
+  const openDetails = (tab) => {
+    const address = location.pathname + detailsAddress(client.open, tab);
+    const { thread } = parseAddress(location.hash);
+    if (thread || detailsIn(location.hash)) {
+      const { within, details: isPushed = history.state?.thread } = history.state ?? {};
+      history.replaceState({ within, details: isPushed }, '', address);
+    } else history.pushState({ within: true, details: true }, '', address);
+    conversation.thread.show(null, null);
+    changed();
+  };
+  let isClosingDetails = false; // going back takes a moment, and a double click must do it once
+  const closeDetails = () => {
+    if (isClosingDetails) return;
+    isClosingDetails = Boolean(history.state?.details);
+    if (isClosingDetails) history.back();
+    else history.replaceState(history.state, '', location.pathname + addressOf(client.open));
+    changed();
+  };
+  const toggleDetails = (tab) => (detailsIn(location.hash)?.tab === tab ? closeDetails() : openDetails(tab));
+  const loadDetails = () => import('./panel/details.mjs').catch(failedToLoad).then(({ Details }) => {
+    details = new Details(client, conversation.el, { go, close: closeDetails, left: close });
+    changed();
+  }, (error) => {
+    detailsLoad = null;
+    if (!detailsIn(location.hash)) return;
+    notice(error.message);
+    history.replaceState({ within: history.state?.within }, '', location.pathname + addressOf(client.open));
+  });
+  // Once the first screen is up, the panel is downloaded, because the page's host may be unreachable when it is needed.
+  client.onFrame('welcome', () => setTimeout(() => { detailsLoad ??= loadDetails(); }, PRELOAD_AFTER));
 
   // The admin console takes the place of the chat while the address names it.
   let admin = null;
@@ -369,6 +406,10 @@ function start(token) {
     onInvite: hasAccounts && invite,
     onBrowse: browse,
     onWrite: write,
+    onDetails: (id) => {
+      open(id);
+      openDetails('about');
+    },
     onMe: () => {
       panel = me(client, async (everywhere) => {
         await unsubscribe(client);
@@ -389,7 +430,7 @@ function start(token) {
     },
   });
   list.search.addEventListener('focus', () => activity.close()); // the results need its place
-  const conversation = new ConversationView(client, store, { onBack: back, onGo: go, onThread: openThread, onSearch: () => find(client.open), onWrite: write, onMembers: () => { panel = members(client, client.get(client.open), { onLeft: close, onWrite: write }); } });
+  const conversation = new ConversationView(client, store, { onBack: back, onGo: go, onThread: openThread, onSearch: () => find(client.open), onWrite: write, onDetails: toggleDetails });
   const alerts = new Alerts(client, { looking: (conv) => document.visibilityState === 'visible' && document.hasFocus() && client.open === conv, open });
   const welcome = new WelcomeView(client, { wide: conversation.el, narrow: list.scroller }, {
     open,
@@ -421,6 +462,8 @@ function start(token) {
     if (consoleIn(location.hash)) adminLoad ??= loadAdmin();
     admin?.update();
     follow();
+    if (detailsIn(location.hash)) detailsLoad ??= loadDetails();
+    details?.update();
     list.update();
     activity.update();
     welcome.update(list.isSearch);
@@ -436,6 +479,9 @@ function start(token) {
   listen(window, 'offline', () => client.connection.network(false));
   listen(window, 'focus', changed);
   listen(window, 'popstate', () => {
+    const wasClosingDetails = isClosingDetails;
+    isClosingDetails = false;
+    if (wasClosingDetails && detailsIn(location.hash)) closeDetails(); // they were open before a thread, too
     if (LINK.test(location.hash)) {
       admin?.update(); // closes it, before the link opens a dialog
       return;

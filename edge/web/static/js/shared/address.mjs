@@ -34,6 +34,24 @@ export function consoleAddress(section, query = '') {
   return `#/admin/${section}${query && `?${new URLSearchParams({ q: query })}`}`;
 }
 
+/**
+ * Returns the conversation whose details a fragment names, and their tab, or null.
+ * @param {string} fragment
+ */
+export function detailsIn(fragment) {
+  const [, conv, tab] = /^#conv=([^&]+)&details=(\w+)$/.exec(fragment) ?? [];
+  return CONV.test(conv) ? { conv, tab } : null;
+}
+
+/**
+ * Returns the fragment of a tab of a conversation's details.
+ * @param {string} conv
+ * @param {string} tab
+ */
+export function detailsAddress(conv, tab) {
+  return `${format(conv)}&details=${tab}`;
+}
+
 // parse reads a fragment: {conv, message, thread}, each null if it is missing or has the wrong form. thread is the first message of the
 // thread in view.
 export function parse(fragment) {

@@ -125,13 +125,23 @@ const BY_ACTION = {
   invite: { conflict: 'This room has too many invite links. Revoke one and try again.' },
   uninvite: {
     forbidden: 'Only the link’s creator or a room owner can revoke it. Ask an owner for help.',
-    not_found: 'Couldn’t find this invite link. Reopen the member list and try again.',
+    not_found: 'Couldn’t find this invite link. It may have expired or been revoked.',
   },
   join: {
     not_found: 'This invite link has expired or was revoked. Ask for a new one.',
     bad_request: 'This invite link isn’t valid. Check that you copied all of it, or ask for a new one.',
     too_large: 'This invite link isn’t valid. Ask for a new one.',
     forbidden: 'You can’t join with this invite link. Ask a member of the room for a new one.',
+  },
+  add_bot: {
+    forbidden: serverSentenceOr('Only room owners can add webhooks and bots. Ask an owner for help.'),
+    bad_request: 'Couldn’t use this name. Try a shorter one.',
+    conflict: serverSentenceOr('This name is taken. Choose another one.'),
+  },
+  revoke_bot: {
+    forbidden: serverSentenceOr('Only room owners can revoke webhooks and bots.'),
+    not_found: 'This integration was already revoked, or you’re no longer a member.',
+    conflict: serverSentenceOr(RECOVERING),
   },
   profile: {
     too_large: 'This name is too long. Shorten it and try again.',

@@ -65,6 +65,12 @@ export class Lookup {
     return this.#load(undefined);
   }
 
+  /** Requests the first page of the current query, or of all results if there is none yet. */
+  refresh() {
+    this.query ??= '';
+    return this.reload();
+  }
+
   /** Requests the next page, unless a request is in flight. */
   async loadMore() {
     if (this.hasMore && !this.isLoading) await this.#load(this.#next);

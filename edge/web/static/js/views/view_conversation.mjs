@@ -14,8 +14,6 @@ import { ComposerView } from './view_composer.mjs';
 import { draw, face } from './view_message.mjs';
 import { MissedView } from './view_missed.mjs';
 import { chooseLevel } from './view_notify.mjs';
-import { pinned } from './view_pins.mjs';
-import { roomSettings } from './view_room_settings.mjs';
 import { UnreadThreadsView } from './view_summary.mjs';
 import { ThreadView } from './view_thread.mjs';
 
@@ -30,7 +28,7 @@ const SEEN_EVERY = 300; // ms between checks of what is in view
 const DATE_FOR = 1500; // ms after scrolling
 
 export class ConversationView {
-  constructor(client, store, { onBack, onMembers, onGo, onThread, onSearch, onWrite }) {
+  constructor(client, store, { onBack, onDetails, onGo, onThread, onSearch, onWrite }) {
     Object.assign(this, { client, store, write: onWrite });
     this.items = [];
     this.stick = true; // the end is in view, and stays there
@@ -43,14 +41,12 @@ export class ConversationView {
     this.retention = h('span', { class: 'retention', hidden: true });
     this.badge = h('span', { class: 'badge', hidden: true });
     this.subtitle = h('p', { class: 'meta' }, this.badge, this.zone, this.retention, this.about, this.topic, this.where);
-    this.people = iconButton('people', 'Members', onMembers);
-    const configure = () => roomSettings(client, this.conversation);
-    this.settings = iconButton('sliders', 'Room settings', configure, { class: 'room-settings' });
+    this.people = iconButton('people', 'Members', () => onDetails('members'), { class: 'show-members' });
+    this.details = iconButton('info', 'Details', () => onDetails('about'));
     this.mute = iconButton('bell', 'Mute', () => chooseLevel(client, this.conversation, this.mute), { class: 'mute' });
     this.unreadThreads = new UnreadThreadsView(client, onThread);
     this.find = iconButton('search', 'Search this conversation', onSearch);
-    this.pins = iconButton('pin', 'Pinned messages', () => { this.pinned = pinned(client, this.conversation, onGo); });
-    this.pinned = null; // the dialog with them
+    this.pins = iconButton('pin', 'Pinned messages', () => onDetails('pins'));
     this.places = new Map(); // conversation -> {id, top}: the message at which the user has left it
     this.wanted = null; // what is to be brought into view: {new: true}, {id, top} or {message}
     this.edge = h('div', { class: 'edge', role: 'status' });
@@ -69,7 +65,7 @@ export class ConversationView {
     this.openReply = (event) => onThread(rootOf(event), idOf(event));
     this.actions = new Actions(client, store, this);
     this.body = h('div', { class: 'conversation-body' },
-      h('header', {}, iconButton('back', 'Back to conversations', onBack, { class: 'back' }), h('div', { class: 'conversation-title', onclick: () => { if (!this.people.hidden) onMembers(); } }, this.title, this.subtitle), this.unreadThreads.el, this.pins, this.find, this.mute, this.people, this.settings),
+      h('header', {}, iconButton('back', 'Back to conversations', onBack, { class: 'back' }), h('div', { class: 'conversation-title', onclick: () => { if (!this.details.hidden) onDetails('about'); } }, this.title, this.subtitle), this.unreadThreads.el, this.pins, this.find, this.mute, this.people, this.details),
       h('div', { class: 'scroll-area' },
         this.missed.bar, this.scroller, this.date, this.jump, this.announcer.el, this.missed.status),
       this.outage,
@@ -263,7 +259,7 @@ export class ConversationView {
     this.topic.title = topic;
     this.badge.hidden = !c.isArchived && !c.isPublic;
     setText(this.badge, c.isArchived ? 'Archived' : 'Public');
-    this.settings.hidden = !c.isOwned;
+    this.details.hidden = !c.member;
     this.el.classList.toggle('no-posts', !c.canPost);
     this.el.classList.toggle('archived', c.isArchived);
     this.zone.hidden = !c.zone;
@@ -272,11 +268,10 @@ export class ConversationView {
     this.retention.title = `Messages are deleted after ${count(c.retentionDays, 'day')}`;
     setText(this.retention, c.retentionDays ? `${c.retentionDays}-day history` : '');
     setText(this.where, other && !this.client.signals.isUnreachable(other.user) ? other.home : '');
-    this.people.hidden = !c.member;
+    this.people.hidden = !c.member || c.direct;
     this.unreadThreads.update(c);
     this.pins.hidden = !c.member || c.pins.length === 0;
     this.pins.title = count(c.pins.length, 'pinned message');
-    if (this.pinned?.box.isConnected) this.pinned.update();
     this.find.hidden = !c.member || !this.client.search.isSupported;
   }
 

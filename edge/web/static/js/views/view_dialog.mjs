@@ -89,6 +89,22 @@ export function form(submit, work, ...fields) {
   }, ...fields, error, button);
 }
 
+/**
+ * Returns a button beside its explanation.
+ * @param {string} label
+ * @param {string} hint
+ * @param {() => unknown} work
+ * @param {string[]} classes
+ * @returns {HTMLElement}
+ */
+export function actionRow(label, hint, work, ...classes) {
+  const id = `field-${++fields}`;
+  const el = form(label, work, h('p', { class: 'hint', id }, hint));
+  el.querySelector('button').setAttribute('aria-describedby', id);
+  el.classList.add('action-row', ...classes);
+  return el;
+}
+
 let fields = 0;
 
 // toggle is a checkbox with an explanation. changed is called with whether it is on, and the element.

@@ -21,10 +21,10 @@ export function files(conv, all, url, isSent) {
 }
 
 // shownName leaves out characters that turn the direction of a text: they would make program.exe look like a document.
-const shownName = (name) => name.replace(/[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g, '');
+export const shownName = (name) => name.replace(/[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g, '');
 
 // picture shows a thumbnail, and takes the room that it needs before that is loaded.
-function picture(conv, file, url) {
+export function picture(conv, file, url) {
   const { id, name, width, height, preview } = file;
   const small = /^[A-Za-z0-9+/=]+$/.test(preview ?? '') ? `data:image/jpeg;base64,${preview}` : EMPTY;
   const image = h('img', { src: small, alt: shownName(name) });
@@ -119,7 +119,7 @@ function row(conv, { id, name, size }, url) {
 }
 
 // open shows a file in a tab of its own, or saves it, as the server says.
-async function open(url) {
+export async function open(url) {
   h('a', { href: await url, target: '_blank', rel: 'noopener noreferrer' }).click();
 }
 

@@ -9,7 +9,6 @@ import { arrows, menu } from './view_dialog.mjs';
 import { MatchesView } from './view_matches.mjs';
 import { chooseLevel } from './view_notify.mjs';
 import { OverflowView } from './view_overflow.mjs';
-import { roomSettings } from './view_room_settings.mjs';
 import { SearchView } from './view_search.mjs';
 import { FOUND, SectionsView } from './view_sections.mjs';
 
@@ -18,8 +17,9 @@ const RESULTS = '.conv, .match, .result'; // what the arrow keys and Enter reach
 const HELD = 500; // ms that a finger rests on a conversation for its menu
 
 export class ListView {
-  constructor(client, { links, onOpen, onGo, onNew, onAdmin, onInvite, onBrowse, onWrite, onMe }) {
+  constructor(client, { links, onOpen, onGo, onNew, onAdmin, onInvite, onBrowse, onWrite, onDetails, onMe }) {
     this.client = client;
+    this.onDetails = onDetails;
     this.sections = new SectionsView(client, { open: onOpen, menu: (id) => this.#menu(id) });
     this.list = this.sections.el;
     this.within = null; // id of the conversation to which the search is limited
@@ -106,7 +106,7 @@ export class ListView {
         notify.settings && [isFavourite ? 'Remove from favorites' : 'Add to favorites', favour],
         client.isUnread(c) ? ['Mark as read', () => client.markRead(c)] : notify.settings && ['Mark as unread', () => notify.markUnread(c, true)],
         [level, () => chooseLevel(client, c, row())],
-        c.isOwned && ['Room settings…', () => roomSettings(client, c)],
+        c.member && ['View details', () => this.onDetails(c.id)],
       ].filter(Boolean),
     });
   }

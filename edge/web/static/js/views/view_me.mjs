@@ -1,15 +1,15 @@
-// The dialog about the user and this tab: where it is connected, which other regions there
-// are, how it looks, and the way out.
+// The settings, in sections: the user's profile, notifications, appearance, connection and account.
 
 import { allow, allowed } from './alerts.mjs';
 import { h, Rows } from '../shared/dom.mjs';
 import { count, duration, hue } from '../shared/format.mjs';
 import * as settings from '../state/settings.mjs';
 import { unsubscribe } from '../state/push.mjs';
-import { dialog, form, toggle, twice } from './view_dialog.mjs';
+import { actionRow, dialog, toggle, twice } from './view_dialog.mjs';
 import { shortcuts } from './view_keys.mjs';
 import { notifications } from './view_notify.mjs';
 import { profile } from './view_profile.mjs';
+import { Tabs } from './view_tabs.mjs';
 
 // describePlace returns the name of another region, and the path to it unless that is direct.
 function describePlace({ name, unreachable, via }) {
@@ -76,22 +76,43 @@ export function me(client, onSignOut, onAccount, onExport) {
     }
   };
   const unsent = outbox.items.length > 0;
-  const box = dialog('Settings',
-    connection.state === 'online' && client.profiles.isSupported && profile(client),
-    onAccount && Object.assign(form('Password, passkeys and devices', onAccount), { className: 'account-button' }),
-    notify,
-    sound,
-    problem,
-    which,
-    looks,
-    layout,
-    network,
-    matchMedia('(hover: hover)').matches && h('button', { class: 'link', type: 'button', onclick: shortcuts }, 'Keyboard shortcuts'),
-    Object.assign(form('Download my data', onExport), { className: 'account-button' }),
-    facts,
-    unsent && h('p', { class: 'hint' }, 'If you sign out, your unsent messages will be lost.'),
-    refusal,
-    h('button', { class: 'secondary', type: 'button', onclick: unsent ? twice(leave(false)) : leave(false) }, 'Sign out'),
-    h('button', { class: 'secondary', type: 'button', onclick: twice(leave(true)) }, 'Sign out everywhere'));
+  const signOutRow = (label, hint, onclick) => h('div', { class: 'action-row' },
+    h('p', { class: 'hint' }, hint), h('button', { class: 'secondary', type: 'button', onclick }, label));
+  const offline = h('p', { class: 'hint' }, 'You can edit your profile when you’re back online.');
+  const box = sectioned('Settings', {
+    Profile: client.profiles.isSupported && [connection.state === 'online' ? profile(client) : offline],
+    Notifications: [notify, sound, problem, which],
+    Appearance: [
+      looks,
+      layout,
+      matchMedia('(hover: hover)').matches && h('button', { class: 'link', type: 'button', onclick: shortcuts }, 'Keyboard shortcuts'),
+    ],
+    Network: [network, facts],
+    Account: [
+      onAccount && actionRow('Manage sign-in', 'Your password, passkeys and devices.', onAccount),
+      actionRow('Download my data', 'Get a ZIP file of your messages and files.', onExport),
+      unsent
+        ? signOutRow('Sign out', 'If you sign out, your unsent messages will be lost.', twice(leave(false)))
+        : signOutRow('Sign out', 'Sign out in this browser.', leave(false)),
+      signOutRow('Sign out everywhere', 'Sign out on all of your devices.', twice(leave(true))),
+      refusal,
+    ],
+  });
   return { box, update };
+}
+
+/**
+ * Shows a dialog with a tab for each section.
+ * @param {string} title
+ * @param {Record<string, false | (HTMLElement | false)[]>} sections their contents by label, or false to leave one out
+ */
+function sectioned(title, sections) {
+  const labels = Object.keys(sections).filter((label) => sections[label]);
+  const show = (/** @type {string} */ label) => tabs.show(label, h('div', {}, sections[label]));
+  const tabs = new Tabs('settings', labels.map((label) => ({ id: label, label })), show);
+  show(labels[0]);
+  const box = dialog(title, tabs.list, tabs.panel);
+  box.classList.add('settings');
+  tabs.focus();
+  return box;
 }

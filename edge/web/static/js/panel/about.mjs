@@ -1,0 +1,155 @@
+// The About tab: what a conversation is, and what the user can do with it as a whole.
+
+import { avatar, h, Rows } from '../shared/dom.mjs';
+import { count, hue } from '../shared/format.mjs';
+import { listed } from '../state/items.mjs';
+import { actionRow } from '../views/view_dialog.mjs';
+import { confirm } from './parts.mjs';
+import { confirmDelete, editRoom } from './room_settings.mjs';
+
+/** @import { Client } from '../state/client.mjs' */
+/** @import { Conversation } from '../state/conversation.mjs' */
+/** @import { Actions, MakeTab } from './details.mjs' */
+
+/**
+ * @typedef {object} Part a block of the tab, which is drawn again when what it shows changes
+ * @property {string} key
+ * @property {unknown} shows
+ * @property {() => HTMLElement} draw
+ */
+
+/** @type {Record<string, string>} */
+const PRESENCE = { online: 'Online', away: 'Away' };
+
+/** @type {MakeTab} */
+export function aboutTab(client, c, on) {
+  const el = h('div', {});
+  const rows = new Rows(el, {
+    face: (/** @type {Part} */ part) => part,
+    make: (/** @type {Part} */ { draw }) => draw(),
+  });
+  const partsOf = c.direct ? directParts : roomParts;
+  return { el, update: () => rows.update(partsOf(client, c, on).filter(Boolean)) };
+}
+
+/**
+ * @param {Client} client
+ * @param {Conversation} c
+ * @param {Actions} on
+ * @returns {(Part | false)[]}
+ */
+function roomParts(client, c, on) {
+  const title = c.title(client.me);
+  const owners = c.people.length < c.count ? [] : c.people.filter((/** @type {any} */ { role }) => role === 'owner');
+  const archive = () => client.rooms.configure(c, { archived: !c.isArchived });
+  const leave = () => confirm('Leave this room?', [
+    c.isPublic ? 'You can join again while it’s public.' : 'To come back, you’ll need to be added or invited.',
+    c.people.some((/** @type {any} */ { user }) => user.startsWith(`${client.me}:`))
+      && ' Your webhooks and bots will stop working here.',
+  ], 'Leave room', () => remove(client, c, on));
+  return [
+    identity([c.id, 'room', '', { name: title }], title, c.topic),
+    facts([
+      ['Access', c.isPublic ? 'Public. Anyone can find and join this room.' : 'Private. Members add or invite others.'],
+      ['Posting', c.isArchived ? 'Nobody. This room is archived.' : c.isAnnouncement ? 'Owners only' : 'All members'],
+      [owners.length === 1 ? 'Owner' : 'Owners',
+        listed(owners.map((/** @type {any} */ { user }) => client.profiles.name(user)))],
+      retention(c),
+      ['Storage', c.zone && `Messages and files are stored only in the ${c.zone} zone. Only people whose home region `
+        + 'is there can join, and push and email notifications don’t show previews.'],
+    ]),
+    c.isOwned && action('Edit…', 'Change the name, the topic, and who can join and post.', () => editRoom(client, c)),
+    action('Leave…', 'Stop getting this room’s messages.', leave),
+    c.isOwned && {
+      ...(c.isArchived
+        ? action('Unarchive', 'Unarchive this room to post or edit its details.', archive)
+        : action('Archive', 'Make this room read-only. Members can still read and search it.', archive)),
+      key: 'archive',
+    },
+    c.isOwned && action('Delete…', 'Permanently delete this room and all of its messages and files.',
+      () => confirmDelete(client, c), 'destructive'),
+  ];
+}
+
+/**
+ * @param {Client} client
+ * @param {Conversation} c
+ * @param {Actions} on
+ * @returns {(Part | false)[]}
+ */
+function directParts(client, c, on) {
+  const other = c.other(client.me);
+  const { user, home } = other ?? { user: client.me, home: client.connection.welcome?.home };
+  const name = client.profiles.name(user);
+  const presence = other ? client.signals.statusOf(user) : '';
+  const block = () => client.block(c, !c.blocked);
+  const hide = () => confirm('Hide this conversation?', ['Its messages are kept, and it comes back with the next one.'],
+    'Hide conversation', () => remove(client, c, on));
+  return [
+    identity([user, 'person', presence, { name, picture: client.profiles.of(user).picture }], client.title(c),
+      other ? PRESENCE[presence] : 'Only you can see these messages.'),
+    facts([
+      ['Username', user],
+      ['Status', client.profiles.statusOf(user)],
+      ['Time', client.profiles.localTimeOf(user)],
+      ['Home region', home, `region ${hue(home ?? '')}`],
+      retention(c),
+    ]),
+    action('Hide…', 'Remove this conversation from your list.', hide),
+    Boolean(other) && {
+      ...(c.blocked
+        ? action('Unblock', `You blocked ${name}.`, block)
+        : action('Block', `Stop direct messages from ${name}.`, block, 'destructive')),
+      key: 'block',
+    },
+  ];
+}
+
+/**
+ * Takes the user out of a conversation.
+ * @param {Client} client
+ * @param {Conversation} c
+ * @param {Actions} on
+ */
+async function remove(client, c, on) {
+  await client.remove(c.id, [client.me]);
+  on.left();
+}
+
+/**
+ * @param {Parameters<typeof avatar>} face
+ * @param {string} title
+ * @param {string} [below]
+ * @returns {Part}
+ */
+function identity(face, title, below) {
+  const draw = () => h('div', { class: 'summary' },
+    avatar(...face), h('h3', { dir: 'auto' }, title), below && h('p', { dir: 'auto' }, below));
+  return { key: 'identity', shows: [face, title, below], draw };
+}
+
+/**
+ * @param {string[][]} all each a term, its value unless that is unknown, and perhaps the value's class
+ * @returns {Part}
+ */
+function facts(all) {
+  const draw = () => h('dl', { class: 'facts' }, all.filter(([, value]) => value)
+    .map(([term, value, style]) => h('div', {}, h('dt', {}, term), h('dd', { class: style }, h('bdi', {}, value)))));
+  return { key: 'facts', shows: all, draw };
+}
+
+/** @param {Conversation} c */
+function retention({ retentionDays: days }) {
+  return ['History', days ? `Messages are deleted after ${count(days, 'day')}.` : ''];
+}
+
+/**
+ * @param {string} label
+ * @param {string} hint
+ * @param {() => unknown} work
+ * @param {string[]} classes
+ * @returns {Part}
+ */
+function action(label, hint, work, ...classes) {
+  return { key: label, shows: [label, hint], draw: () => actionRow(label, hint, work, ...classes) };
+}

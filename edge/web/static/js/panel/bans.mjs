@@ -1,0 +1,56 @@
+// The people who are banned from a room, for its owners.
+
+import { h, Rows } from '../shared/dom.mjs';
+import { when } from '../shared/format.mjs';
+import { Lookup } from '../state/lookup.mjs';
+import { listEnd } from './parts.mjs';
+
+/** @import { Client } from '../state/client.mjs' */
+/** @import { Conversation } from '../state/conversation.mjs' */
+/** @import { Tab } from './details.mjs' */
+
+/** @typedef {{user: string, by: string, ts: number}} Ban */
+
+/**
+ * Returns the section of the Members tab that lists bans. It is hidden while there are none.
+ * @param {Client} client
+ * @param {Conversation} c
+ * @returns {Tab}
+ */
+export function bans(client, c) {
+  /** @type {Lookup<Ban>} */
+  const lookup = new Lookup(client, async (_, after) => {
+    const page = await client.request({ t: 'bans', conv: c.id, after }).catch((error) => {
+      if (error.code !== 'unsupported' && error.code !== 'lost') throw error; // the member list reports the latter
+      return { bans: [] };
+    });
+    return { results: page.bans, next: page.more ? page.bans.at(-1).user : undefined };
+  });
+  const unban = (/** @type {string} */ user) => client.request({ t: 'unban', conv: c.id, user })
+    .catch((error) => client.on.notice(error.message));
+  const list = h('ul', { class: 'links' });
+  const rows = new Rows(list, {
+    face: (/** @type {Ban} */ { user, by, ts }) => (
+      { key: user, owner: by === '@admin' ? '' : client.profiles.name(by), at: when(ts) }),
+    make: (/** @type {{key: string, owner: string, at: string}} */ { key: user, owner, at }) => h('li', {},
+      h('span', { class: 'member' },
+        h('strong', {}, user), h('span', { class: 'meta' }, `By ${owner || 'an administrator'} · ${at}`)),
+      owner && h('button', {
+        class: 'link', type: 'button', 'aria-label': `Unban ${user}`, onclick: () => unban(user),
+      }, 'Unban')),
+  });
+  const end = listEnd(lookup);
+  const el = h('section', {}, h('h3', {}, 'Banned'), list, end.el);
+  const load = () => lookup.query !== null && c.isOwned && lookup.reload();
+  return {
+    el,
+    update() {
+      lookup.search(c.isOwned ? '' : null);
+      el.hidden = lookup.results.length === 0 && !lookup.error;
+      rows.update(lookup.results);
+      end.update({ isEmpty: false });
+    },
+    load,
+    onEvent: ({ kind }) => kind === 'setting' && load(),
+  };
+}

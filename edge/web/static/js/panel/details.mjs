@@ -1,0 +1,166 @@
+// The details of the open conversation: a panel with tabs, in the place where a thread opens. It follows the address.
+
+import { detailsAddress, detailsIn, format as addressOf } from '../shared/address.mjs';
+import { h, iconButton, setText } from '../shared/dom.mjs';
+import { Tabs } from '../views/view_tabs.mjs';
+import { aboutTab } from './about.mjs';
+import { filesTab } from './files.mjs';
+import { integrationsTab } from './integrations.mjs';
+import { membersTab } from './members.mjs';
+import { pinsTab } from './pins.mjs';
+
+/** @import { Client } from '../state/client.mjs' */
+/** @import { Conversation } from '../state/conversation.mjs' */
+
+/**
+ * @typedef {object} Actions what leads out of the panel
+ * @property {(conv: string, message: string) => void} go shows a message
+ * @property {() => void} close closes the panel
+ * @property {() => void} left closes a conversation that the user has left
+ */
+
+/** @typedef {{kind: string, text?: string, ref?: string}} ChatEvent */
+
+/**
+ * @typedef {object} Tab
+ * @property {HTMLElement} el
+ * @property {() => void} update draws it
+ * @property {() => void} [load] asks the server, whenever the tab is selected and after a reconnect
+ * @property {(event: ChatEvent) => void} [onEvent] gets the new events of the conversation
+ */
+
+/** @typedef {(client: Client, c: Conversation, on: Actions) => Tab} MakeTab */
+
+/** @type {{id: string, label: string, make: MakeTab, isForRooms?: true}[]} */
+const TABS = [
+  { id: 'about', label: 'About', make: aboutTab },
+  { id: 'members', label: 'Members', make: membersTab, isForRooms: true },
+  { id: 'pins', label: 'Pins', make: pinsTab },
+  { id: 'files', label: 'Files', make: filesTab },
+  { id: 'integrations', label: 'Integrations', make: integrationsTab, isForRooms: true },
+];
+
+await new Promise((onload, onerror) => { // so that the panel never appears unstyled
+  const href = new URL('panel.css', import.meta.url);
+  document.head.append(h('link', { rel: 'stylesheet', href, onload, onerror }));
+});
+
+/** Opens and closes the panel as the address says. */
+export class Details {
+  #client;
+  #place;
+  #on;
+  /** @type {Panel | null} */
+  #panel = null;
+
+  /**
+   * @param {Client} client
+   * @param {HTMLElement} place the element of the conversation
+   * @param {Actions} on
+   */
+  constructor(client, place, on) {
+    this.#client = client;
+    this.#place = place;
+    this.#on = on;
+    client.onFrame('welcome', () => this.#panel?.current?.load?.());
+    client.onFrame('event', (/** @type {ChatEvent} */ event, /** @type {Conversation} */ c) => {
+      if (this.#panel?.c === c) for (const tab of this.#panel.opened.values()) tab.onEvent?.(event);
+    });
+  }
+
+  /** Whether the panel hides the conversation, because there is no room beside it. */
+  get isCovering() {
+    return this.#panel?.el.offsetWidth === this.#place.offsetWidth;
+  }
+
+  update() {
+    const client = this.#client;
+    const { conv, tab } = detailsIn(location.hash) ?? {};
+    const c = conv === client.open ? client.get(conv) : null;
+    if (c && !c.member) history.replaceState({ within: true }, '', location.pathname + addressOf(conv));
+    const shown = c?.member ? c : null;
+    if (this.#panel && this.#panel.c !== shown) {
+      this.#panel.remove();
+      this.#panel = null;
+    }
+    if (!shown) return;
+    this.#panel ??= new Panel(client, shown, this.#place, this.#on);
+    this.#panel.update(tab);
+  }
+}
+
+/** The panel of one conversation, until it is closed. */
+class Panel {
+  /** @type {Map<string, Tab>} A tab keeps what was typed in it. */
+  opened = new Map();
+  /** @type {Tab | undefined} */
+  current;
+  #client;
+  #on;
+  #kinds;
+  #tabs;
+  #subtitle = h('p', { class: 'meta', dir: 'auto' });
+  #opener = /** @type {HTMLElement | null} */ (document.activeElement);
+  /** @type {Element | null} what had the focus last */
+  #focused = null;
+
+  /**
+   * @param {Client} client
+   * @param {Conversation} c
+   * @param {HTMLElement} place
+   * @param {Actions} on
+   */
+  constructor(client, c, place, on) {
+    this.c = c;
+    this.#client = client;
+    this.#on = on;
+    this.#kinds = TABS.filter(({ isForRooms }) => !(isForRooms && c.direct));
+    this.#tabs = new Tabs('details', this.#kinds, (id) => {
+      history.replaceState(history.state, '', location.pathname + detailsAddress(c.id, id));
+      this.update(id);
+    });
+    /** @type {HTMLElement} */
+    this.el = h('aside', {
+      class: 'details',
+      'aria-label': 'Details',
+      onkeydown: this.#key.bind(this),
+      onfocusin: () => { this.#focused = document.activeElement; },
+    },
+    h('header', {},
+      h('div', { class: 'conversation-title' }, h('h2', {}, 'Details'), this.#subtitle),
+      iconButton('close', 'Close details', () => this.#on.close())),
+    this.#tabs.list, this.#tabs.panel);
+    place.append(this.el);
+  }
+
+  /** @param {string} [id] the tab to show */
+  update(id) {
+    const kind = this.#kinds.find((other) => other.id === id) ?? this.#kinds[0];
+    const tab = this.opened.get(kind.id) ?? kind.make(this.#client, this.c, this.#on);
+    if (tab !== this.current) {
+      this.opened.set(kind.id, tab);
+      this.current = tab;
+      this.#tabs.show(kind.id, tab.el);
+      this.#tabs.focus();
+      tab.load?.();
+    }
+    setText(this.#subtitle, this.#client.title(this.c));
+    tab.update();
+    const isGone = this.#focused && !this.#focused.checkVisibility(); // such as the row of a removed member
+    if (isGone && document.activeElement === document.body) this.#tabs.panel.focus({ preventScroll: true });
+  }
+
+  remove() {
+    const hadFocus = this.el.contains(document.activeElement);
+    const messages = /** @type {HTMLElement | null | undefined} */ (this.el.parentElement?.querySelector('.scroller'));
+    this.el.remove();
+    const isUsable = this.#opener !== document.body && this.#opener?.checkVisibility();
+    if (hadFocus) (isUsable ? this.#opener : messages)?.focus({ preventScroll: true });
+  }
+
+  /** @param {KeyboardEvent} event */
+  #key({ key, defaultPrevented, target }) {
+    const clearsSearch = target instanceof HTMLInputElement && target.type === 'search' && target.value;
+    if (key === 'Escape' && !defaultPrevented && !clearsSearch) this.#on.close();
+  }
+}

@@ -1,0 +1,74 @@
+// The Files tab: the files of a conversation, each with the way to its message.
+
+import { h, icon, iconButton, Rows, setText } from '../shared/dom.mjs';
+import { bytes, when } from '../shared/format.mjs';
+import { mediaKind } from '../shared/media.mjs';
+import { idOf } from '../state/log.mjs';
+import { open, picture, shownName } from '../views/view_files.mjs';
+import { FileList } from './file_list.mjs';
+import { listEnd, placeholder, searchField } from './parts.mjs';
+
+/** @import { MakeTab } from './details.mjs' */
+/** @import { File, Message } from './file_list.mjs' */
+
+const SHORTFALLS = {
+  '': '',
+  off: 'Search is turned off, so only the files in loaded messages are listed.',
+  incomplete: 'Some files may be missing. Try again later.',
+};
+
+/** @type {MakeTab} */
+export function filesTab(client, c, on) {
+  const files = new FileList(client, c);
+  const { lookup } = files;
+  const url = (/** @type {string} */ conv, /** @type {string} */ id) => client.files.url(conv, id);
+  const search = searchField('Search files', () => {
+    lookup.search(search.value.trim());
+    client.on.changed();
+  });
+  const none = placeholder('No files yet', 'Files and images that are shared here will appear in this list.');
+  const list = h('ul', { class: 'members shared-files', 'aria-label': 'Files' });
+  const end = listEnd(lookup);
+
+  /** @param {{file: File, id: string, sender: string, at: string}} face */
+  function row({ file, id, sender, at }) {
+    const name = shownName(file.name);
+    const problem = h('span', { class: 'problem', role: 'alert' });
+    const onclick = () => {
+      setText(problem, '');
+      open(url(c.id, file.id)).catch((error) => setText(problem, error.message));
+    };
+    const isPicture = mediaKind(file.type) === 'image' && file.width && file.height;
+    return h('li', {},
+      isPicture ? picture(c.id, file, url) : h('span', { class: 'tile' }, icon('file')),
+      h('span', { class: 'member' },
+        h('button', { class: 'name', type: 'button', onclick }, h('bdi', {}, name)),
+        h('span', { class: 'meta' }, h('span', {}, bytes(file.size), ' · ', h('bdi', {}, sender), ' · ', at)),
+        problem),
+      iconButton('thread', `Show ${name} in the conversation`, () => on.go(c.id, id)));
+  }
+
+  const rows = new Rows(list, {
+    face: (/** @type {{file: File, message: Message}} */ { file, message }) => ({
+      key: `${idOf(message)} ${file.id}`,
+      file,
+      id: idOf(message),
+      sender: client.profiles.name(message.from),
+      at: when(message.ts),
+    }),
+    make: row,
+  });
+  return {
+    el: h('div', {}, search, list, none, end.el),
+    update() {
+      const { entries, shortfall } = files;
+      const isEmpty = entries.length === 0;
+      rows.update(entries);
+      list.hidden = isEmpty;
+      none.hidden = !isEmpty || Boolean(lookup.query || lookup.isLoading || lookup.error || shortfall);
+      end.update({ isEmpty, note: SHORTFALLS[shortfall] || (isEmpty && lookup.query ? 'No files found' : '') });
+    },
+    load: () => lookup.refresh(),
+    onEvent: (event) => files.onEvent(event),
+  };
+}

@@ -1,0 +1,150 @@
+// The Integrations tab: members see a room's webhooks and bots, and owners create and revoke them.
+
+import { copy } from '../shared/clipboard.mjs';
+import { avatar, h, Rows, setText } from '../shared/dom.mjs';
+import { when } from '../shared/format.mjs';
+import { Lookup } from '../state/lookup.mjs';
+import { actionRow, dialog, field, form, select } from '../views/view_dialog.mjs';
+import { createBot, creatorOf, listBots, revokeBot } from './bots.mjs';
+import { confirm, listEnd, placeholder } from './parts.mjs';
+
+/** @import { Client } from '../state/client.mjs' */
+/** @import { Bot } from './bots.mjs' */
+/** @import { MakeTab } from './details.mjs' */
+
+/** @typedef {{bot: Bot, name: string, picture: string, creator: string, canRevoke: boolean}} Face */
+
+const KINDS = { write: 'Webhook · Can post', read: 'Bot · Can read', both: 'Bot · Can read and post' };
+const EXAMPLE = '\'{"text": "Hello!"}\'';
+
+/** @type {MakeTab} */
+export function integrationsTab(client, c) {
+  /** @type {Lookup<Bot>} */
+  const lookup = new Lookup(client, async () => ({ results: await listBots(client, c.id) }));
+  const load = () => lookup.refresh();
+  const adding = h('div', {},
+    actionRow('Add webhook', 'Post from any service that supports Slack’s incoming webhooks.',
+      () => addWebhook(client, c.id, load)),
+    actionRow('Add bot', 'Give a script a token for the API, limited to this room.', () => addBot(client, c.id, load)));
+  const none = placeholder('No webhooks or bots', 'Room owners can connect other services to this room.');
+  const list = h('ul', { class: 'members', 'aria-label': 'Webhooks and bots' });
+  const end = listEnd(lookup);
+  const rows = new Rows(list, {
+    face: (/** @type {Bot} */ bot) => ({
+      key: bot.user,
+      bot,
+      name: client.profiles.name(bot.user),
+      picture: client.profiles.of(bot.user).picture,
+      creator: creatorOf(bot) === client.me ? 'you' : client.profiles.name(creatorOf(bot)),
+      canRevoke: c.isOwned,
+    }),
+    make: (/** @type {Face} */ face) => row(face, () => revokeBot(client, c.id, face.bot).finally(load)),
+  });
+  return {
+    el: h('div', { class: 'integrations' }, list, none, end.el, adding),
+    update() {
+      const isEmpty = lookup.results.length === 0;
+      adding.hidden = !c.isOwned || !c.isActive;
+      rows.update(lookup.results);
+      list.hidden = isEmpty;
+      none.hidden = !isEmpty || lookup.isLoading || Boolean(lookup.error);
+      end.update({ isEmpty });
+    },
+    load,
+    onEvent: ({ kind, text }) => (kind === 'join' || kind === 'leave') && text?.includes(':') && load(),
+  };
+}
+
+/**
+ * @param {Face} face
+ * @param {() => Promise<void>} revoke
+ */
+function row({ bot, name, picture, creator, canRevoke }, revoke) {
+  const label = bot.shared ? 'Remove' : 'Revoke';
+  const secret = bot.access === 'write' ? 'URL' : 'token';
+  const consequence = bot.shared
+    ? 'It will lose access to this room, and keep working in others.'
+    : `Its ${secret} will stop working, and its messages will stay. This can’t be undone.`;
+  const onclick = () => confirm(`${label} ${name}?`, [consequence], label, revoke);
+  return h('li', {},
+    avatar(bot.user, 'room', '', { name, picture }),
+    h('span', { class: 'member' },
+      h('strong', {}, h('bdi', {}, name)),
+      h('span', { class: 'meta' }, KINDS[bot.access ?? 'both']),
+      h('span', { class: 'meta' }, h('span', {}, 'Created by ', h('bdi', {}, creator), ` · ${when(bot.created)}`))),
+    canRevoke
+      && h('button', { class: 'link danger', type: 'button', 'aria-label': `${label} ${name}`, onclick }, label));
+}
+
+/**
+ * @param {Client} client
+ * @param {string} conv
+ * @param {() => void} onCreated
+ */
+function addWebhook(client, conv, onCreated) {
+  askForName('Add a webhook', [], async (name) => {
+    const url = `${location.origin}/v1/hooks/${conv}/${await createBot(client, conv, name, 'write')}`;
+    onCreated();
+    return () => reveal('Webhook created', 'Webhook URL', url, 'Anyone who has it can post in this room.',
+      `curl -d ${EXAMPLE} '${url}'`);
+  });
+}
+
+/**
+ * @param {Client} client
+ * @param {string} conv
+ * @param {() => void} onCreated
+ */
+function addBot(client, conv, onCreated) {
+  const access = select('Access', 'Reading includes the room’s history.',
+    [['', 'Read and post'], ['read', 'Read only']]);
+  askForName('Add a bot', [access.el], async (name) => {
+    const isReadOnly = access.input.value === 'read';
+    const token = await createBot(client, conv, name, isReadOnly ? 'read' : undefined);
+    const options = `-H 'Authorization: Bearer ${token}'${isReadOnly ? '' : ` -d ${EXAMPLE}`}`;
+    onCreated();
+    return () => reveal('Bot created', 'Token', token,
+      `Anyone who has it can read ${isReadOnly ? '' : 'and post in '}this room.`,
+      `curl ${options} '${location.origin}/v1/conversations/${conv}/messages'`);
+  });
+}
+
+/**
+ * @param {string} title
+ * @param {HTMLElement[]} fields those below the name
+ * @param {(name: string) => Promise<() => void>} create resolves with what follows the dialog
+ */
+function askForName(title, fields, create) {
+  const name = field('Name', 'Shown on its messages.', { autofocus: true, dir: 'auto', maxlength: 64 });
+  const box = dialog(title, form('Create', async () => {
+    const entered = name.input.value.trim();
+    if (!entered) throw new Error('Enter a name.');
+    const next = await create(entered);
+    box.close();
+    next();
+  }, name.el, ...fields, h('p', { class: 'hint' }, 'It stops working if you leave this room.')));
+}
+
+/**
+ * Shows a secret that the server doesn't keep.
+ * @param {string} title
+ * @param {string} label
+ * @param {string} secret
+ * @param {string} warning
+ * @param {string} example a command that uses it
+ */
+function reveal(title, label, secret, warning, example) {
+  const status = h('p', { class: 'hint', role: 'status' });
+  const { el, input } = field(label, `Copy it now, because it won’t be shown again. ${warning}`, {
+    value: secret, readonly: true, onfocus: () => input.select(),
+  });
+  const onclick = async () => setText(status, await copy(secret));
+  const box = dialog(title, el,
+    h('div', { class: 'field' }, h('h3', {}, 'Try it'), h('pre', { class: 'example' }, example)),
+    h('div', { class: 'secret-actions' }, status,
+      h('button', { class: 'secondary', type: 'button', onclick: () => box.close() }, 'Done'),
+      h('button', { class: 'primary', type: 'button', autofocus: true, onclick }, 'Copy')));
+  box.addEventListener('click', (/** @type {Event} */ event) => { // a stray click beside the dialog must not lose it
+    if (event.target === box) event.stopImmediatePropagation();
+  }, { capture: true });
+}

@@ -1,0 +1,71 @@
+// The invite links of a room.
+
+import { copy } from '../shared/clipboard.mjs';
+import { h, setText } from '../shared/dom.mjs';
+import { count, when } from '../shared/format.mjs';
+import { listed } from '../state/items.mjs';
+import { twice } from '../views/view_dialog.mjs';
+
+/** @import { Client } from '../state/client.mjs' */
+/** @import { Conversation } from '../state/conversation.mjs' */
+/** @import { Tab } from './details.mjs' */
+
+/** @typedef {{token: string, url: string, uses: number, used?: number, expires: number}} Invitation */
+
+/**
+ * Returns the section of the Members tab that creates, copies and revokes links. It is hidden on a server without them.
+ * @param {Client} client
+ * @param {Conversation} c
+ * @returns {Tab}
+ */
+export function inviteLinks(client, c) {
+  let isSupported = true;
+  const list = h('ul', { class: 'links' });
+  const status = h('p', { class: 'hint', role: 'status' });
+  const problem = h('p', { class: 'problem', role: 'alert' });
+  const create = h('button', {
+    class: 'link',
+    type: 'button',
+    onclick: () => act(async () => {
+      const { url } = await client.request({ t: 'invite', conv: c.id });
+      setText(status, await copy(url, 'Link copied. Anyone with the link can join this room.'));
+    }),
+  }, 'Create link');
+  const el = h('section', {}, h('header', {}, h('h3', {}, 'Invite links'), create), list, status, problem);
+
+  /** @param {Invitation} invitation */
+  function row({ token, url, uses, used = 0, expires }) {
+    const revoke = () => act(() => client.request({ t: 'uninvite', conv: c.id, token }));
+    return h('li', {},
+      h('span', { class: 'member' },
+        h('span', { class: 'address', title: url }, url),
+        h('span', { class: 'meta' }, `${used} of ${count(uses, 'use')} · Expires ${when(expires)}`)),
+      h('button', { class: 'link', type: 'button', onclick: async () => setText(status, await copy(url)) }, 'Copy'),
+      h('button', { class: 'link danger', type: 'button', onclick: twice(revoke) }, 'Revoke'));
+  }
+
+  async function load() {
+    const { invitations, unreachable = [] } = await client.request({ t: 'invitations', conv: c.id });
+    const hadFocus = list.contains(document.activeElement);
+    list.replaceChildren(...(invitations ?? []).map(row));
+    if (hadFocus) create.focus();
+    if (unreachable.length === 0) return;
+    setText(status, `Links created in ${listed(unreachable)} can’t be shown right now. Try again later.`);
+  }
+
+  /** @param {() => Promise<void>} work */
+  async function act(work) {
+    setText(problem, '');
+    setText(status, '');
+    await work().then(load).catch((error) => setText(problem, error.message));
+  }
+
+  return {
+    el,
+    update: () => { el.hidden = !isSupported || !c.isActive; },
+    load: () => load().catch((error) => { // the member list reports what else goes wrong
+      isSupported = error.code !== 'unsupported';
+      client.on.changed();
+    }),
+  };
+}

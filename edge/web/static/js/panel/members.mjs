@@ -1,0 +1,150 @@
+// The Members tab: who is in a room, and the ways to add, promote and remove people.
+
+import { avatar, h, iconButton, Rows, setText } from '../shared/dom.mjs';
+import { count, hue } from '../shared/format.mjs';
+import { foldName } from '../shared/mentions.mjs';
+import { Lookup } from '../state/lookup.mjs';
+import { form, menu } from '../views/view_dialog.mjs';
+import { confirmBan } from '../views/view_moderation.mjs';
+import { people } from '../views/view_profile.mjs';
+import { bans } from './bans.mjs';
+import { inviteLinks } from './invite_links.mjs';
+import { confirm, listEnd, searchField } from './parts.mjs';
+
+/** @import { Client } from '../state/client.mjs' */
+/** @import { Conversation } from '../state/conversation.mjs' */
+/** @import { MakeTab, Tab } from './details.mjs' */
+
+/** @typedef {{user: string, home: string, role?: string}} Member */
+
+const SEARCH_FROM = 10; // members
+
+/** @type {Record<string, string>} */
+const PRESENCE = { online: 'Online', away: 'Away' };
+
+/** @type {MakeTab} */
+export function membersTab(client, c) {
+  const names = people(client, 'Add people', 'Separate names with commas.', { required: true });
+  const add = form('Add', async () => {
+    await client.add(c.id, await client.profiles.namesIn(names.input.value));
+    names.input.value = '';
+  }, names.el);
+  const sections = [inviteLinks(client, c), memberList(client, c), bans(client, c)];
+  return {
+    el: h('div', {}, add, sections.map(({ el }) => el)),
+    update() {
+      add.hidden = !c.isActive;
+      for (const section of sections) section.update();
+    },
+    load: () => sections.forEach((section) => section.load?.()),
+    onEvent: (event) => sections.forEach((section) => section.onEvent?.(event)),
+  };
+}
+
+/**
+ * The client keeps the first page of members up to date. Further pages are loaded again when that one changes.
+ * @param {Client} client
+ * @param {Conversation} c
+ * @returns {Tab}
+ */
+function memberList(client, c) {
+  let pages = 1;
+  let firstPage = c.people;
+  /** @type {Lookup<Member>} */
+  const lookup = new Lookup(client, async () => {
+    /** @type {Member[]} */
+    const results = [];
+    for (let n = 0, more = true; n < pages && more; n++) {
+      const page = await client.membersOf(c, results.at(-1)?.user);
+      results.push(...page.members);
+      more = page.more;
+    }
+    if (pages === 1) c.people = results;
+    return { results };
+  });
+  const title = h('h3', {});
+  const search = searchField('Find members', () => client.on.changed());
+  const list = h('ul', { class: 'members', 'aria-label': 'Members' });
+  const rows = new Rows(list, {
+    face: (/** @type {Member} */ member) => faceOf(client, c, member),
+    make: (/** @type {ReturnType<typeof faceOf>} */ face) => row(client, c, face),
+  });
+  const end = listEnd(lookup, () => {
+    pages++;
+    lookup.reload();
+  });
+  const update = () => {
+    if (firstPage !== c.people && pages > 1) lookup.reload();
+    firstPage = c.people;
+    /** @type {Member[]} */
+    const all = pages > 1 && lookup.results.length > 0 ? lookup.results : c.people;
+    const query = foldName(search.value.trim());
+    const shown = all.filter(({ user }) => foldName(`${client.profiles.name(user)} ${user}`).includes(query));
+    const hasMore = all.length > 0 && all.length < c.count;
+    const none = hasMore ? `No match among the first ${all.length} members` : 'No members found';
+    setText(title, count(c.count, 'member'));
+    search.hidden = c.count < SEARCH_FROM && !search.value;
+    rows.update(shown);
+    end.update({ isEmpty: all.length === 0, note: shown.length === 0 ? none : '', hasMore });
+  };
+  return { el: h('section', {}, title, search, list, end.el), update, load: () => lookup.refresh() };
+}
+
+/**
+ * Returns all that the row of a member shows.
+ * @param {Client} client
+ * @param {Conversation} c
+ * @param {Member} member
+ */
+function faceOf(client, c, { user, home, role }) {
+  const { name, picture, bot } = client.profiles.of(user);
+  const isMe = user === client.me;
+  return {
+    key: user,
+    user,
+    home,
+    name: name || user,
+    picture,
+    isMe,
+    isBot: Boolean(bot),
+    isOwner: role === 'owner',
+    presence: isMe ? '' : client.signals.statusOf(user),
+    status: client.profiles.statusOf(user),
+    isManaged: c.isOwned && !isMe,
+  };
+}
+
+/**
+ * @param {Client} client
+ * @param {Conversation} c
+ * @param {ReturnType<typeof faceOf>} face
+ */
+function row(client, c, { user, home, name, picture, isMe, isBot, isOwner, presence, status, isManaged }) {
+  const changeRole = () => client.role(c.id, [user], isOwner ? 'member' : 'owner')
+    .catch((error) => client.on.notice(error.message));
+  const remove = () => confirm('Remove from this room?', [
+    h('bdi', {}, name), name !== user && ` (${user})`,
+    isBot ? ' will lose access to this room.' : ' and their bots will lose access to this room.',
+    c.isPublic && !isBot && ' They can join again, unless you ban them.',
+  ], 'Remove', () => client.remove(c.id, [user]));
+  const entries = [
+    [isOwner ? 'Make member' : 'Make owner', changeRole],
+    ['Remove from room…', remove, undefined, 'danger'],
+    ['Ban from room…', () => confirmBan(client, c, user), undefined, 'danger'],
+  ];
+  const options = iconButton('more', `Manage ${user}`, () => menu(options, /** @type {any} */ ({ name, entries })),
+    { 'aria-haspopup': 'menu' });
+  const showProfile = () => client.on.profile(user);
+  return h('li', { 'data-user': user },
+    avatar(user, 'person', presence, { name, picture }),
+    h('span', { class: 'member' },
+      h('button', { class: 'name', type: 'button', onclick: showProfile }, h('bdi', {}, name), isMe && ' (you)'),
+      h('span', { class: 'meta' },
+        name !== user && h('span', {}, user),
+        h('span', { class: 'net' }, h('span', { class: `region ${hue(home)}`, title: 'Home region' }, home)),
+        PRESENCE[presence] && h('span', {}, PRESENCE[presence]),
+        status && h('bdi', {}, status))),
+    isBot && h('span', { class: 'tag' }, 'Bot'),
+    isOwner && h('span', { class: 'tag' }, 'Owner'),
+    isManaged && options);
+}
