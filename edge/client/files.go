@@ -28,7 +28,8 @@ func (e *FileError) Error() string { return e.Code + ": " + e.Detail }
 
 // Upload uploads a file and returns its ID for Send.Files. It needs file.Name and file.Size; file.Type may be empty.
 // After an interruption it continues where the server has stopped, until ctx ends. If a proxy limits the size of
-// requests, it sends smaller parts.
+// requests, it sends smaller parts. An upload that fails or is canceled is deleted if possible, so that it doesn't
+// count toward the user's quota.
 func (c *Client) Upload(ctx context.Context, file event.File, content io.ReaderAt) (id string, err error) {
 	return c.UploadFor(ctx, event.Conv{}, file, content)
 }
@@ -61,6 +62,7 @@ func (c *Client) UploadFor(ctx context.Context, conv event.Conv, file event.File
 	t := &transfer{client: c, web: web, path: at, content: content, size: file.Size, partBytes: file.Size}
 	for t.offset < t.size {
 		if err := c.repeat(ctx, func() error { return t.step(ctx) }); err != nil {
+			t.abandon(ctx)
 			return "", fmt.Errorf("upload %s: %w", file.Name, err)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"strconv"
+	"time"
 )
 
 const (
@@ -13,6 +14,8 @@ const (
 	proxyPartBytes = 1 << 20
 	// minPartBytes is the size of part that the server demands.
 	minPartBytes = 16 << 10
+	// abandonTimeout bounds the request that deletes an unfinished upload. Otherwise the server does so after a day.
+	abandonTimeout = 2 * time.Second
 )
 
 // transfer sends the content of an upload, in parts that the proxies on its way accept.
@@ -62,4 +65,13 @@ func (t *transfer) request(ctx context.Context, method string, body io.Reader) e
 	t.offset, err = strconv.ParseInt(answer.Header.Get("Upload-Offset"), 10, 64)
 	t.isInterrupted = err != nil
 	return errors.Join(err, answer.Body.Close())
+}
+
+// abandon tries to delete the upload, even if ctx has ended.
+func (t *transfer) abandon(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), abandonTimeout)
+	defer cancel()
+	if answer, err := t.client.askForFile(ctx, t.web, http.MethodDelete, t.path, nil); err == nil {
+		_ = answer.Body.Close() // it is empty
+	}
 }

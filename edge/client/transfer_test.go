@@ -2,6 +2,7 @@ package client
 
 import (
 	"bytes"
+	"context"
 	"io"
 	"math/rand/v2"
 	"net/http"
@@ -80,4 +81,27 @@ func TestUploadFallsBackToSmallerParts(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestCanceledUploadIsDeleted(t *testing.T) {
+	play(t, nil, func(t *testing.T, s *server, c *Client, _ *record) {
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		deleted := make(chan string, 1)
+		s.show(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Location", "/v1/files/us-east.a")
+			switch r.Method {
+			case http.MethodPatch:
+				cancel()
+				w.WriteHeader(http.StatusServiceUnavailable)
+			case http.MethodDelete:
+				deleted <- r.URL.Path
+			}
+		}))
+		s.welcome(wire.Welcome{})
+		_, err := c.Upload(ctx, event.File{Name: "a", Size: 1}, bytes.NewReader([]byte{1}))
+		require.ErrorIs(t, err, context.Canceled)
+		require.Len(t, deleted, 1)
+		require.Equal(t, "/v1/files/us-east.a", <-deleted)
+	})
 }
