@@ -69,30 +69,6 @@ func (c *Client) UploadFor(ctx context.Context, conv event.Conv, file event.File
 	return path.Base(at), nil
 }
 
-// Download returns the content of a file of a conversation. The caller closes it.
-func (c *Client) Download(ctx context.Context, conv event.Conv, id string) (io.ReadCloser, error) {
-	web := &http.Client{Transport: httpTransport(&c.cfg)}
-	answer, err := c.askForFile(ctx, web, http.MethodGet, "/v1/conversations/"+conv.String()+"/files/"+id, nil) //nolint:bodyclose // the caller closes it
-	if err != nil {
-		web.CloseIdleConnections()
-		return nil, fmt.Errorf("download %s: %w", id, err)
-	}
-	return &download{answer.Body, web}, nil
-}
-
-// download closes the connection with the content.
-type download struct {
-	io.ReadCloser
-
-	web *http.Client
-}
-
-// Close implements io.Closer.
-func (d *download) Close() error {
-	defer d.web.CloseIdleConnections()
-	return d.ReadCloser.Close()
-}
-
 // temporary is an error after which a request is repeated.
 type temporary struct {
 	error

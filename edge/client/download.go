@@ -1,0 +1,87 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"time"
+
+	"github.com/parley-chat/parley/region/event"
+)
+
+// resumeTimeout is how long an interrupted download tries to continue.
+const resumeTimeout = 30 * time.Second
+
+// Download returns the content of a file of a conversation. The caller closes it. If the connection breaks, reading
+// tries for 30 seconds to continue where it has stopped.
+func (c *Client) Download(ctx context.Context, conv event.Conv, id string) (io.ReadCloser, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	d := &download{
+		ctx: ctx, cancel: cancel, client: c, web: &http.Client{Transport: httpTransport(&c.cfg)},
+		path: "/v1/conversations/" + conv.String() + "/files/" + id,
+	}
+	answer, err := c.askForFile(ctx, d.web, http.MethodGet, d.path, nil) //nolint:bodyclose // ends with ctx
+	if err != nil {
+		_ = d.Close() // never fails
+		return nil, fmt.Errorf("download %s: %w", id, err)
+	}
+	d.body = answer.Body
+	return d, nil
+}
+
+// download is the content of a file, from one response or several.
+type download struct {
+	ctx    context.Context // ends with Close, and so do the responses
+	cancel context.CancelFunc
+	client *Client
+	web    *http.Client
+	path   string
+
+	body         io.ReadCloser
+	from, offset int64 // positions in the file: where body began, and of its next byte
+}
+
+// Read implements io.Reader.
+func (d *download) Read(p []byte) (int, error) {
+	n, err := d.body.Read(p)
+	d.offset += int64(n)
+	// A response that has brought nothing isn't worth repeating.
+	if err == nil || errors.Is(err, io.EOF) || d.offset == d.from || d.ctx.Err() != nil {
+		return n, err
+	}
+	if failure := d.resume(); failure != nil {
+		return n, errors.Join(err, failure)
+	}
+	return n, nil
+}
+
+// resume replaces the body with the rest of the file.
+func (d *download) resume() error {
+	d.from = d.offset
+	patience, cancel := context.WithTimeout(d.ctx, resumeTimeout)
+	defer cancel()
+	return d.client.repeat(patience, func() error {
+		rest := fmt.Sprintf("bytes=%d-", d.offset)
+		answer, err := d.client.askForFile(d.ctx, d.web, http.MethodGet, d.path, nil, "Range", rest)
+		if err != nil {
+			return err
+		}
+		if answer.StatusCode != http.StatusPartialContent { // a proxy has ignored the range
+			if _, err := io.CopyN(io.Discard, answer.Body, d.offset); err != nil {
+				return &temporary{errors.Join(err, answer.Body.Close()), 0}
+			}
+		}
+		_ = d.body.Close() // it has failed already
+		d.body = answer.Body
+		return nil
+	})
+}
+
+// Close implements io.Closer.
+func (d *download) Close() error {
+	d.cancel()
+	d.web.CloseIdleConnections()
+	return nil
+}
