@@ -18,7 +18,13 @@ func readableText(text string, e *event.Event) string {
 	return text
 }
 
-func (r *row) readableText() string { return readableText(r.text, r.Event) }
+// rowText returns the text of a row for display.
+func (m *model) rowText(r *row) string { return m.withNames(readableText(r.text, r.Event), r.mentions) }
+
+// excerpt returns a row with its author on one line.
+func (m *model) excerpt(r *row) string {
+	return oneLine(m.name(r.From) + ": " + m.rowText(r))
+}
 
 // color returns the color of the first attachment in a webhook's message, or "" if there is none.
 func (r *row) color() string {

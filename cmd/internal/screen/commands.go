@@ -26,7 +26,7 @@ func commands() []command {
 		{"join", "NAME", "Join a public room", 1, (*model).joinRoom},
 		{"add", "USER...", "Add people to this room", 1, func(m *model, words []string) (tea.Cmd, error) {
 			names := namesIn(words)
-			return m.change(names, "Added "+strings.Join(names, ", ")+".", m.client.AddByName)
+			return m.change(names, "Added "+m.nameList(names)+".", m.client.AddByName)
 		}},
 		{"leave", "", "Leave this conversation", 0, (*model).leave},
 		{"block", "[USER]", "Block a user", 0, func(m *model, users []string) (tea.Cmd, error) {
@@ -36,15 +36,15 @@ func commands() []command {
 			return m.block(users, false)
 		}},
 		{"remove", "USER...", "Remove people from this room", 1, func(m *model, users []string) (tea.Cmd, error) {
-			return m.change(users, "Removed "+strings.Join(users, ", ")+".", m.amongMembers(m.client.Remove))
+			return m.changeMembers(users, "Removed %s.", m.amongMembers(m.client.Remove))
 		}},
 		{"name", "NAME", "Rename this room", 1, (*model).rename},
 		{"topic", "[TOPIC]", "Set or clear the topic", 0, (*model).setTopic},
 		{"owner", "USER...", "Promote members to owners", 1, func(m *model, users []string) (tea.Cmd, error) {
-			return m.change(users, "Promoted "+strings.Join(users, ", ")+" to owner.", m.role(event.RoleOwner))
+			return m.changeMembers(users, "Promoted %s to owner.", m.role(event.RoleOwner))
 		}},
 		{"member", "USER...", "Demote owners to members", 1, func(m *model, users []string) (tea.Cmd, error) {
-			return m.change(users, "Demoted "+strings.Join(users, ", ")+" to member.", m.role(event.RoleMember))
+			return m.changeMembers(users, "Demoted %s to member.", m.role(event.RoleMember))
 		}},
 		{"public", "", "Let anyone find and join this room", 0,
 			configure(wire.Configure{Public: new(true)}, "Anyone can now join this room and read its history.")},
@@ -135,6 +135,19 @@ func (m *model) change(users []string, done string, f roomChange) (tea.Cmd, erro
 	}), nil
 }
 
+// changeMembers is change for members whose names were typed. done has a verb for their names.
+func (m *model) changeMembers(words []string, done string, f roomChange) (tea.Cmd, error) {
+	members, areAll := m.knownMembers()
+	if !areAll { // someone else may have the name
+		members = nil
+	}
+	users, err := m.usersNamed(namesIn(words), members)
+	if err != nil {
+		return nil, err
+	}
+	return m.change(users, fmt.Sprintf(done, m.nameList(users)), f)
+}
+
 func (m *model) role(role string) roomChange {
 	return m.amongMembers(func(ctx context.Context, conv event.Conv, users ...string) error {
 		return m.client.Role(ctx, conv, role, users...)
@@ -148,14 +161,15 @@ func (m *model) showMembers([]string) (tea.Cmd, error) {
 	}
 	return m.request(func(ctx context.Context) answerMsg {
 		reply, err := m.client.Members(ctx, wire.Members{Conv: t.conv, Limit: wire.MaxPage})
+		if err != nil {
+			return errorAnswer(err)
+		}
+		profiles := m.fetchNamed(ctx, usersOf(reply.Members))
 		return func(m *model) tea.Cmd {
-			if err != nil {
-				m.showError(err)
-				return nil
-			}
+			m.learn(profiles...)
 			p := &panel{kind: panelText, title: "Members of " + m.title(t.conv)}
 			for _, x := range reply.Members {
-				p.lines = append(p.lines, oneLine(fmt.Sprintf("%s (%s, %s)", x.User, x.Role, x.Home)))
+				p.lines = append(p.lines, oneLine(fmt.Sprintf("%s · %s · %s", m.fullName(x.User), x.Role, x.Home)))
 			}
 			if reply.More {
 				p.lines = append(p.lines, fmt.Sprintf("Showing the first %d members.", len(reply.Members)))

@@ -107,7 +107,7 @@ func personText(p wire.Profile) string {
 	if p.Name == "" {
 		return "New message to " + p.User
 	}
-	return "New message to " + p.User + " (" + p.Name + ")"
+	return "New message to " + p.Name + " (@" + p.User + ")"
 }
 
 func roomText(room wire.Room) string {

@@ -16,6 +16,8 @@ import (
 // fakeDirectory has the users and public rooms of a fake, and records the requests about them.
 type fakeDirectory struct {
 	people      []wire.Profile
+	members     []string // of every room, besides alice
+	failures    int      // of the next requests for profiles
 	rooms       []wire.Room
 	unreachable []string
 

@@ -9,6 +9,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	tea "charm.land/bubbletea/v2"
+
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/wire"
 )
@@ -97,4 +99,12 @@ func (m *model) showError(err error) { m.note = note{text: errorText(err), bad: 
 // showFailure shows what failed, such as "create the room", followed by the reason.
 func (m *model) showFailure(action string, err error) {
 	m.note = note{text: "Couldn't " + action + ". " + errorText(err), bad: true}
+}
+
+// errorAnswer returns the answer that shows why a request has failed.
+func errorAnswer(err error) answerMsg {
+	return func(m *model) tea.Cmd {
+		m.showError(err)
+		return nil
+	}
 }

@@ -83,8 +83,14 @@ func (f *fake) Create(ctx context.Context, c wire.Create) (*wire.Conversation, e
 	return &wire.Conversation{ID: event.Conv{0xcc}, Kind: c.Kind, Name: c.Name, MemberCount: len(c.Members) + 1}, nil
 }
 
-func (*fake) Members(_ context.Context, m wire.Members) (*wire.MembersReply, error) {
-	return &wire.MembersReply{Conv: m.Conv, Members: []wire.Member{{User: "alice", Home: "us-east", Role: "owner"}}}, nil
+func (f *fake) Members(_ context.Context, m wire.Members) (*wire.MembersReply, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	members := []wire.Member{{User: "alice", Home: "us-east", Role: "owner"}}
+	for _, user := range f.directory.members {
+		members = append(members, wire.Member{User: user, Home: "eu-west", Role: "member"})
+	}
+	return &wire.MembersReply{Conv: m.Conv, Members: members}, nil
 }
 
 func (f *fake) Pins(_ context.Context, q wire.ListPins) (*wire.Page, error) {

@@ -76,12 +76,12 @@ func (m *model) writeAbout(kind string) tea.Cmd {
 		m.saveDraft()
 		m.input.SetValue(r.text)
 	case event.KindReaction:
-		t.hint = "Reacting to " + oneLine(r.From+": "+r.readableText())
+		t.hint = "Reacting to " + m.excerpt(r)
 		m.saveDraft()
 		m.input.Reset()
 	default:
 		m.restoreDraft() // an answer is a message, so it takes over the saved text
-		t.hint = "Replying to " + oneLine(r.From+": "+r.readableText())
+		t.hint = "Replying to " + m.excerpt(r)
 	}
 	cmd := m.focusInput()
 	m.setTarget(t)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -117,22 +116,21 @@ func (m *model) localTime(ts int64) time.Time { return time.UnixMilli(ts).In(m.c
 // look returns the look of a row. A message from another region shows the region.
 func (m *model) look(r *row) rowLook {
 	v := rowLook{at: m.localTime(r.saidAt).Format("15:04"), width: m.threadWidth(), cells: m.cells, chosen: r.ID() == m.chosen, isDark: m.dark}
-	who := oneLine(r.From)
 	switch {
 	case r.Kind == event.KindJoin && string(r.Data) == event.SelfJoin:
-		v.text = oneLine(strings.ReplaceAll(r.text, " ", ", ")) + " joined"
+		v.text = m.nameList(strings.Fields(r.text)) + " joined"
 		return v
 	case r.Kind == event.KindJoin:
-		v.text = memberChangeText(who, r.text, "joined", "added")
+		v.text = m.memberChangeText(r, "joined", "added")
 		return v
 	case r.Kind == event.KindLeave:
-		v.text = memberChangeText(client.Actor(who), r.text, "left", "removed")
+		v.text = m.memberChangeText(r, "left", "removed")
 		return v
 	case r.ChangesRoom():
-		v.text = oneLine(client.RoomChange(r.Event))
+		v.text = m.roomChangeText(r.Event)
 		return v
 	}
-	v.author = who
+	v.author = m.name(r.From)
 	if region := event.RegionOf(r.Origin); region != m.region {
 		v.end = oneLine(region)
 	}
@@ -143,7 +141,7 @@ func (m *model) look(r *row) rowLook {
 	case r.text == "" && len(r.Files) == 0:
 		v.text = "(this message can't be displayed)"
 	default:
-		v.text, v.color = paragraphs(r.readableText()), r.color()
+		v.text, v.color = paragraphs(m.rowText(r)), r.color()
 	}
 	for _, f := range r.Files {
 		v.text = strings.TrimPrefix(v.text+"\n", "\n") + "(file: " + oneLine(f.Name) + ")"
@@ -153,14 +151,14 @@ func (m *model) look(r *row) rowLook {
 	}
 	switch {
 	case r.quoted != nil:
-		v.quote = oneLine(r.quoted.From + ": " + r.quoted.readableText())
+		v.quote = m.excerpt(r.quoted)
 		if r.quoted.deleted {
-			v.quote = oneLine(r.quoted.From) + ": (message deleted)"
+			v.quote = m.name(r.quoted.From) + ": (message deleted)"
 		}
 	case !r.Ref.IsZero():
 		v.quote = "Reply to an earlier message"
 	case r.Forwarded != "" && !r.edited:
-		v.quote = oneLine("Forwarded from " + r.Forwarded)
+		v.quote = "Forwarded from " + m.name(r.Forwarded)
 	}
 	var parts []string
 	for _, x := range r.reactions {
@@ -171,12 +169,12 @@ func (m *model) look(r *row) rowLook {
 }
 
 // memberChangeText describes a change of members.
-func memberChangeText(who, names, self, other string) string {
-	whom := slices.DeleteFunc(strings.Fields(withoutControls(names)), func(name string) bool { return name == who })
+func (m *model) memberChangeText(r *row, self, other string) string {
+	whom := slices.DeleteFunc(strings.Fields(r.text), func(user string) bool { return user == r.From })
 	if len(whom) == 0 {
-		return who + " " + self
+		return m.actor(r.From) + " " + self
 	}
-	return who + " " + other + " " + strings.Join(whom, ", ")
+	return m.actor(r.From) + " " + other + " " + m.nameList(whom)
 }
 
 // draw returns the lines of a row.
@@ -233,7 +231,11 @@ func (m *model) drawOutgoing(o *outgoing) []string {
 		event.KindReaction: "(reaction) ",
 		event.KindDelete:   "(deletion)",
 	}[o.Kind]
-	v := rowLook{at: o.at.In(m.cfg.Location).Format("15:04"), author: oneLine(m.user), text: what + paragraphs(o.Text), width: m.threadWidth(), cells: m.cells, hasEndLine: true}
+	v := rowLook{
+		at: o.at.In(m.cfg.Location).Format("15:04"), author: m.name(m.user),
+		text:  what + paragraphs(m.withNames(o.Text, o.Mentions)),
+		width: m.threadWidth(), cells: m.cells, hasEndLine: true,
+	}
 	switch {
 	case o.state == answered:
 		v.end = "sent"

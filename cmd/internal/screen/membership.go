@@ -49,13 +49,18 @@ func (t *thread) setBlocked(blocked bool) {
 }
 
 // block blocks or unblocks a user. Without a name that is the other user of the open conversation.
-func (m *model) block(users []string, blocks bool) (tea.Cmd, error) {
+func (m *model) block(words []string, blocks bool) (tea.Cmd, error) {
+	members, _ := m.knownMembers()
+	users, err := m.usersNamed(namesIn(words), append(members, m.directPartners()...))
+	if err != nil {
+		return nil, err
+	}
 	user := ""
 	if t := m.thread(); t != nil {
 		user = m.directPartner(t)
 	}
 	if len(users) > 0 {
-		user = userAmong(m.directPartners(), users[0])
+		user = users[0]
 	}
 	if user == "" || user == m.user || len(users) > 1 {
 		return nil, errNoUserToBlock
@@ -75,7 +80,7 @@ func (m *model) block(users []string, blocks bool) (tea.Cmd, error) {
 			if t := m.threads[conv]; t != nil {
 				t.setBlocked(blocks)
 			}
-			m.showNote(done, user)
+			m.showNote(done, m.name(user))
 			return nil
 		}
 	}), nil

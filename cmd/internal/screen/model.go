@@ -25,6 +25,7 @@ type clientAPI interface {
 	Pins(context.Context, wire.ListPins) (*wire.Page, error)
 	Search(context.Context, wire.Search) (*wire.Found, error)
 	Find(ctx context.Context, text string, limit int) ([]wire.Profile, error)
+	Profiles(ctx context.Context, users ...string) ([]wire.Profile, error)
 	Rooms(context.Context, wire.ListRooms) (*wire.Rooms, error)
 	JoinRoom(context.Context, event.Conv) (*wire.Conversation, error)
 	Configure(context.Context, wire.Configure) error
@@ -62,6 +63,7 @@ type model struct {
 
 	connection
 	presence presence
+	people   people
 
 	threads        map[event.Conv]*thread
 	order          []event.Conv // the latest is first
@@ -110,7 +112,7 @@ func newModel(cfg Config, in *inbox) *model {
 	m := &model{
 		ctx: context.Background(), cfg: cfg, inbox: in, maxOpenEvents: maxOpen, dark: true, cells: cells{ansi.WcWidth}, styles: newStyles(true),
 		threads: make(map[event.Conv]*thread), presence: newPresence(), input: newInput(), lastKeyAt: time.Now(), width: 80, height: 24,
-		deleted: make(map[event.Conv]bool),
+		deleted: make(map[event.Conv]bool), people: newPeople(),
 	}
 	m.resize()
 	return m
@@ -185,9 +187,9 @@ func (m *model) handle(msg tea.Msg) tea.Cmd {
 		for _, one := range msg {
 			cmds = append(cmds, m.handleClientMsg(one))
 		}
-		return tea.Batch(cmds...)
+		return tea.Batch(append(cmds, m.fetchPeople())...)
 	case answerMsg:
-		return msg(m)
+		return tea.Batch(msg(m), m.fetchPeople())
 	case tickMsg:
 		m.ticking = false
 	case endedMsg:
@@ -211,7 +213,10 @@ func (m *model) handleClientMsg(msg tea.Msg) tea.Cmd {
 		if m.deleted[msg.Conv] || msg.Kind == event.KindSetting && msg.Text == event.SettingDeleted {
 			return m.forgetRoom(msg.Conv, msg.From)
 		}
+		m.people.want(namedIn(msg)...)
 		m.handleEvent(msg)
+	case *wire.Profile:
+		m.learn(*msg)
 	case client.State:
 		return m.handleState(msg)
 	case *wire.Conversation:
@@ -240,6 +245,7 @@ func (m *model) handleClientMsg(msg tea.Msg) tea.Cmd {
 	case *wire.TypingNotice:
 		if t := m.threads[msg.Conv]; t != nil && msg.From != m.user {
 			t.typing[msg.From] = time.Now()
+			m.people.want(msg.From)
 		}
 	case *wire.Presence:
 		m.presence.status[msg.User] = msg
@@ -253,13 +259,13 @@ func (m *model) handleEvent(e *event.Event) {
 	m.noteArrival(t, e)
 	m.moveInOrder(e.Conv)
 	if e.ServerMade() {
-		t.hasMemberChanges = true
+		t.hasMemberChanges, t.roster.isCurrent = true, false
 		switch {
 		case t == m.thread() && t.hasLeft:
 			m.showNote("You're no longer a member of %s.", m.title(t.conv))
 		case string(e.Data) == event.SelfJoin:
 		case t != m.thread() && t.lastOwnChange == e && !t.hasLeft && e.From != m.user && m.directPartner(t) == "":
-			m.showNote("%s added you to %s.", e.From, m.title(t.conv))
+			m.showNote("%s added you to %s.", m.name(e.From), m.title(t.conv))
 		}
 	}
 	if e.ChangesRoom() {
@@ -309,6 +315,7 @@ func (m *model) updateConversation(about *wire.Conversation) {
 	}
 	m.threadOf(about.ID).describe(about)
 	m.moveInOrder(about.ID)
+	m.people.want(m.directPartner(m.threads[about.ID]))
 }
 
 // moveInOrder moves a conversation to its place in the list, which has the latest first.
@@ -334,6 +341,7 @@ func (m *model) handleState(st client.State) tea.Cmd {
 	}
 	m.connection = connection{online: true, user: w.User, region: w.Region, home: w.Home, node: w.Node, textLimit: w.Limits.TextBytes}
 	m.outage.Incomplete = w.Incomplete
+	m.people.want(m.user)
 	for _, about := range w.Conversations {
 		m.updateConversation(about)
 	}
@@ -366,9 +374,9 @@ func (m *model) title(conv event.Conv) string {
 		return "#" + conv.String()[:8]
 	case t.info.Kind == event.ConvDM:
 		if other := m.directPartner(t); other != m.user {
-			return oneLine(other)
+			return m.name(other)
 		}
-		return oneLine(m.user) + " (you)"
+		return m.name(m.user) + " (you)"
 	case oneLine(t.info.Name) != "":
 		return "#" + oneLine(t.info.Name)
 	}

@@ -14,10 +14,11 @@ import (
 // typedName is a word, or several in quotes.
 var typedName = regexp.MustCompile(`["“]([^"“”]+)["”]|([^\s,]+)`)
 
-// namesIn returns the names among the words of a command. A display name with spaces is in quotes.
+// namesIn returns the names among the words of a command. A display name with spaces is in quotes. An @
+// before a name is dropped.
 func namesIn(words []string) (names []string) {
 	for _, found := range typedName.FindAllStringSubmatch(strings.Join(words, " "), -1) {
-		names = append(names, found[1]+found[2])
+		names = append(names, found[1]+strings.TrimPrefix(found[2], "@"))
 	}
 	return names
 }
@@ -29,6 +30,27 @@ func userAmong(users []string, name string) string {
 		return name
 	}
 	return matches[0]
+}
+
+// usersNamed returns whom typed names mean among users: by username, or else by display name, in any case. An unknown
+// name stays as it is.
+func (m *model) usersNamed(names, users []string) (found []string, err error) {
+	users = slices.Compact(slices.Sorted(slices.Values(users)))
+	for _, name := range names {
+		user := userAmong(users, name)
+		called := slices.DeleteFunc(slices.Clone(users), func(x string) bool {
+			return name == "" || foldName(m.people.profiles[x].Name) != foldName(name)
+		})
+		switch {
+		case slices.Contains(users, user) || len(called) == 0:
+		case len(called) > 1:
+			return nil, userError("Several people have this name: " + m.nameList(called) + ". Enter a username.")
+		default:
+			user = called[0]
+		}
+		found = append(found, user)
+	}
+	return found, nil
 }
 
 // directPartners returns the other users of the direct conversations.

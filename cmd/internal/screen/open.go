@@ -44,7 +44,7 @@ func (m *model) openConversation(conv event.Conv) tea.Cmd {
 	m.input.SetValue(t.draft.text)
 	m.target, m.savedDraft = t.draft.target, t.draft.previous
 	m.resize()
-	return m.input.Focus()
+	return tea.Batch(m.input.Focus(), m.fetchPeople())
 }
 
 // openAdjacent opens the conversation above or below in the list.

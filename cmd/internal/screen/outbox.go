@@ -27,7 +27,7 @@ func (m *model) post(kind, text string, ref event.ID) error {
 	}
 	o := &outgoing{Send: wire.Send{Conv: t.conv, Key: uuid.NewString(), Kind: kind, Text: text, Ref: ref}, at: time.Now()}
 	if kind == event.KindMessage || kind == event.KindEdit {
-		o.Mentions = client.Mentions(text)
+		o.Mentions = m.mentionsIn(t, text)
 	}
 	if err := m.send(o); err != nil {
 		return err

@@ -65,7 +65,7 @@ func help() *panel {
 }
 
 func (m *model) confirm(r *row) *panel {
-	lines := m.cells.wrapTo(oneLine(r.From)+": "+paragraphs(r.readableText()), m.threadWidth()-4, 4)
+	lines := m.cells.wrapTo(m.name(r.From)+": "+paragraphs(m.rowText(r)), m.threadWidth()-4, 4)
 	lines = append(lines, "", "Press y to delete or n to cancel.")
 	return &panel{kind: panelConfirm, title: "Delete this message?", id: r.ID(), lines: lines}
 }

@@ -89,6 +89,7 @@ func (m *model) history(t *thread, f wire.History, take func(*wire.Page)) tea.Cm
 			if err == nil {
 				t.loading = false
 				take(page)
+				m.people.want(namedIn(page.Events...)...)
 				m.trim(t)
 				return nil
 			}

@@ -7,7 +7,6 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -69,10 +68,11 @@ func (m *model) forgetRoom(conv event.Conv, by string) tea.Cmd {
 	if m.deleted[conv] {
 		return nil
 	}
+	who := m.actor(by)
 	if by == m.user {
-		by = "You"
+		who = "You"
 	}
-	m.showNote("%s deleted %s.", client.Actor(by), m.title(conv))
+	m.showNote("%s deleted %s.", who, m.title(conv))
 	m.deleted[conv] = true
 	delete(m.threads, conv)
 	m.order = slices.DeleteFunc(m.order, func(c event.Conv) bool { return c == conv })

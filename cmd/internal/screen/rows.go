@@ -14,6 +14,7 @@ type row struct {
 	*event.Event
 	saidAt    int64 // when it was written, in Unix milliseconds: see timesOf
 	text      string
+	mentions  []string // of the text
 	edited    bool
 	deleted   bool
 	quoted    *row       // the message that it answers, if that is loaded
@@ -85,7 +86,7 @@ func rowsOf(events []*event.Event) []*row {
 	for i, e := range s.events {
 		switch e.Kind {
 		case event.KindMessage:
-			r := &row{Event: e, saidAt: times[i], text: e.Text, deleted: !e.HasContent()}
+			r := &row{Event: e, saidAt: times[i], text: e.Text, mentions: e.Mentions, deleted: !e.HasContent()}
 			messages[e.ID()] = r
 			rows = append(rows, r)
 		case event.KindJoin, event.KindLeave, event.KindRename, event.KindTopic, event.KindRole, event.KindPin:
@@ -107,7 +108,7 @@ func rowsOf(events []*event.Event) []*row {
 		case e.Kind == event.KindMessage && target != nil:
 			messages[e.ID()].quoted = target
 		case e.Kind == event.KindEdit && target != nil:
-			target.text, target.edited = e.Text, true
+			target.text, target.mentions, target.edited = e.Text, e.Mentions, true
 		case e.Kind == event.KindDelete && target != nil:
 			target.deleted = true
 		case e.Kind == event.KindDelete && reactionRows[ref] == nil: // of a topic whose author was erased

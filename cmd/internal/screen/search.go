@@ -15,11 +15,12 @@ import (
 
 // listLine returns a message as a line of a list. where is text before its sender.
 func (m *model) listLine(e *event.Event, where string) string {
-	text := readableText(e.Text, e)
+	text := m.withNames(readableText(e.Text, e), e.Mentions)
 	for _, f := range e.Files {
 		text = strings.TrimSpace(text + " [" + f.Name + "]")
 	}
-	return oneLine(fmt.Sprintf("%s %s%s: %s", m.localTime(e.Stamp.TS).Format("2006-01-02 15:04"), where, e.From, text))
+	at := m.localTime(e.Stamp.TS).Format("2006-01-02 15:04")
+	return oneLine(fmt.Sprintf("%s %s%s: %s", at, where, m.name(e.From), text))
 }
 
 // showPins shows the pinned messages, the latest pinned first.
@@ -30,11 +31,12 @@ func (m *model) showPins([]string) (tea.Cmd, error) {
 	}
 	return m.request(func(ctx context.Context) answerMsg {
 		page, err := m.client.Pins(ctx, wire.ListPins{Conv: t.conv, Limit: wire.MaxPage})
+		if err != nil {
+			return errorAnswer(err)
+		}
+		profiles := m.fetchNamed(ctx, namedIn(page.Events...))
 		return func(m *model) tea.Cmd {
-			if err != nil {
-				m.showError(err)
-				return nil
-			}
+			m.learn(profiles...)
 			m.panel = &panel{kind: panelText, title: "Pinned messages in " + m.title(t.conv)}
 			for _, e := range page.Events {
 				m.panel.lines = append(m.panel.lines, m.listLine(e, ""))
@@ -53,11 +55,16 @@ func (m *model) search(words []string) (tea.Cmd, error) {
 	return m.request(func(ctx context.Context) answerMsg {
 		zone := timeZoneOf(m.cfg.Location)
 		found, err := m.client.Search(ctx, wire.Search{Query: query, Limit: wire.DefaultPage, TimeZone: zone})
+		if err != nil {
+			return errorAnswer(err)
+		}
+		var users []string
+		for _, r := range found.Results {
+			users = append(users, namedIn(r.Event)...)
+		}
+		profiles := m.fetchNamed(ctx, users)
 		return func(m *model) tea.Cmd {
-			if err != nil {
-				m.showError(err)
-				return nil
-			}
+			m.learn(profiles...)
 			p := &panel{kind: panelText, title: "Search results for " + oneLine(query)}
 			for _, r := range found.Results {
 				p.lines = append(p.lines, m.listLine(r.Event, m.title(r.Event.Conv)+" "))

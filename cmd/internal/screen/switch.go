@@ -39,9 +39,13 @@ func (m *model) listChoices(p *panel) {
 	name := strings.TrimSpace(p.filter)
 	partners := make(map[string]bool)
 	for _, conv := range m.order {
-		if strings.Contains(strings.ToLower(m.title(conv)), strings.ToLower(name)) {
+		partner := m.directPartner(m.threads[conv])
+		if partner != "" && strings.HasPrefix(name, "#") {
+			continue // a display name may start with # too
+		}
+		if strings.Contains(foldName(m.title(conv)+"\n@"+partner), foldName(name)) {
 			p.choices = append(p.choices, choice{conv: conv})
-			partners[m.directPartner(m.threads[conv])] = true
+			partners[partner] = true
 		}
 	}
 	for _, person := range p.matches.people {

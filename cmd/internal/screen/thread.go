@@ -48,6 +48,7 @@ type thread struct {
 	outgoing []*outgoing
 	typing   map[string]time.Time // time of the latest typing notice of each user
 	draft    draft
+	roster   roster
 
 	window eventWindow
 

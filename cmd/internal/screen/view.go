@@ -112,13 +112,14 @@ func (m *model) header(width int) string {
 	right := ""
 	switch r := m.chosenRow(); {
 	case r != nil:
-		right = event.RegionOf(r.Origin) + " " + m.localTime(r.saidAt).Format(time.TimeOnly)
+		right = m.handleOf(r.From) + event.RegionOf(r.Origin) + " " + m.localTime(r.saidAt).Format(time.TimeOnly)
 	case t.hasLeft:
 		right = "not a member"
 	case t.info != nil && t.info.Blocked:
 		right = "blocked"
 	case m.directPartner(t) != "":
-		right = m.presenceText(m.directPartner(t))
+		partner := m.directPartner(t)
+		right = strings.TrimSuffix(m.handleOf(partner)+m.presenceText(partner), " · ")
 	case t.info != nil:
 		right = count(t.info.MemberCount, "member")
 	}
@@ -234,9 +235,9 @@ func (m *model) hint(width int) string {
 		case len(who) > 3:
 			text = "Several people are typing…"
 		case len(who) == 1:
-			text = oneLine(who[0]) + " is typing…"
+			text = m.name(who[0]) + " is typing…"
 		case len(who) > 1:
-			text = oneLine(strings.Join(who, ", ")) + " are typing…"
+			text = m.nameList(who) + " are typing…"
 		case t.scroll.follow:
 			if err := t.checkWritable(event.KindMessage); err != nil && !t.hasLeft {
 				text = err.Error()

@@ -1,0 +1,126 @@
+package screen
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/parley-chat/parley/edge/client"
+	"github.com/parley-chat/parley/region/markdown"
+)
+
+var (
+	// mentionStart matches an @ that isn't within a word or an e-mail address.
+	mentionStart = regexp.MustCompile(`(?:^|[^A-Za-z0-9._:@-])@`)
+	// usernameStart matches the username that a text may begin with, and the punctuation after it.
+	usernameStart = regexp.MustCompile(`^[A-Za-z0-9._:@-]*`)
+	// everyone has the names that mention all members.
+	everyone = []string{"room", "here", "channel"}
+)
+
+// foldName returns a name in the form in which it is compared.
+func foldName(name string) string { return strings.ToLower(norm.NFKC.String(name)) }
+
+// mentionsIn returns whom a text mentions. Display names count if all members of the conversation are known.
+func (m *model) mentionsIn(t *thread, text string) []string {
+	if users, areAll := m.members(t); areAll {
+		text = m.replaceMentions(text, users, func(user, after string) string {
+			if usernameStart.FindString(after) != "" {
+				return user + " "
+			}
+			return user
+		})
+	}
+	return client.Mentions(text)
+}
+
+// withNames returns a text with the display names of the users that it mentions.
+func (m *model) withNames(text string, mentioned []string) string {
+	return m.replaceMentions(text, mentioned, func(user, _ string) string { return m.name(user) })
+}
+
+// replaceMentions replaces the name in each mention of one of users, except in code and links. The function gets the
+// user and the text after the name.
+func (m *model) replaceMentions(text string, users []string, replace func(user, after string) string) string {
+	if len(users) == 0 {
+		return text
+	}
+	var out strings.Builder
+	done := 0
+	for _, at := range mentionPositions(text) {
+		if user, n := m.matchName(text[at:], users); user != "" && at >= done {
+			out.WriteString(text[done:at] + replace(user, text[at+n:]))
+			done = at + n
+		}
+	}
+	return out.String() + text[done:]
+}
+
+// mentionPositions returns the position after each @ that may start a mention. The parser doesn't report positions, so
+// each gets a private-use character, which is then looked for in the prose.
+func mentionPositions(text string) (positions []int) {
+	const firstTag, maxTags = '\U000F0000', 200
+	found := mentionStart.FindAllStringIndex(text, maxTags)
+	if len(found) == 0 {
+		return nil
+	}
+	tagged := text
+	for i, at := range slices.Backward(found) {
+		tagged = tagged[:at[1]] + string(firstTag+rune(i)) + tagged[at[1]:] //nolint:gosec // at most maxTags
+	}
+	prose := strings.Join(markdown.Prose(tagged), "")
+	for i, at := range found {
+		if strings.ContainsRune(prose, firstTag+rune(i)) { //nolint:gosec // at most maxTags
+			positions = append(positions, at[1])
+		}
+	}
+	return positions
+}
+
+// matchName returns whose name a text begins with, and its length in bytes. It returns "" if that is ambiguous. As in
+// the web client, an exact username wins, and else the longest name: a username before a display name, and that in its
+// own case first.
+func (m *model) matchName(text string, users []string) (user string, length int) {
+	word := strings.TrimRight(usernameStart.FindString(text), ".:@-")
+	if slices.Contains(everyone, strings.ToLower(word)) {
+		return "", 0
+	}
+	if slices.Contains(users, word) {
+		users = []string{word}
+	}
+	best := 0
+	consider := func(candidate string, n, rank int) {
+		switch score := 3*n + rank; {
+		case score > best:
+			user, length, best = candidate, n, score
+		case score == best && candidate != user:
+			user = ""
+		}
+	}
+	for _, candidate := range users {
+		if strings.EqualFold(candidate, word) {
+			consider(candidate, len(word), 2)
+		}
+		name := m.people.profiles[candidate].Name
+		switch typed := text[:min(len(name), len(text))]; {
+		case name == "" || continuesWord(text[len(typed):]):
+		case typed == name:
+			consider(candidate, len(typed), 1)
+		case foldName(typed) == foldName(name):
+			consider(candidate, len(typed), 0)
+		}
+	}
+	return user, length
+}
+
+// continuesWord reports whether a text goes on with the word before it. In some scripts, particles follow a name
+// directly.
+func continuesWord(text string) bool {
+	r, n := utf8.DecodeRuneInString(strings.TrimLeft(text, ".:@-"))
+	return n > 0 && (r == '_' || unicode.In(r, unicode.L, unicode.M, unicode.N)) &&
+		!unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul, unicode.Thai)
+}

@@ -1,0 +1,258 @@
+package screen
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/parley-chat/parley/edge/client"
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/event"
+)
+
+const (
+	// profileAge is when a profile is requested again, if its user appears. Only watched users' changes are announced.
+	profileAge = 10 * time.Minute
+	// maxNameWidth is the number of cells at which a display name is cut off.
+	maxNameWidth = 32
+)
+
+// people has the profiles of the users who have appeared.
+type people struct {
+	profiles map[string]wire.Profile
+	holders  map[string]int // how many of them have a name as their username or display name, by foldName
+
+	wantedAt   map[string]time.Time // when each profile was last queued
+	queue      []string             // users whose profiles are yet to be requested
+	isFetching bool
+}
+
+func newPeople() people {
+	return people{profiles: make(map[string]wire.Profile), wantedAt: make(map[string]time.Time)}
+}
+
+// roster has the first page of a room's members.
+type roster struct {
+	users                 []string
+	isComplete, isCurrent bool
+}
+
+// want queues the profiles of users, unless they are recent.
+func (p *people) want(users ...string) {
+	for _, user := range users {
+		if time.Since(p.wantedAt[user]) > profileAge && hasProfile(user) {
+			p.wantedAt[user], p.queue = time.Now(), append(p.queue, user)
+		}
+	}
+}
+
+// hasProfile reports whether a name can be that of a user, unlike event.Administrator or event.MentionRoom.
+func hasProfile(name string) bool { return event.CheckUser(name) == nil && name[0] != '@' }
+
+// namedIn returns the users whose names are shown with events.
+func namedIn(events ...*event.Event) (users []string) {
+	for _, e := range events {
+		users = append(append(users, e.From, e.Forwarded), e.Mentions...)
+		switch e.Kind {
+		case event.KindJoin, event.KindLeave:
+			users = append(users, strings.Fields(e.Text)...)
+		case event.KindRole, event.KindSetting:
+			_, names, _ := strings.Cut(e.Text, " ")
+			users = append(users, strings.Fields(names)...)
+		}
+	}
+	return slices.DeleteFunc(users, func(name string) bool { return !hasProfile(name) })
+}
+
+// learn stores profiles, and draws the threads again with their names.
+func (m *model) learn(profiles ...wire.Profile) {
+	p := &m.people
+	for _, x := range profiles {
+		x.Name = oneLine(x.Name)
+		x.IsBot = x.IsBot || p.profiles[x.User].IsBot // announcements of changes don't have it
+		p.profiles[x.User] = x
+	}
+	p.holders = make(map[string]int, 2*len(p.profiles))
+	for user, x := range p.profiles {
+		p.holders[foldName(user)]++
+		if name := foldName(m.cells.clip(x.Name, maxNameWidth)); name != foldName(user) {
+			p.holders[name]++
+		}
+	}
+	for _, t := range m.threads {
+		t.version++
+	}
+}
+
+// name returns what a user is called on the screen. Anyone can choose any display name, so the username is added if
+// someone else has that name too, and bots are marked.
+func (m *model) name(user string) string {
+	x := m.people.profiles[user]
+	name := m.cells.clip(x.Name, maxNameWidth)
+	switch {
+	case name == "":
+		return oneLine(user)
+	case m.people.holders[foldName(name)] > 1:
+		return name + " (@" + oneLine(user) + ")"
+	case x.IsBot:
+		return name + " (bot)"
+	}
+	return name
+}
+
+// fullName returns a user's display name and username.
+func (m *model) fullName(user string) string {
+	if name := m.cells.clip(m.people.profiles[user].Name, maxNameWidth); name != "" {
+		return name + " (@" + oneLine(user) + ")"
+	}
+	return oneLine(user)
+}
+
+// handleOf returns a user's @username and a separator, if the screen shows a display name for them.
+func (m *model) handleOf(user string) string {
+	if m.people.profiles[user].Name == "" {
+		return ""
+	}
+	return "@" + oneLine(user) + " · "
+}
+
+// nameList returns the names of users, separated by commas.
+func (m *model) nameList(users []string) string {
+	names := make([]string, len(users))
+	for i, user := range users {
+		names[i] = m.name(user)
+	}
+	return strings.Join(names, ", ")
+}
+
+// actor returns the name of an event's sender for the start of a sentence.
+func (m *model) actor(from string) string {
+	if from == event.Administrator {
+		return client.Actor(from)
+	}
+	return m.name(from)
+}
+
+// roomChangeText is client.RoomChange with display names.
+func (m *model) roomChangeText(e *event.Event) string {
+	const space = "\x00" // keeps a name in one piece; no name has it
+	named := *e
+	named.From = strings.ReplaceAll(m.actor(e.From), " ", space)
+	if role, users, _ := strings.Cut(e.Text, " "); e.Kind == event.KindRole {
+		named.Text = role
+		for user := range strings.FieldsSeq(users) {
+			named.Text += " " + strings.ReplaceAll(m.name(user), " ", space)
+		}
+	}
+	text := client.RoomChange(&named)
+	if user, _ := event.ParseBan(e.Text); e.Kind == event.KindSetting && user != "" {
+		text = strings.TrimSuffix(text, user) + m.name(user)
+	}
+	return oneLine(strings.ReplaceAll(text, space, " "))
+}
+
+// fetchPeople requests the members of the open room, and the queued profiles.
+func (m *model) fetchPeople() tea.Cmd {
+	if !m.online {
+		return nil
+	}
+	return tea.Batch(m.fetchRoster(), m.fetchProfiles())
+}
+
+func (m *model) fetchProfiles() tea.Cmd {
+	p := &m.people
+	if p.isFetching || len(p.queue) == 0 {
+		return nil
+	}
+	n := min(len(p.queue), wire.MaxUsers)
+	users := slices.Compact(slices.Sorted(slices.Values(p.queue[:n])))
+	p.queue, p.isFetching = p.queue[n:], true
+	return m.request(func(ctx context.Context) answerMsg {
+		profiles, err := m.client.Profiles(ctx, users...)
+		return func(m *model) tea.Cmd {
+			p.isFetching = false
+			if err != nil {
+				return retryLater(err, func() { p.queue = append(p.queue, users...) })
+			}
+			m.learn(profiles...)
+			return nil
+		}
+	})
+}
+
+func (m *model) fetchRoster() tea.Cmd {
+	t := m.thread()
+	if t == nil || t.hasLeft || t.roster.isCurrent || m.directPartner(t) != "" {
+		return nil
+	}
+	t.roster.isCurrent = true
+	return m.request(func(ctx context.Context) answerMsg {
+		page, err := m.client.Members(ctx, wire.Members{Conv: t.conv, Limit: wire.MaxPage})
+		return func(m *model) tea.Cmd {
+			if err != nil {
+				return retryLater(err, func() { t.roster.isCurrent = false })
+			}
+			t.roster.users, t.roster.isComplete = usersOf(page.Members), !page.More
+			m.people.want(t.roster.users...)
+			return nil
+		}
+	})
+}
+
+// retryLater calls again after a pause, unless the server has rejected a request for good.
+func retryLater(err error, again func()) tea.Cmd {
+	if refusal, ok := errors.AsType[*wire.Error](err); ok && !refusal.Retryable() {
+		return nil
+	}
+	return tea.Tick(retryPage, func(time.Time) tea.Msg {
+		return answerMsg(func(*model) tea.Cmd {
+			again()
+			return nil
+		})
+	})
+}
+
+// members returns the known members of a conversation, and whether those are all.
+func (m *model) members(t *thread) (users []string, areAll bool) {
+	if partner := m.directPartner(t); partner != "" {
+		return slices.Compact([]string{partner, m.user}), true
+	}
+	return t.roster.users, t.roster.isComplete
+}
+
+// knownMembers returns members of the open conversation, those who wrote last first, and whether those are all.
+func (m *model) knownMembers() (users []string, areAll bool) {
+	t := m.thread()
+	if t == nil {
+		return nil, true
+	}
+	members, areAll := m.members(t)
+	for _, e := range slices.Backward(t.events) {
+		isMember := !areAll || slices.Contains(members, e.From)
+		if e.Kind == event.KindMessage && isMember && len(users) < wire.MaxPage && !slices.Contains(users, e.From) {
+			users = append(users, e.From)
+		}
+	}
+	return append(users, members...), areAll
+}
+
+// fetchNamed returns the profiles for a list, or none: usernames will do. It runs in a request.
+func (m *model) fetchNamed(ctx context.Context, users []string) []wire.Profile {
+	users = slices.Compact(slices.Sorted(slices.Values(users)))
+	if len(users) == 0 {
+		return nil
+	}
+	profiles, _ := m.client.Profiles(ctx, users[:min(len(users), wire.MaxUsers)]...)
+	return profiles
+}
+
+func usersOf(members []wire.Member) (users []string) {
+	for _, x := range members {
+		users = append(users, x.User)
+	}
+	return users
+}

@@ -1,0 +1,112 @@
+package screen
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	tea "charm.land/bubbletea/v2"
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/edge/client"
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/event"
+)
+
+func (f *fake) Profiles(_ context.Context, users ...string) (found []wire.Profile, err error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.directory.failures > 0 {
+		f.directory.failures--
+		return nil, client.ErrUnanswered
+	}
+	for _, user := range users {
+		x := wire.Profile{User: user}
+		if i := slices.IndexFunc(f.directory.people, func(x wire.Profile) bool { return x.User == user }); i >= 0 {
+			x = f.directory.people[i]
+		}
+		found = append(found, x)
+	}
+	return found, nil
+}
+
+// joinTeam connects to a room whose members have display names, and to a direct conversation.
+func (p *play) joinTeam() {
+	p.directory.members = []string{"bob", "boris", "u7", "sam1", "sam2"}
+	p.directory.people = []wire.Profile{
+		{User: "alice", Name: "Alice Ng"}, {User: "bob", Name: "Bob Lee"}, {User: "u7", Name: "Zoë Park"},
+		{User: "sam1", Name: "Sam"}, {User: "sam2", Name: "sam"}, {User: "dan", Name: "Dan Ito"},
+		{User: "bob:ci", Name: "Builds", IsBot: true},
+	}
+	p.join(room, dm)
+}
+
+func TestDisplayNamesAreShownEverywhere(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		p.convs[room.ID] = room
+		p.joinTeam()
+		hello := bob(room.ID, 1, "@u7, @Bob Lee, @ALICE: `@u7` a@u7")
+		hello.Mentions = []string{"u7", "bob", "alice"}
+		p.deliver(hello,
+			by(bob(room.ID, 2, "me too"), "sam2", event.KindMessage, hello.ID()),
+			by(bob(room.ID, 3, "green"), "bob:ci", event.KindMessage, event.ID{}),
+			by(bob(room.ID, 4, "dan boris"), "bob", event.KindJoin, event.ID{}),
+			by(bob(room.ID, 5, "owner u7"), "bob", event.KindRole, event.ID{}),
+			by(bob(room.ID, 6, "banned dan"), "bob", event.KindSetting, event.ID{}))
+		p.in.put(&wire.TypingNotice{Conv: room.ID, From: "u7"})
+		p.do(tea.WindowSizeMsg{Width: 120, Height: 24})
+		for _, want := range []string{
+			"Bob Lee: @Zoë Park, @Bob Lee, @Alice Ng: `@u7` a@u7", "╭ Bob Lee: @Zoë Park", "sam (@sam2): me too",
+			"Builds (bot): green", "Bob Lee added Dan Ito, boris", "Bob Lee made Zoë Park an owner",
+			"Bob Lee banned Dan Ito", "Zoë Park is typing…",
+		} {
+			require.Contains(t, p.screen(), want)
+		}
+		p.enter("/members")
+		require.Contains(t, p.screen(), "Zoë Park (@u7) · member · eu-west")
+		p.enter("/search green")
+		require.Contains(t, p.screen(), "#plans Builds (bot): green")
+		p.keys("ctrl+k")
+		p.enter("lee")
+		require.Regexp(t, `│ Bob Lee +@bob\n`, p.screen())
+		p.in.put(&wire.Profile{User: "bob", Name: "#plans\x1b[2J"})
+		require.Contains(t, p.screen(), "›  #plans\ufffd[2J", "a name passes for neither a room nor a control sequence")
+	})
+}
+
+func TestProfilesAreRequestedAgainAfterAFailure(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		p.directory.failures = 1
+		p.joinTeam()
+		require.NotContains(t, p.screen(), "Bob Lee")
+		<-time.After(retryPage)
+		require.Contains(t, p.screen(), "Bob Lee")
+	})
+}
+
+func TestTypedDisplayNamesMeanTheirUsers(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		p.joinTeam()
+		for text, want := range map[string][]string{
+			"@zoë park, @Bob Lee. @here": {"u7", "bob", event.MentionRoom},
+			"@Zoë Parker":                {"Zo"},
+			"@Zoë Parkさん":                {"u7"},
+			"`@Zoë Park`":                nil,
+			"@Sam @sam":                  {"sam1", "sam2"},
+			"@SAM":                       {"SAM"},
+		} {
+			p.enter(text)
+			sent := p.takePosts()[0]
+			require.Equal(t, text, sent.Text)
+			require.Equal(t, want, sent.Mentions, text)
+		}
+		p.enter(`/remove "zoë park", @BORIS`)
+		require.Equal(t, []string{"u7", "boris"}, p.named)
+		require.Contains(t, p.screen(), "Removed Zoë Park, boris.")
+		p.enter(`/block "Bob Lee"`)
+		require.True(t, p.blocked[dm.ID])
+		p.enter("/remove Sam")
+		require.Contains(t, p.screen(), "Several people have this name: Sam (@sam1), sam (@sam2).")
+	})
+}
