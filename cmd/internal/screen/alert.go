@@ -21,9 +21,9 @@ func readableText(text string, e *event.Event) string {
 // rowText returns the text of a row for display.
 func (m *model) rowText(r *row) string { return m.withNames(readableText(r.text, r.Event), r.mentions) }
 
-// excerpt returns a row with its author on one line.
+// excerpt returns a row with its author and files on one line.
 func (m *model) excerpt(r *row) string {
-	return oneLine(m.name(r.From) + ": " + m.rowText(r))
+	return oneLine(m.name(r.From) + ": " + withFiles(m.rowText(r), r.Files))
 }
 
 // color returns the color of the first attachment in a webhook's message, or "" if there is none.

@@ -13,14 +13,16 @@
 //     which sorts before an event that was read, can't be skipped. A bar counts the unseen messages above the screen.
 //   - Control and format characters in received text never reach the terminal. Each screen has exactly the size of the
 //     terminal.
+//   - A saved file stays in its folder and replaces no other, whatever its name. An incomplete one is removed.
 //
 // # Left to others
 //
-// Nothing is stored on disk. The package holds only the latest events of a conversation, or those around the visible
-// part. It fetches others when the user scrolls to them.
+// Nothing is stored on disk, except the files that the user saves. The package holds only the latest events of a
+// conversation, or those around the visible part. It fetches others when the user scrolls to them.
 //
 // # Ownership
 //
 // The model belongs to the goroutine of the program, which never waits for the network. The client's handlers put
-// messages into the inbox. If it is full, they block, and nothing is lost. Requests run on their own goroutines.
+// messages into the inbox. If it is full, they block, and nothing is lost. Requests and file transfers run on
+// their own goroutines. Run waits for the transfers to clean up.
 package screen

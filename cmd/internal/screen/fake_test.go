@@ -31,6 +31,7 @@ type fake struct {
 	blocked map[event.Conv]bool
 
 	directory fakeDirectory
+	files     fakeFiles
 }
 
 // post is something said, and what waits for its answer.

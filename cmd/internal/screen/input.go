@@ -117,11 +117,7 @@ func (m *model) submit() tea.Cmd {
 	switch {
 	case m.target.kind == event.KindReaction:
 		err = m.react(m.target.id, text)
-	case m.target.kind != "":
-		err = m.post(m.target.kind, text, m.target.id)
-	case strings.HasPrefix(text, "//"):
-		err = m.post(event.KindMessage, text[1:], event.ID{})
-	case strings.HasPrefix(text, "/"):
+	case m.isCommand(text):
 		cmd, err := m.command(text[1:])
 		if err != nil {
 			m.showError(err)
@@ -131,6 +127,10 @@ func (m *model) submit() tea.Cmd {
 		m.input.Reset()
 		m.resize()
 		return cmd
+	case m.target.kind != "":
+		err = m.post(m.target.kind, text, m.target.id)
+	case strings.HasPrefix(text, "//"):
+		err = m.post(event.KindMessage, text[1:], event.ID{})
 	default:
 		err = m.post(event.KindMessage, text, event.ID{})
 	}
@@ -147,6 +147,14 @@ func (m *model) submit() tea.Cmd {
 	}
 	m.typingSentAt = time.Time{}
 	return nil
+}
+
+// isCommand reports whether a text in the input is a command. The only one in a reply is /upload.
+func (m *model) isCommand(text string) bool {
+	if m.target.kind != "" {
+		return m.target.kind == event.KindMessage && strings.HasPrefix(text, "/upload ")
+	}
+	return strings.HasPrefix(text, "/") && !strings.HasPrefix(text, "//")
 }
 
 // inputChanged updates the height of the input, and sends a typing notice.

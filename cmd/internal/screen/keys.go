@@ -126,6 +126,8 @@ func (m *model) chosenKey(name string) tea.Cmd {
 		return m.writeAbout(event.KindEdit)
 	case "+":
 		return m.writeAbout(event.KindReaction)
+	case "s":
+		m.saveChosen()
 	case "d", "delete":
 		if r := m.chosenRow(); r != nil && r.Kind == event.KindMessage && !r.deleted {
 			m.panel = m.confirm(r)

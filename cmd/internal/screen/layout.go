@@ -141,10 +141,7 @@ func (m *model) look(r *row) rowLook {
 	case r.text == "" && len(r.Files) == 0:
 		v.text = "(this message can't be displayed)"
 	default:
-		v.text, v.color = paragraphs(m.rowText(r)), r.color()
-	}
-	for _, f := range r.Files {
-		v.text = strings.TrimPrefix(v.text+"\n", "\n") + "(file: " + oneLine(f.Name) + ")"
+		v.text, v.color = withFiles(paragraphs(m.rowText(r)), r.Files), r.color()
 	}
 	if r.edited {
 		v.text += " (edited)"
@@ -233,7 +230,7 @@ func (m *model) drawOutgoing(o *outgoing) []string {
 	}[o.Kind]
 	v := rowLook{
 		at: o.at.In(m.cfg.Location).Format("15:04"), author: m.name(m.user),
-		text:  what + paragraphs(m.withNames(o.Text, o.Mentions)),
+		text:  withFiles(what+paragraphs(m.withNames(o.Text, o.Mentions)), o.files),
 		width: m.threadWidth(), cells: m.cells, hasEndLine: true,
 	}
 	switch {
@@ -241,6 +238,8 @@ func (m *model) drawOutgoing(o *outgoing) []string {
 		v.end = "sent"
 	case o.state == refused:
 		v.end = "not sent"
+	case len(o.Files) < len(o.files):
+		v.end = "uploading"
 	case m.online:
 		v.end = "sending"
 	default:

@@ -3,6 +3,7 @@ package screen
 import (
 	"context"
 	"fmt"
+	"io"
 	"slices"
 	"time"
 
@@ -26,6 +27,8 @@ type clientAPI interface {
 	Search(context.Context, wire.Search) (*wire.Found, error)
 	Find(ctx context.Context, text string, limit int) ([]wire.Profile, error)
 	Profiles(ctx context.Context, users ...string) ([]wire.Profile, error)
+	UploadFor(context.Context, event.Conv, event.File, io.ReaderAt) (string, error)
+	Download(ctx context.Context, conv event.Conv, id string) (io.ReadCloser, error)
 	Rooms(context.Context, wire.ListRooms) (*wire.Rooms, error)
 	JoinRoom(context.Context, event.Conv) (*wire.Conversation, error)
 	Configure(context.Context, wire.Configure) error
@@ -62,8 +65,9 @@ type model struct {
 	isSettling    bool      // a timer runs for messages that have just arrived
 
 	connection
-	presence presence
-	people   people
+	presence  presence
+	people    people
+	transfers transfers
 
 	threads        map[event.Conv]*thread
 	order          []event.Conv // the latest is first
@@ -92,6 +96,7 @@ type connection struct {
 	online                   bool
 	user, region, home, node string
 	textLimit                int
+	fileLimit                int64
 	connErr                  error     // why there is no connection
 	retryAt                  time.Time // time of the next attempt
 	retried                  time.Time // when a key last caused an attempt
@@ -215,6 +220,8 @@ func (m *model) handleClientMsg(msg tea.Msg) tea.Cmd {
 		}
 		m.people.want(namedIn(msg)...)
 		m.handleEvent(msg)
+	case answerMsg: // of a transfer
+		return msg(m)
 	case *wire.Profile:
 		m.learn(*msg)
 	case client.State:
@@ -340,7 +347,7 @@ func (m *model) handleState(st client.State) tea.Cmd {
 		return nil
 	}
 	m.connection = connection{online: true, user: w.User, region: w.Region, home: w.Home, node: w.Node, textLimit: w.Limits.TextBytes}
-	m.outage.Incomplete = w.Incomplete
+	m.fileLimit, m.outage.Incomplete = w.Limits.FileBytes, w.Incomplete
 	m.people.want(m.user)
 	for _, about := range w.Conversations {
 		m.updateConversation(about)

@@ -17,6 +17,11 @@ import (
 
 // post sends an event in the open conversation.
 func (m *model) post(kind, text string, ref event.ID) error {
+	return m.postWith(attachments{}, kind, text, ref)
+}
+
+// postWith is post with local files.
+func (m *model) postWith(files attachments, kind, text string, ref event.ID) error {
 	t := m.thread()
 	if t == nil {
 		return errNoConversation
@@ -27,7 +32,7 @@ func (m *model) post(kind, text string, ref event.ID) error {
 	}
 	o := &outgoing{Send: wire.Send{Conv: t.conv, Key: uuid.NewString(), Kind: kind, Text: text, Ref: ref}, at: time.Now()}
 	if kind == event.KindMessage || kind == event.KindEdit {
-		o.Mentions = m.mentionsIn(t, text)
+		o.Mentions, o.attachments = m.mentionsIn(t, text), files
 	}
 	if err := m.send(o); err != nil {
 		return err
@@ -38,8 +43,12 @@ func (m *model) post(kind, text string, ref event.ID) error {
 	return nil
 }
 
-// send passes an event to the client, which repeats it until it is answered.
+// send passes an event to the client, which repeats it until it is answered. Its files are uploaded first.
 func (m *model) send(o *outgoing) error {
+	if len(o.Files) < len(o.files) {
+		m.startUpload(o)
+		return nil
+	}
 	in, conv, key := m.inbox, o.Conv, o.Key
 	return m.client.Post(o.Send, func(_ *wire.Sent, err error) { in.put(outcomeMsg{conv, key, err}) })
 }

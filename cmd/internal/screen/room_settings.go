@@ -73,6 +73,7 @@ func (m *model) forgetRoom(conv event.Conv, by string) tea.Cmd {
 		who = "You"
 	}
 	m.showNote("%s deleted %s.", who, m.title(conv))
+	m.stopTransfers(func(x *transfer) bool { return x.conv == conv })
 	m.deleted[conv] = true
 	delete(m.threads, conv)
 	m.order = slices.DeleteFunc(m.order, func(c event.Conv) bool { return c == conv })

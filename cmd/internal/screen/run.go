@@ -62,6 +62,7 @@ func (s *Screen) Run(ctx context.Context) error {
 	_, err := tea.NewProgram(m, tea.WithInput(m.cfg.In), tea.WithOutput(m.cfg.Out), tea.WithEnvironment(os.Environ()), tea.WithoutSignalHandler()).Run()
 	close(m.inbox.stop) // so that the client's handlers do not block
 	cancel()
+	m.transfers.running.Wait()
 	s.client.Close()
 	if err != nil {
 		err = fmt.Errorf("screen: %w", err)
@@ -83,6 +84,8 @@ func (m *model) result() error {
 			reason := "The server didn't respond."
 			if o.err != nil {
 				reason = errorText(o.err)
+			} else if len(o.Files) < len(o.files) {
+				reason = "The upload didn't finish."
 			}
 			_, _ = fmt.Fprintf(m.cfg.Notes, "Not sent to %s: %s\n  %s\n", m.title(conv), o.summary(), reason)
 		}
@@ -96,6 +99,11 @@ func (m *model) result() error {
 			}
 		}
 	}
+	for _, x := range m.transfers.list {
+		if x.message == nil {
+			_, _ = fmt.Fprintf(m.cfg.Notes, "Download canceled: %s\n", filesText(x.files))
+		}
+	}
 	if n == 0 {
 		return nil
 	}
@@ -104,7 +112,7 @@ func (m *model) result() error {
 
 func (o *outgoing) summary() string {
 	if o.Kind == event.KindMessage {
-		return fmt.Sprintf("%q", o.Text)
+		return fmt.Sprintf("%q", withFiles(o.Text, o.files))
 	}
 	if o.Kind == event.KindDelete {
 		return "deletion"

@@ -67,6 +67,7 @@ func perform(t *testing.T, cfg Config, f func(t *testing.T, p *play)) {
 			close(in.stop)
 			close(done)
 			running.Wait()
+			p.model.transfers.running.Wait()
 		}()
 		f(t, p)
 	})

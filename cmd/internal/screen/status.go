@@ -8,7 +8,9 @@ import (
 // status returns the last line: the connection, or why there is none, and outstanding messages.
 func (m *model) status() string {
 	right := "? for help "
-	if n := m.unanswered(); n > 0 {
+	if text := m.transferText(); text != "" {
+		right = text
+	} else if n := m.unanswered(); n > 0 {
 		right = fmt.Sprintf("Sending %d… ", n)
 	} else if n := m.unread(); n > 0 && m.listWidth() == 0 {
 		right = fmt.Sprintf("%d new (Ctrl-K) ", n)

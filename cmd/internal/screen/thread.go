@@ -61,6 +61,7 @@ type thread struct {
 // outgoing is a sent event that was not received yet.
 type outgoing struct {
 	wire.Send
+	attachments
 	at    time.Time
 	state sending
 	err   error // the reason of a refusal

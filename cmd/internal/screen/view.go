@@ -222,6 +222,9 @@ func (m *model) hint(width int) string {
 		}
 	case !m.chosen.IsZero():
 		text = "r reply · e edit · d delete · + react"
+		if m.chosenRow().hasFiles() {
+			text = "s save · " + text
+		}
 		if longer := text + " · Esc cancel"; m.cells.StringWidth(longer) < width {
 			text = longer
 		}
