@@ -1,6 +1,8 @@
 package main
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -10,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/auth"
+	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -38,8 +41,11 @@ func testChatWritesLinesOrFullScreen(t *testing.T, d *devProcess) {
 	require.Equal(t, "from a script, @ben", line.Text)
 	require.Equal(t, []string{"ben"}, line.Mentions)
 
+	folder := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(folder, "plan.txt"), []byte("the plan"), 0o600))
+	require.NoError(t, ben.SetProfile(t.Context(), wire.SetProfile{Name: new("Benedict")}))
 	chat := program(t, args...)
-	chat.Env = append(chat.Env, "TERM=xterm-256color")
+	chat.Env = append(chat.Env, "TERM=xterm-256color", "XDG_DOWNLOAD_DIR="+folder)
 	terminal, err := pty.StartWithSize(chat, &pty.Winsize{Cols: 80, Rows: 24})
 	require.NoError(t, err)
 
@@ -93,6 +99,18 @@ func testChatWritesLinesOrFullScreen(t *testing.T, d *devProcess) {
 	require.Equal(t, "hello", ben.waitFor(direct, 3)[2].Text)
 	ben.say(direct, "WELCOME")
 	shows("WELCOME")
+	shows("Benedict")
+	press("/upload " + folder + "/pl\tfor @bened\t\r")
+	sent := ben.waitFor(direct, 5)[4]
+	require.Equal(t, "for @ben", sent.Text)
+	require.Len(t, sent.Files, 1)
+	ben.say(direct, "THANKS") // arrives after the file
+	shows("THANKS")
+	press("/save\r")
+	shows("Saved")
+	saved, err := os.ReadFile(filepath.Join(folder, "plan (1).txt"))
+	require.NoError(t, err)
+	require.Equal(t, "the plan", string(saved))
 	press("\x03\x03")
 	awaitClosed(t, ended, "chat ends")
 	require.NoError(t, chat.Wait())

@@ -30,6 +30,9 @@ func (m *model) key(k tea.KeyPressMsg) tea.Cmd {
 	if m.panel != nil {
 		return m.panelKey(name, k)
 	}
+	if cmd, ok := m.completeKey(name); ok {
+		return cmd
+	}
 	switch name {
 	case "ctrl+k":
 		m.panel = m.switcher()
@@ -170,7 +173,7 @@ func (m *model) paste(p tea.PasteMsg) tea.Cmd {
 	case m.panel != nil && m.panel.kind == panelSwitcher:
 		return m.setFilter(m.panel, m.panel.filter+oneLine(p.Content))
 	}
-	m.panel = nil
+	m.panel, m.completion = nil, completion{}
 	p.Content = strings.ReplaceAll(p.Content, "\r\n", "\n") // one line break, not two
 	return tea.Batch(m.focusInput(), m.edit(p))
 }

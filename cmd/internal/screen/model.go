@@ -83,6 +83,7 @@ type model struct {
 	savedDraft   *draft    // text that is restored after an edit or a reaction
 	typingSentAt time.Time // when the latest typing notice was sent
 	recall       inputHistory
+	completion   completion
 	panel        *panel
 	note         note
 

@@ -60,6 +60,7 @@ func help() *panel {
 	for _, c := range commands() {
 		put(strings.TrimSpace("/"+c.name+" "+c.args), c.help)
 	}
+	put("@NAME, then Tab", "Complete a name, command or path")
 	put("//TEXT, ??", "Start a message with / or ?")
 	return p
 }

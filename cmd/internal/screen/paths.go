@@ -38,6 +38,14 @@ func cutPath(text string) (path, rest string) {
 	return out.String(), ""
 }
 
+// quotePath is the inverse of cutPath.
+func quotePath(path string) string {
+	if filepath.Separator == '\\' {
+		return strings.NewReplacer(" ", `" "`, "'", `"'"`).Replace(path)
+	}
+	return strings.NewReplacer(" ", `\ `, "'", `\'`, `"`, `\"`, `\`, `\\`).Replace(path)
+}
+
 // expandHome replaces a leading ~ with the home directory.
 func expandHome(path string) string {
 	rest, ok := strings.CutPrefix(path, "~")
@@ -45,6 +53,26 @@ func expandHome(path string) string {
 		return home + rest
 	}
 	return path
+}
+
+// pathSuggestions returns the files and folders whose paths start with typed. Hidden ones need their dot.
+func pathSuggestions(typed string, onlyFolders bool) (found []suggestion) {
+	dir, start := filepath.Split(typed)
+	folder := filepath.Clean(expandHome(dir))
+	entries, _ := os.ReadDir(folder) // a folder that can't be read has no matches
+	for _, entry := range entries {
+		name := entry.Name()
+		if !strings.HasPrefix(name, start) || start == "" && name[0] == '.' || name != withoutControls(name) {
+			continue
+		}
+		if info, err := os.Stat(filepath.Join(folder, name)); err == nil && info.IsDir() {
+			name += string(filepath.Separator)
+			found = append(found, suggestion{quotePath(dir + name), name})
+		} else if !onlyFolders {
+			found = append(found, suggestion{quotePath(dir+name) + " ", name})
+		}
+	}
+	return found
 }
 
 // safeName returns a name under which a received file stays in its folder, is visible, and isn't taken for an option.

@@ -42,6 +42,12 @@ func (p *play) joinTeam() {
 	p.join(room, dm)
 }
 
+// input returns the text in the input.
+func (p *play) input() (text string) {
+	p.look(func(m *model) { text = m.input.Value() })
+	return text
+}
+
 func TestDisplayNamesAreShownEverywhere(t *testing.T) {
 	perform(t, Config{}, func(t *testing.T, p *play) {
 		p.convs[room.ID] = room
@@ -108,5 +114,39 @@ func TestTypedDisplayNamesMeanTheirUsers(t *testing.T) {
 		require.True(t, p.blocked[dm.ID])
 		p.enter("/remove Sam")
 		require.Contains(t, p.screen(), "Several people have this name: Sam (@sam1), sam (@sam2).")
+	})
+}
+
+func TestTabCompletesNamesAndCommands(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		p.joinTeam()
+		p.deliver(by(bob(room.ID, 1, "hi"), "boris", event.KindMessage, event.ID{}))
+		for typed, want := range map[string]string{
+			"ask @par":       "ask @u7 ",
+			"@Zoë P":         "@u7 ",
+			"(@ro":           "(@room ",
+			"@dan":           "@dan",
+			"/unar":          "/unarchive ",
+			"/add bob,da":    "/add bob,dan ",
+			"/owner @zo":     "/owner u7 ",
+			"/search from:z": "/search from:u7 ",
+		} {
+			p.write(typed)
+			p.keys("tab")
+			require.Equal(t, want, p.input())
+			p.keys("ctrl+u")
+		}
+
+		p.write("@bo!")
+		p.keys("ctrl+b", "tab")
+		require.Equal(t, "@boris !", p.input(), "who wrote last comes first")
+		require.Contains(t, p.screen(), "[boris] · Bob Lee (@bob)")
+		p.keys("tab")
+		require.Equal(t, "@bob !", p.input())
+		p.do(tea.KeyPressMsg{Code: tea.KeyTab, Mod: tea.ModShift})
+		require.Equal(t, "@boris !", p.input())
+		p.write("hello")
+		p.keys("tab")
+		require.Contains(t, p.screen(), "r reply", "with nothing to complete, Tab selects a message")
 	})
 }
