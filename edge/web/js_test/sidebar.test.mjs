@@ -52,7 +52,8 @@ test('rooms and favorites are sorted by name, and direct messages by their lates
     room('Team 10', at(9)), room('team 9', at(8)), room('old', { archived: true }), room('ops', at(7)),
     direct('bob', at(1)), direct('carol', at(2)), direct('dave', at(3)),
   ], { favourites: ['ops', 'dave', 'old'] });
-  assert.deepEqual(listed(t), ['Favorites,dave,ops', 'Rooms,team 9,Team 10', 'Direct messages,carol,bob', 'Archived,old']);
+  assert.deepEqual(listed(t),
+    ['Favorites,dave,ops', 'Rooms,team 9,Team 10', 'Direct messages,carol,bob', 'Archived,old']);
 });
 
 test('a collapsed section shows what is unread or open, until the user signs out', async () => {

@@ -9,8 +9,8 @@ import { Scripted } from '../scripted.mjs';
 import { enter } from '../world.mjs';
 
 const LAPTOP = { ...DESK, viewport: { width: 1280, height: 820 } };
-const OTHERS = ['bob', 'carol', 'dave', 'erin', 'frank', 'grace', 'heidi', 'ivan', 'judy', 'ken', 'lena', 'mike', 'nina',
-  'olivia', 'peggy', 'rupert'];
+const OTHERS = ['bob', 'carol', 'dave', 'erin', 'frank', 'grace', 'heidi', 'ivan', 'judy', 'ken', 'lena', 'mike',
+  'nina', 'olivia', 'peggy', 'rupert'];
 const REGIONS = ['us-east', 'eu-west', 'ap-south'];
 
 const browser = await launch();
@@ -137,7 +137,7 @@ test('bubbles are a setting that outlasts a reload, and bring previews to the si
   await alice.leave();
 });
 
-test('badges count mentions and direct messages, also in the title and on the app, and other rooms are bold', async () => {
+test('badges count mentions and direct messages, also in the title and app icon, and other rooms are bold', async () => {
   const { room, direct, open } = team();
   const [lunch, release, bob] = [room('Lunch'), room('Release'), direct('bob')];
   const alice = await open({
@@ -201,7 +201,7 @@ test('the sidebar has sections, and a collapsed one keeps only what is unread or
   await alice.leave();
 });
 
-test('a button leads to a badge outside the sidebar’s view, and the open conversation is scrolled into it', async () => {
+test('a button leads to a badge outside the sidebar’s view, and the open conversation is revealed', async () => {
   const { room, direct, open } = team();
   const [first] = Array.from({ length: 40 }, (_, n) => room(`Project ${n + 1}`));
   const bob = direct('bob');
@@ -252,7 +252,7 @@ test('the first screen welcomes the user, and each of its steps leads somewhere'
   await alice.leave();
 });
 
-test('a phone welcomes a newcomer below the list, shows previews, and opens a menu from anywhere in a row', async () => {
+test('a phone welcomes a newcomer below the list, shows previews, and opens a menu from a whole row', async () => {
   const { room, direct, open } = team();
   converse(room('Release'));
   const alice = await open(PHONE);

@@ -112,7 +112,7 @@ export class Rows {
     this.nodes = new Map(); // key -> {node, face, sign}
   }
 
-  // update draws items. isScrolling says that those drawn already haven't changed; they must have their face's key then.
+  // update draws items. isScrolling says that the drawn ones haven't changed. Items then need their face's key.
   update(items, isScrolling = false) {
     const faces = items.map((item, i) => (isScrolling && this.nodes.get(item.key)?.face) || this.face(item, i));
     const keys = new Set(faces.map(({ key }) => key));

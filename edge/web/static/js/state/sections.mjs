@@ -33,7 +33,8 @@ export function sectionsOf(client) {
     if (own.length === 0) return [];
     if (name !== DIRECT) own.sort((a, b) => compare(a.title, b.title) || compare(a.c.id, b.c.id));
     const isCollapsed = collapsed.includes(name);
-    const shown = own.map(({ c }) => c).filter((c) => !isCollapsed || c.id === client.open || badgeOf(client, c).isBold);
+    const shown = own.map(({ c }) => c)
+      .filter((c) => !isCollapsed || c.id === client.open || badgeOf(client, c).isBold);
     return [{ name, shown, isCollapsed }];
   });
 }

@@ -30,7 +30,8 @@ export class OverflowView {
   /** Returns the last badge above the view, and the first one below it. */
   #nearestBadges() {
     const badges = [...this.#scroller.querySelectorAll('.conv .number')];
-    const view = badges.length > 0 ? this.#scroller.getBoundingClientRect() : new DOMRect(); // measuring forces a layout
+    if (badges.length === 0) return [undefined, undefined]; // without forcing a layout
+    const view = this.#scroller.getBoundingClientRect();
     return [
       badges.findLast((badge) => badge.getBoundingClientRect().bottom < view.top),
       badges.find((badge) => badge.getBoundingClientRect().top > view.bottom),

@@ -54,7 +54,9 @@ export class SectionsView {
       const canCollapse = section?.isCollapsed !== undefined;
       el.hidden = !section;
       rows.update(section?.shown ?? []);
-      if (!heading.firstChild || canCollapse !== toggle.isConnected) heading.replaceChildren(canCollapse ? toggle : name);
+      if (!heading.firstChild || canCollapse !== heading.contains(toggle)) {
+        heading.replaceChildren(canCollapse ? toggle : name);
+      }
       toggle.ariaExpanded = String(!section?.isCollapsed);
       toggle.tabIndex = !this.#tabStop && section === sections[0] ? 0 : -1;
     }
