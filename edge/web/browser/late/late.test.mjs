@@ -46,8 +46,7 @@ test('late messages stay unread and notify, until the bar has led to each of the
       constructor(title, { body }) { window.notifications.push(`${title}: ${body}`); }
     };
   });
-  await page.locator('.me').click();
-  await page.getByRole('tab', { name: 'Notifications' }).click();
+  await alice.settings('Notifications');
   await page.getByRole('checkbox', { name: 'Notifications' }).check();
   await page.keyboard.press('Escape');
   const { id, send, late } = await busyRoom('Launch', 150);
@@ -56,7 +55,7 @@ test('late messages stay unread and notify, until the bar has led to each of the
   send('bob', 'on time');
   await bar('2 earlier messages arrived').waitFor();
   await page.getByRole('status').getByText('2 earlier messages arrived. You were mentioned.').waitFor();
-  await badge('Launch', 2);
+  await badge('Launch', 1);
   await eventually(async () => assert.deepEqual(await page.evaluate(() => window.notifications),
     ['Launch: bob: above the loaded ones, @alice']));
   await check(page, 'the bar', ['light', 'dark']);
@@ -69,6 +68,7 @@ test('late messages stay unread and notify, until the bar has led to each of the
   const first = alice.message('above the loaded ones, @alice');
   await first.and(page.locator('.new + :focus')).getByText('Delayed').waitFor();
   await marked(id, 'eu-west', 1);
+  await alice.conv('Launch').and(page.locator('.unread:not(:has(.number))')).waitFor();
   await check(page, 'a delayed message', ['light', 'dark']);
   await page.locator('.jump').click();
   await bar('1 earlier message arrived').click();
@@ -81,8 +81,8 @@ test('late messages stay unread and notify, until the bar has led to each of the
 test('late messages are found after a reload, and can be dismissed on another device', async () => {
   const { id, late } = await busyRoom('Reloaded', 300);
   alice.cut();
-  late('one', 3);
-  late('two', 4);
+  late('one for @alice', 3);
+  late('two for @alice', 4);
   alice.mend();
   await page.reload();
   await bar('2 earlier messages arrived').waitFor();
