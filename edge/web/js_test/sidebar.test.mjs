@@ -36,6 +36,22 @@ test('a badge counts mentions and direct messages, and other unread conversation
   }
 });
 
+test('followed threads count like their conversation, and are bold wherever they notify', async () => {
+  for (const [name, frame, level, mentions, want] of [
+    ['replies in a room', room('c'), 'all', 0, ['', true, false]],
+    ['a mention', room('c'), 'all', 1, ['1', true, true]],
+    ['replies to a direct message', direct('c'), 'all', 0, ['3', true, false]],
+    ['muted, except for mentions', room('c'), 'mentions', 0, ['', true, false]],
+    ['muted', room('c'), 'none', 0, ['', false, false]],
+  ]) {
+    const { client, socket } = await start([frame], { convs: { c: level } });
+    const thread = { conv: 'c', root: `${US}/1`, following: true, unread: 3, mentions };
+    await socket.answer('threads', { t: 'threads', threads: [thread] });
+    const { text, isBold, hasMention } = badgeOf(client, client.get('c'));
+    assert.deepEqual([text, isBold, hasMention], want, name);
+  }
+});
+
 test('the total is the sum of the badges', async () => {
   const { client } = await start([
     room('a', { unread: { messages: 9 } }),

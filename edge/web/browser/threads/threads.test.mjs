@@ -114,6 +114,7 @@ test('replies are unread only for followers, and reading the room leaves them so
   await says(summary, /3 replies(?!.*new)/);
   reply('carol', 'and you, @alice?', { mentions: ['alice'] });
   await says(summary, /@ \d new/);
+  await says(alice.conv('Launch'), /mentions you/);
   await eventually(async () => assert.match(await page.title(), /^\(\d\) /));
 });
 

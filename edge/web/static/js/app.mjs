@@ -9,6 +9,7 @@ import { call } from './state/accounts.mjs';
 import { ActivityLink } from './views/view_activity_link.mjs';
 import { Alerts } from './views/alerts.mjs';
 import { Archive } from './state/archive.mjs';
+import { badgeOf } from './state/badges.mjs';
 import { Client } from './state/client.mjs';
 import { download } from './state/download.mjs';
 import { h, iconButton, setText } from './shared/dom.mjs';
@@ -470,7 +471,7 @@ function start(token) {
     conversation.update();
     if (panel?.box.isConnected) panel.update();
     const current = client.get(client.open);
-    alerts.count(client.list().filter((c) => client.isUnread(c) && (!client.notify.isMuted(c) || c.isCalled || client.threads.unreadIn(c).length > 0 || client.notify.isMarkedUnread(c))), current ? client.title(current) : admin?.title);
+    alerts.count(client.list().filter((c) => badgeOf(client, c).isBold), current ? client.title(current) : admin?.title);
   }
 
   const stopped = new AbortController();

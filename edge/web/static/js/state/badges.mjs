@@ -11,10 +11,11 @@ import { few } from '../shared/format.mjs';
  * @property {number} count mentions and direct messages
  * @property {string} text the count as it is shown, or '' for none
  * @property {boolean} isBold whether there is anything to read
+ * @property {boolean} [hasMention] in the conversation or one of its threads
  */
 
 /**
- * Returns the badge of a conversation. In a muted one, only mentions count.
+ * Returns the badge of a conversation. In a muted one, only mentions count, and only what notifies makes it bold.
  * @param {Client} client
  * @param {Conversation} c
  * @returns {Badge}
@@ -22,12 +23,14 @@ import { few } from '../shared/format.mjs';
 export function badgeOf(client, c) {
   const { notify, threads } = client;
   const isMarked = notify.isMarkedUnread(c);
-  if (!c.isUnread && threads.unreadIn(c).length === 0) return { count: 0, text: '', isBold: isMarked };
+  const hasReplies = threads.unreadIn(c).length > 0;
+  if (!c.isUnread && !hasReplies) return { count: 0, text: '', isBold: isMarked };
   const { messages, mentions, more } = client.countsOf(c);
   const isMuted = notify.isMuted(c);
   const countsAll = c.direct && !isMuted;
   const count = countsAll ? Math.max(1, messages) : mentions; // an old server says only that there are some
-  return { count, text: few(count, countsAll && more), isBold: isMarked || !isMuted || count > 0 };
+  const isBold = isMarked || !isMuted || count > 0 || (hasReplies && notify.level(c) !== 'none');
+  return { count, text: few(count, countsAll && more), isBold, hasMention: mentions > 0 };
 }
 
 /**

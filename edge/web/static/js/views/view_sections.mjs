@@ -92,7 +92,6 @@ function faceOf(client, c, isTabStop) {
     preview: c.member ? clip(typing || (draft ? `Draft: ${draft}` : last), 120) : 'You’re no longer a member',
     at: c.last ? when(c.last.ts) : '',
     badge: badgeOf(client, c),
-    isCalled: c.isCalled,
     isTyping: typing !== '',
     hasDraft: Boolean(draft),
     hasLeft: !c.member,
@@ -108,11 +107,11 @@ function faceOf(client, c, isTabStop) {
  * @param {Handlers} on
  */
 function row(face, on) {
-  const { key, title, user, picture, presence, badge, isCalled, isTyping, isMuted } = face;
+  const { key, title, user, picture, presence, badge, isTyping, isMuted } = face;
   const classes = ['conv', badge.isBold && 'unread', isMuted && 'muted', face.hasLeft && 'left'].filter(Boolean);
   const states = [
     presence, !user && !face.isPublic && 'private', isMuted && 'muted', face.hasDraft && 'has a draft',
-    badge.isBold && 'unread', isCalled && 'mentions you',
+    badge.isBold && 'unread', badge.hasMention && 'mentions you',
   ];
   const props = {
     class: classes.join(' '),
@@ -132,7 +131,7 @@ function row(face, on) {
           user && isTyping && icon('more'),
           face.hasDraft && icon('pencil'),
           isMuted && icon('bellOff'),
-          badge.text && h('span', { class: `dot number${isCalled ? ' called' : ''}` }, badge.text),
+          badge.text && h('span', { class: `dot number${badge.hasMention ? ' called' : ''}` }, badge.text),
           h('span', { class: 'sr' }, ` ${states.filter(Boolean).join(', ')}`)))),
     iconButton('more', `More options for ${title}`, () => on.menu(key),
       { class: 'conv-more', tabindex: -1, 'aria-haspopup': 'menu' }));

@@ -104,10 +104,11 @@ function summarize(all, unread) {
  */
 function faceOf(client, c) {
   const user = c.direct ? c.other(client.me)?.user ?? client.me : '';
-  const { messages, mentions, more } = c.counter.total;
+  const { messages, mentions, more } = client.countsOf(c);
   let detail = c.direct ? 'Direct message' : c.topic || count(c.count, 'member');
-  if (c.isCalled) detail = count(mentions, 'mention');
-  else if (c.isUnread) detail = more ? 'New messages' : count(messages, 'new message');
+  if (mentions > 0) detail = count(mentions, 'mention');
+  else if (more) detail = 'New messages';
+  else if (messages > 0) detail = count(messages, 'new message');
   const picture = user && client.profiles.of(user).picture;
   return { key: c.id, title: client.title(c), user, picture, isPublic: c.isPublic, detail };
 }
