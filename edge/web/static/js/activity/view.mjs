@@ -1,6 +1,6 @@
 // The activity view: the user's mentions, thread replies and reactions by day. An entry opens its message beside it.
 
-import { h, icon, iconButton, Rows, setText } from '../shared/dom.mjs';
+import { h, icon, iconButton, loadStyles, Rows, setText } from '../shared/dom.mjs';
 import { day, dayAt } from '../shared/format.mjs';
 import { threadOf } from '../state/activity.mjs';
 import { idOf } from '../state/log.mjs';
@@ -22,10 +22,7 @@ const TABS = [
   { kind: 'reaction', label: 'Reactions', empty: 'When someone reacts to your message, it appears here.' },
 ];
 
-await new Promise((onload, onerror) => { // so that the view never appears unstyled
-  const href = new URL('activity.css', import.meta.url);
-  document.head.append(h('link', { rel: 'stylesheet', href, onload, onerror }));
-});
+await loadStyles(new URL('activity.css', import.meta.url));
 
 /** Returns the key of the row that has the focus. */
 const focusedKey = () => document.activeElement?.parentElement?.dataset.key ?? '';
@@ -79,7 +76,7 @@ export class ActivityView {
     this.el = h('section', { class: 'activity', 'aria-labelledby': 'activity-title', onkeydown },
       h('header', {}, iconButton('back', 'Close activity', onClose), h('h2', { id: 'activity-title' }, 'Activity'),
         h('label', {}, 'Unread', this.#unreadOnly), this.#markAll),
-      h('div', { role: 'tablist', 'aria-label': 'Filter activity', onkeydown: onTabKey }, this.#tabs),
+      h('div', { class: 'tabs', role: 'tablist', 'aria-label': 'Filter activity', onkeydown: onTabKey }, this.#tabs),
       h('div', { class: 'activity-state' }, this.#notice, this.#retry),
       this.#panel);
   }

@@ -1,7 +1,7 @@
 // The admin console: its navigation, and the section that the address names. It covers the chat, which stays connected.
 
 import { consoleAddress, consoleIn } from '../shared/address.mjs';
-import { h, icon } from '../shared/dom.mjs';
+import { h, icon, loadStyles } from '../shared/dom.mjs';
 import { isControl } from '../views/view_keys.mjs';
 import { Admin } from './api.mjs';
 import { auditSection } from './audit.mjs';
@@ -29,10 +29,7 @@ const SECTIONS = [
   auditSection,
 ];
 
-await new Promise((onload, onerror) => { // so that the console never appears unstyled
-  const href = new URL('console.css', import.meta.url);
-  document.head.append(h('link', { rel: 'stylesheet', href, onload, onerror }));
-});
+await loadStyles(new URL('console.css', import.meta.url));
 
 export class Console {
   /** The title of the current section, or "" while the console is closed. */

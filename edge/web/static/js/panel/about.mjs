@@ -4,7 +4,7 @@ import { avatar, h, Rows } from '../shared/dom.mjs';
 import { count, hue } from '../shared/format.mjs';
 import { listed } from '../state/items.mjs';
 import { actionRow } from '../views/view_dialog.mjs';
-import { confirm } from './parts.mjs';
+import { confirm, PRESENCE } from './parts.mjs';
 import { confirmDelete, editRoom } from './room_settings.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
@@ -17,9 +17,6 @@ import { confirmDelete, editRoom } from './room_settings.mjs';
  * @property {unknown} shows
  * @property {() => HTMLElement} draw
  */
-
-/** @type {Record<string, string>} */
-const PRESENCE = { online: 'Online', away: 'Away' };
 
 /** @type {MakeTab} */
 export function aboutTab(client, c, on) {

@@ -1,7 +1,7 @@
 // The details of the open conversation: a panel with tabs, in the place where a thread opens. It follows the address.
 
 import { detailsAddress, detailsIn, format as addressOf } from '../shared/address.mjs';
-import { h, iconButton, setText } from '../shared/dom.mjs';
+import { h, iconButton, loadStyles, setText } from '../shared/dom.mjs';
 import { Tabs } from '../views/view_tabs.mjs';
 import { aboutTab } from './about.mjs';
 import { filesTab } from './files.mjs';
@@ -40,10 +40,7 @@ const TABS = [
   { id: 'integrations', label: 'Integrations', make: integrationsTab, isForRooms: true },
 ];
 
-await new Promise((onload, onerror) => { // so that the panel never appears unstyled
-  const href = new URL('panel.css', import.meta.url);
-  document.head.append(h('link', { rel: 'stylesheet', href, onload, onerror }));
-});
+await loadStyles(new URL('panel.css', import.meta.url));
 
 /** Opens and closes the panel as the address says. */
 export class Details {

@@ -9,7 +9,7 @@ import { confirmBan } from '../views/view_moderation.mjs';
 import { people } from '../views/view_profile.mjs';
 import { bans } from './bans.mjs';
 import { inviteLinks } from './invite_links.mjs';
-import { confirm, listEnd, searchField } from './parts.mjs';
+import { confirm, listEnd, PRESENCE, searchField } from './parts.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Conversation } from '../state/conversation.mjs' */
@@ -18,9 +18,6 @@ import { confirm, listEnd, searchField } from './parts.mjs';
 /** @typedef {{user: string, home: string, role?: string}} Member */
 
 const SEARCH_FROM = 10; // members
-
-/** @type {Record<string, string>} */
-const PRESENCE = { online: 'Online', away: 'Away' };
 
 /** @type {MakeTab} */
 export function membersTab(client, c) {

@@ -5,6 +5,9 @@ import { dialog, form } from '../views/view_dialog.mjs';
 
 /** @import { Lookup } from '../state/lookup.mjs' */
 
+/** @type {Record<string, string>} */
+export const PRESENCE = { online: 'Online', away: 'Away' };
+
 /**
  * Asks before something that is hard to undo. The focus starts on the button that closes the question.
  * @param {string} title

@@ -22,6 +22,14 @@ function fill(el, props, children) {
   return el;
 }
 
+/**
+ * Adds a style sheet to the page. A module that is loaded on demand awaits this, so that it never appears unstyled.
+ * @param {URL} href
+ */
+export const loadStyles = (href) => new Promise((onload, onerror) => {
+  document.head.append(h('link', { rel: 'stylesheet', href, onload, onerror }));
+});
+
 // The icons, as paths in a 20x20 box.
 const ICONS = {
   back: 'M12.5 4.5 7 10l5.5 5.5',
