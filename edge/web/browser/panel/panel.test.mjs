@@ -77,6 +77,36 @@ test('the panel and a thread take turns, and another conversation closes it', as
   assert.equal(await panel.count(), 0);
 });
 
+test('a pinned reply opens its thread, and closing that leads back to the pins', async () => {
+  const { id, send } = room('Replies');
+  const ref = idOf(send('bob', 'Which day?'));
+  world.conversations.get(id).pins = [idOf(send('carol', 'Friday', { ref, in_thread: true }))];
+  world.send('alice', id, { kind: 'pin', text: world.conversations.get(id).pins[0] });
+  await alice.choose('Replies');
+  await alice.details('Pins');
+  await panel.getByRole('button', { name: /Friday/ }).click();
+  await panel.waitFor({ state: 'detached' });
+  await page.getByRole('textbox', { name: 'Reply' }).fill('Good :+1:');
+  await button('Send', page.locator('.thread')).click();
+  await page.locator('.thread [data-id]', { hasText: 'Good 👍' }).waitFor();
+  await button('Close thread').press('Escape');
+  await eventually(async () => assert.equal(await focused(), 'Pins'));
+  await alice.closeDetails();
+});
+
+test('a profile opens offline, although none was opened before', async () => {
+  const loaded = [];
+  const routes = (other) => other.on('requestfinished', (request) => loaded.push(request.url()));
+  room('Offline').send('bob', 'Hello');
+  const person = await open('alice', { ...WIDE, routes });
+  await person.choose('Offline');
+  await eventually(() => assert.ok(loaded.some((url) => url.endsWith('/profile_card.mjs'))));
+  await person.context.setOffline(true);
+  await person.message('Hello').locator('.sender').click();
+  await person.page.getByRole('dialog', { name: 'Profile' }).getByText('@bob').waitFor();
+  await person.leave();
+});
+
 test('members come and go while the panel is open, and it closes for a user who is removed', async () => {
   const { id } = world.create('bob', { kind: 'room', name: 'Guests', members: ['alice', 'carol'] });
   await alice.choose('Guests');

@@ -76,6 +76,8 @@ function failedToLoad() {
   throw new Error('Couldn’t load this part of Parley. Reload the page and try again.');
 }
 
+const loadProfileCard = () => import('./panel/profile_card.mjs').catch(failedToLoad);
+
 // arrive begins, or goes on, with the token that there is. One in the URL's fragment is taken out of it, where it would stay in
 // the history and be copied with the address. Unless this tab has asked for it, the user is asked whether to take it.
 function arrive() {
@@ -197,7 +199,7 @@ function start(token) {
     on: {
       changed,
       notice,
-      profile: (user) => import('./panel/profile_card.mjs').catch(failedToLoad)
+      profile: (user) => loadProfileCard()
         .then(({ profileCard }) => profileCard(client, user, write))
         .catch((error) => notice(error.message)),
       signedOut: () => {
@@ -330,7 +332,10 @@ function start(token) {
     history.replaceState({ within: history.state?.within }, '', location.pathname + addressOf(client.open));
   });
   // Once the first screen is up, the panel is downloaded, because the page's host may be unreachable when it is needed.
-  client.onFrame('welcome', () => setTimeout(() => { detailsLoad ??= loadDetails(); }, PRELOAD_AFTER));
+  client.onFrame('welcome', () => setTimeout(() => {
+    detailsLoad ??= loadDetails();
+    loadProfileCard().catch(() => {}); // a click on a name reports it
+  }, PRELOAD_AFTER));
 
   // The admin console takes the place of the chat while the address names it.
   let admin = null;

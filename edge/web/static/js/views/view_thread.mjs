@@ -63,7 +63,8 @@ export class ThreadView {
     const follow = () => client.threads.follow(this.conversation, this.thread.id, !this.thread.mark.following);
     this.follow = h('button', { class: 'secondary follow', type: 'button', onclick: follow });
     this.el = h('aside', { class: 'thread', 'aria-label': 'Thread' },
-      h('header', {}, h('h2', {}, 'Thread'), this.where, this.follow, iconButton('close', 'Close thread', on.close)),
+      h('header', { onkeydown: ({ key }) => key === 'Escape' && on.close() },
+        h('h2', {}, 'Thread'), this.where, this.follow, iconButton('close', 'Close thread', on.close)),
       h('div', { class: 'scroll-area' },
         this.missed.bar, this.missed.status, this.scroller, this.jump, this.announcer.el),
       this.composer.el);
