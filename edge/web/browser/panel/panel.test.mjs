@@ -94,6 +94,25 @@ test('a pinned reply opens its thread, and closing that leads back to the pins',
   await alice.closeDetails();
 });
 
+test('a mention behind the details notifies, and stays unread', async () => {
+  const routes = (other) => other.addInitScript(() => {
+    localStorage.setItem('parley.notify', 'on');
+    window.Notification = class {
+      static permission = 'granted';
+
+      constructor(_, { body }) { window.notified = body; }
+    };
+  });
+  const { send } = room('Covered');
+  const person = await open('alice', { context: null, routes });
+  await person.choose('Covered');
+  await person.details('About');
+  send('bob', 'Ready, @alice?');
+  await person.page.waitForFunction(() => window.notified === 'bob: Ready, @alice?');
+  await person.conv('Covered').locator('.called').waitFor();
+  await person.leave();
+});
+
 test('a profile opens offline, although none was opened before', async () => {
   const loaded = [];
   const routes = (other) => other.on('requestfinished', (request) => loaded.push(request.url()));

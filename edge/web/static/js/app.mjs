@@ -437,7 +437,9 @@ function start(token) {
   });
   list.search.addEventListener('focus', () => activity.close()); // the results need its place
   const conversation = new ConversationView(client, store, { onBack: back, onGo: go, onThread: openThread, onSearch: () => find(client.open), onWrite: write, onDetails: toggleDetails });
-  const alerts = new Alerts(client, { looking: (conv) => document.visibilityState === 'visible' && document.hasFocus() && client.open === conv, open });
+  const looking = (conv) => document.visibilityState === 'visible' && document.hasFocus() && client.open === conv
+    && !details?.isCovering;
+  const alerts = new Alerts(client, { looking, open });
   const welcome = new WelcomeView(client, { wide: conversation.el, narrow: list.scroller }, {
     open,
     browse,
@@ -476,7 +478,8 @@ function start(token) {
     conversation.update();
     if (panel?.box.isConnected) panel.update();
     const current = client.get(client.open);
-    alerts.count(client.list().filter((c) => badgeOf(client, c).isBold), current ? client.title(current) : admin?.title);
+    const unread = client.list().filter((c) => badgeOf(client, c).isBold);
+    alerts.count(unread, current ? client.title(current) : admin?.title);
   }
 
   const stopped = new AbortController();
