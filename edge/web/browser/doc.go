@@ -3,6 +3,10 @@
 //	conversation  reading and writing messages
 //	page          the list, notifications, use without a network, by keyboard and on a phone
 //	layout        the layouts of messages, the sidebar and the welcome screen, for make check-web
+//	late          messages that arrive above the screen, for make check-web
+//	threads       threads, for make check-web
+//	activity      the activity view, for make check-web
+//	rooms         browsing and managing rooms, for make check-web
 //	search        searching messages
 //	signin        signing in, with a token and at an OpenID provider
 //	accounts      built-in accounts: their screens, a team in three regions, and a standby; make check-web runs all of it

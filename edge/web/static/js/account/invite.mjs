@@ -50,7 +50,7 @@ export async function invitePeople(token, client, onOpen) {
  * @returns {HTMLElement}
  */
 function linkOf({ url, uses, expires }) {
-  const hint = `${count(uses, 'use')} · Expires ${when(expires)}. You can revoke it in the room’s member list.`;
+  const hint = `${count(uses, 'use')} · Expires ${when(expires)}. You can revoke it in the room’s Members tab.`;
   const link = field('Invite link', hint, { value: url, readonly: true, onfocus: () => link.input.select() });
   const status = h('p', { class: 'hint', role: 'status' });
   const copyLink = async () => { status.textContent = await copy(url, 'Link copied.'); };
