@@ -29,6 +29,7 @@ type fake struct {
 	watched []string
 	named   []string // in the latest request to add or remove members
 	blocked map[event.Conv]bool
+	follows []event.ID
 
 	directory fakeDirectory
 	files     fakeFiles

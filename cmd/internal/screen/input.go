@@ -51,6 +51,8 @@ type target struct {
 	kind string // the kind of event that Enter sends; a message is an answer
 	id   event.ID
 	hint string
+
+	inThread bool // a reply stays in its thread
 }
 
 func (m *model) setTarget(t target) {

@@ -124,7 +124,14 @@ func (m *model) chosenKey(name string) tea.Cmd {
 	case "down", "j":
 		return m.choose(1)
 	case "enter", "r":
+		if r := m.chosenRow(); r != nil && r.InThread {
+			return m.replyInThread()
+		}
 		return m.writeAbout(event.KindMessage)
+	case "t":
+		return m.replyInThread()
+	case "f":
+		return m.toggleFollow()
 	case "e":
 		return m.writeAbout(event.KindEdit)
 	case "+":

@@ -157,6 +157,9 @@ func (m *model) look(r *row) rowLook {
 	case r.Forwarded != "" && !r.edited:
 		v.quote = "Forwarded from " + m.name(r.Forwarded)
 	}
+	if r.InThread {
+		v.quote = "In thread: " + v.quote
+	}
 	var parts []string
 	for _, x := range r.reactions {
 		parts = append(parts, fmt.Sprintf("%s %d", m.cells.clip(oneLine(x.text), 20), len(x.by)))

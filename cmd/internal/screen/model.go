@@ -24,6 +24,8 @@ type clientAPI interface {
 	Create(context.Context, wire.Create) (*wire.Conversation, error)
 	Members(context.Context, wire.Members) (*wire.MembersReply, error)
 	Pins(context.Context, wire.ListPins) (*wire.Page, error)
+	Thread(ctx context.Context, conv event.Conv, root event.ID) (*wire.Thread, error)
+	Follow(ctx context.Context, conv event.Conv, root event.ID, follow bool) (*wire.Thread, error)
 	Search(context.Context, wire.Search) (*wire.Found, error)
 	Find(ctx context.Context, text string, limit int) ([]wire.Profile, error)
 	Profiles(ctx context.Context, users ...string) ([]wire.Profile, error)

@@ -51,6 +51,7 @@ func help() *panel {
 		{"Ctrl-O", "Jump to the first unread message"},
 		{"Tab", "Select messages with Up and Down"},
 		{"  r e d +", "Reply, edit, delete or react"},
+		{"  t f", "Reply in its thread, or follow it"},
 		{"Esc", "Cancel or go back"},
 		{"Ctrl-C twice", "Quit"},
 	} {

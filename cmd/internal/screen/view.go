@@ -225,8 +225,10 @@ func (m *model) hint(width int) string {
 		if m.chosenRow().hasFiles() {
 			text = "s save · " + text
 		}
-		if longer := text + " · Esc cancel"; m.cells.StringWidth(longer) < width {
-			text = longer
+		for _, more := range []string{" · t thread", " · Esc cancel"} {
+			if m.cells.StringWidth(text+more) < width {
+				text += more
+			}
 		}
 	case m.target.kind != "":
 		hint := m.styles.mark.Render(m.cells.clip(m.target.hint, width-17))
