@@ -105,6 +105,7 @@ func (d *Deployment) postSample(ctx context.Context, clients []*client.Client) e
 			Kind:     line.kind,
 			Text:     line.text,
 			Ref:      named[line.ref],
+			InThread: line.kind == event.KindMessage && line.ref != "",
 			Mentions: client.Mentions(line.text),
 		})
 		if err != nil {
