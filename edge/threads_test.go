@@ -105,6 +105,7 @@ func TestFollowedThreadsAreListedAcrossConversations(t *testing.T) {
 	require.Equal(t, http.StatusForbidden, status)
 
 	head := ann.must("GET", rooms[0], "")["head"].(string)
+	require.EqualValues(t, 1, ann.must("GET", threads[0]+"?upto="+head, "")["unread"], "GET changes nothing")
 	ann.must("PUT", threads[0], `{"upto":"`+head+`"}`)
 	require.Nil(t, ann.must("PUT", threads[1], `{"follow":false}`)["following"])
 	require.EqualValues(t, 1, ann.must("GET", threads[2], "")["unread"])

@@ -106,8 +106,12 @@ func declare[F wire.ClientFrame](handle handler[F], o order, p policy.Policy) bu
 }
 
 // route adds an HTTP request that becomes the frame: see api.FrameRoute.
-func (b builder[F]) route(pattern string) builder[F] {
-	b.record.routes = append(b.record.routes, api.FrameRoute{Pattern: pattern, Frame: b.record.name})
+func (b builder[F]) route(pattern string) builder[F] { return b.fixedRoute(pattern, "") }
+
+// fixedRoute is route with fields of the frame, as a JSON object, that the request can't change.
+func (b builder[F]) fixedRoute(pattern, constants string) builder[F] {
+	route := api.FrameRoute{Pattern: pattern, Frame: b.record.name, Constants: constants}
+	b.record.routes = append(b.record.routes, route)
 	return b
 }
 

@@ -19,7 +19,7 @@ import (
 
 var threadRecords = []declaration{
 	declare(updateThread, parallel, readPolicy).
-		route("GET /v1/conversations/{conv}/threads/{origin}/{seq}").
+		fixedRoute("GET /v1/conversations/{conv}/threads/{origin}/{seq}", `{"follow":null,"upto":null}`).
 		route("PUT /v1/conversations/{conv}/threads/{origin}/{seq}"),
 	declare(listThreads, parallel, readPolicy.Costing(ListCost)).route("GET /v1/threads"),
 }
