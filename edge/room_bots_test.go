@@ -76,6 +76,7 @@ func TestMembersSeeTheBotsOfARoomAndOwnersRevokeThem(t *testing.T) {
 		{ben, "DELETE", "/bots/ann:any", http.StatusConflict},
 		{ben, "DELETE", "/bots/ann:hook", http.StatusNoContent},
 		{ben, "DELETE", "/bots/ann:hook", http.StatusNotFound},
+		{ben, "DELETE", "/bots/ann:revoked", http.StatusNoContent}, // as after a request that has failed halfway
 	} {
 		status, answer, _ := c.by.call(c.method, room+c.path, "")
 		require.Equal(t, c.status, status, "%s %s: %v", c.method, c.path, answer)
@@ -85,8 +86,15 @@ func TestMembersSeeTheBotsOfARoomAndOwnersRevokeThem(t *testing.T) {
 		return status == http.StatusUnauthorized
 	}, time.Minute, time.Millisecond)
 	both.must("POST", room+"/messages", `{"text":"hello"}`)
-	require.Len(t, ann.must("GET", room+"/members", "")["members"], 8)
-	require.Len(t, ann.must("GET", "/v1/bots", "")["bots"], 4)
+	require.Len(t, ann.must("GET", room+"/members", "")["members"], 7)
+	require.Len(t, ann.must("GET", "/v1/bots", "")["bots"], 3)
+
+	again := ann.bot(`{"name":"hook","convs":["` + id + `"]}`)
+	again.must("POST", room+"/messages", `{"text":"hello"}`)
+	status, _, _ := hook.call("POST", room+"/messages", `{"text":"hello"}`)
+	require.Equal(t, http.StatusUnauthorized, status, "a new bot with its name doesn't bring a token back")
+	bots, _ = cat.roomBots(room)
+	require.Contains(t, bots, "ann:hook")
 }
 
 func TestBotsOfALargeRoomAreListedInPages(t *testing.T) {

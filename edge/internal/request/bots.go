@@ -183,10 +183,13 @@ func removeBot(ctx context.Context, s *Session, f *wire.RemoveBot) (wire.ServerF
 // deleteBot ends the access of a bot first, and then its profile and its memberships.
 func deleteBot(ctx context.Context, s *Session, id uint64, bot *logpb.Bot) (wire.ServerFrame, error) {
 	user := bot.GetUser()
-	if err := putBot(ctx, s, &logpb.Bot{User: user}); err != nil {
-		return nil, err
+	// Only the revocation closes the bot's connections, and once the record is gone, a request can't be repeated.
+	if isLive(bot) {
+		if err := s.Region.Accounts.Revoke(ctx, accounts.BotRevocation(bot, time.Now())); err != nil {
+			return nil, err
+		}
 	}
-	if err := s.Region.Accounts.Revoke(ctx, accounts.BotRevocation(bot, time.Now())); err != nil {
+	if err := putBot(ctx, s, &logpb.Bot{User: user}); err != nil { // refuses any other bot
 		return nil, err
 	}
 	if err := s.Region.Directory.SetProfile(ctx, &logpb.Profile{User: user}); err != nil {
