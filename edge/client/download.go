@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"sync"
 	"time"
 
 	"github.com/parley-chat/parley/region/event"
@@ -22,9 +23,10 @@ func (c *Client) Download(ctx context.Context, conv event.Conv, id string) (io.R
 		ctx: ctx, cancel: cancel, client: c, web: &http.Client{Transport: httpTransport(&c.cfg)},
 		path: "/v1/conversations/" + conv.String() + "/files/" + id,
 	}
-	answer, err := c.askForFile(ctx, d.web, http.MethodGet, d.path, nil) //nolint:bodyclose // ends with ctx
+	answer, err := c.askForFile(ctx, d.web, http.MethodGet, d.path, nil) //nolint:bodyclose // the caller closes it
 	if err != nil {
-		_ = d.Close() // never fails
+		cancel()
+		d.web.CloseIdleConnections()
 		return nil, fmt.Errorf("download %s: %w", id, err)
 	}
 	d.body = answer.Body
@@ -39,8 +41,10 @@ type download struct {
 	web    *http.Client
 	path   string
 
-	body         io.ReadCloser
 	from, offset int64 // positions in the file: where body began, and of its next byte
+
+	mu   sync.Mutex // guards body against a Close during a Read, which alone replaces it
+	body io.ReadCloser
 }
 
 // Read implements io.Reader.
@@ -62,6 +66,7 @@ func (d *download) resume() error {
 	d.from = d.offset
 	patience, cancel := context.WithTimeout(d.ctx, resumeTimeout)
 	defer cancel()
+	defer context.AfterFunc(patience, d.cancel)() // ends a request that is never answered
 	return d.client.repeat(patience, func() error {
 		rest := fmt.Sprintf("bytes=%d-", d.offset)
 		answer, err := d.client.askForFile(d.ctx, d.web, http.MethodGet, d.path, nil, "Range", rest)
@@ -73,6 +78,8 @@ func (d *download) resume() error {
 				return &temporary{errors.Join(err, answer.Body.Close()), 0}
 			}
 		}
+		d.mu.Lock()
+		defer d.mu.Unlock()
 		_ = d.body.Close() // it has failed already
 		d.body = answer.Body
 		return nil
@@ -81,7 +88,9 @@ func (d *download) resume() error {
 
 // Close implements io.Closer.
 func (d *download) Close() error {
-	d.cancel()
-	d.web.CloseIdleConnections()
-	return nil
+	defer d.web.CloseIdleConnections()
+	defer d.cancel() // after the body, or an HTTP/2 connection isn't idle yet, and stays open
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.body.Close()
 }

@@ -24,6 +24,9 @@ func TestDownloadContinuesAfterAnInterruption(t *testing.T) {
 			http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(content))
 		}},
 		"without ranges": {rest: func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(content) }},
+		"unless the server never answers": {fails: true, rest: func(_ http.ResponseWriter, r *http.Request) {
+			<-r.Context().Done()
+		}},
 		"unless the server stays down": {fails: true, rest: func(w http.ResponseWriter, _ *http.Request) {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}},
