@@ -22,8 +22,15 @@ var (
 	everyone = []string{"room", "here", "channel"}
 )
 
-// foldName returns a name in the form in which it is compared.
-func foldName(name string) string { return strings.ToLower(norm.NFKC.String(name)) }
+// foldName returns a name in the form in which it is compared: in lowercase, and without invisible characters.
+func foldName(name string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.In(r, unicode.Cf, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point) {
+			return -1
+		}
+		return unicode.ToLower(r)
+	}, norm.NFKC.String(name))
+}
 
 // mentionsIn returns whom a text mentions. Display names count if all members of the conversation are known.
 func (m *model) mentionsIn(t *thread, text string) []string {

@@ -24,7 +24,7 @@ const (
 // people has the profiles of the users who have appeared.
 type people struct {
 	profiles map[string]wire.Profile
-	holders  map[string]int // how many of them have a name as their username or display name, by foldName
+	holders  map[string]int // how many of them have a name as their username or display name, by nameKey
 
 	wantedAt   map[string]time.Time // when each profile was last queued
 	queue      []string             // users whose profiles are yet to be requested
@@ -37,8 +37,8 @@ func newPeople() people {
 
 // roster has the first page of a room's members.
 type roster struct {
-	users                 []string
-	isComplete, isCurrent bool
+	users                             []string
+	isComplete, isCurrent, isFetching bool
 }
 
 // want queues the profiles of users, unless they are recent.
@@ -78,8 +78,8 @@ func (m *model) learn(profiles ...wire.Profile) {
 	}
 	p.holders = make(map[string]int, 2*len(p.profiles))
 	for user, x := range p.profiles {
-		p.holders[foldName(user)]++
-		if name := foldName(m.cells.clip(x.Name, maxNameWidth)); name != foldName(user) {
+		p.holders[nameKey(user)]++
+		if name := nameKey(m.cells.clip(x.Name, maxNameWidth)); name != nameKey(user) {
 			p.holders[name]++
 		}
 	}
@@ -88,15 +88,25 @@ func (m *model) learn(profiles ...wire.Profile) {
 	}
 }
 
+// nameKey returns the same text for names that differ only in case, spacing or invisible characters.
+func nameKey(name string) string { return oneLine(foldName(name)) }
+
+// isMisleading reports whether the name with a key is blank, passes for a username or a room, or is what the screen
+// calls someone else.
+func isMisleading(key string) bool {
+	return key == "" || key == "you" || key == nameKey(client.Actor(event.Administrator)) ||
+		key[0] == '#' || strings.Contains(key, "@")
+}
+
 // name returns what a user is called on the screen. Anyone can choose any display name, so the username is added if
-// someone else has that name too, and bots are marked.
+// someone else has that name too or it is misleading, and bots are marked.
 func (m *model) name(user string) string {
 	x := m.people.profiles[user]
 	name := m.cells.clip(x.Name, maxNameWidth)
-	switch {
+	switch key := nameKey(name); {
 	case name == "":
 		return oneLine(user)
-	case m.people.holders[foldName(name)] > 1:
+	case m.people.holders[key] > 1 || isMisleading(key):
 		return name + " (@" + oneLine(user) + ")"
 	case x.IsBot:
 		return name + " (bot)"
@@ -186,13 +196,14 @@ func (m *model) fetchProfiles() tea.Cmd {
 
 func (m *model) fetchRoster() tea.Cmd {
 	t := m.thread()
-	if t == nil || t.hasLeft || t.roster.isCurrent || m.directPartner(t) != "" {
+	if t == nil || t.hasLeft || t.roster.isCurrent || t.roster.isFetching || m.directPartner(t) != "" {
 		return nil
 	}
-	t.roster.isCurrent = true
+	t.roster.isCurrent, t.roster.isFetching = true, true
 	return m.request(func(ctx context.Context) answerMsg {
 		page, err := m.client.Members(ctx, wire.Members{Conv: t.conv, Limit: wire.MaxPage})
 		return func(m *model) tea.Cmd {
+			t.roster.isFetching = false
 			if err != nil {
 				return retryLater(err, func() { t.roster.isCurrent = false })
 			}

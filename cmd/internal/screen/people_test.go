@@ -81,6 +81,35 @@ func TestDisplayNamesAreShownEverywhere(t *testing.T) {
 	})
 }
 
+func TestNameThatPassesForSomeoneElseShowsItsUsername(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		p.joinTeam()
+		for _, name := range []string{
+			"Bob\u200d Lee", "Bob Lee \ufe0f", "\u3164", "Sam (@sam1)", "＠dan", "#plans", "An administrator", "You",
+		} {
+			p.look(func(m *model) {
+				m.learn(wire.Profile{User: "bob", Name: "Bob Lee"}, wire.Profile{User: "eve", Name: name})
+				require.Equal(t, name+" (@eve)", m.name("eve"))
+			})
+		}
+	})
+}
+
+func TestMembersAreRequestedOneAtATime(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		p.joinTeam()
+		p.look(func(m *model) {
+			m.handleEvent(by(bob(room.ID, 1, "dan"), "bob", event.KindJoin, event.ID{}))
+			first := m.fetchRoster()
+			require.NotNil(t, first)
+			m.handleEvent(by(bob(room.ID, 2, "eve"), "bob", event.KindJoin, event.ID{}))
+			require.Nil(t, m.fetchRoster())
+			first().(answerMsg)(m)
+			require.NotNil(t, m.fetchRoster(), "the first response may lack eve")
+		})
+	})
+}
+
 func TestProfilesAreRequestedAgainAfterAFailure(t *testing.T) {
 	perform(t, Config{}, func(t *testing.T, p *play) {
 		p.directory.failures = 1
