@@ -10,6 +10,7 @@ import (
 	"charm.land/lipgloss/v2"
 
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/markdown/emoji"
 )
 
 const (
@@ -223,6 +224,7 @@ func (m *model) recallKey(name string) bool {
 }
 
 func (m *model) react(id event.ID, text string) error {
+	text = emoji.Replace(text)
 	if r := m.thread().row(id); r != nil {
 		if mine := r.reactionOf(m.user, text); !mine.IsZero() { // repeating a reaction removes it
 			return m.post(event.KindDelete, "", mine)
