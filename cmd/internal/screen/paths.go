@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"unicode"
 )
@@ -53,6 +54,13 @@ func expandHome(path string) string {
 		return home + rest
 	}
 	return path
+}
+
+// glob returns the paths that match a pattern. As in a shell, hidden files and folders need their dot.
+func glob(pattern string) []string {
+	matches, _ := filepath.Glob(pattern) // a bad pattern has none
+	hidden := func(path string) int { return strings.Count("/"+filepath.ToSlash(filepath.Clean(path)), "/.") }
+	return slices.DeleteFunc(matches, func(path string) bool { return hidden(path) > hidden(pattern) })
 }
 
 // pathSuggestions returns the files and folders whose paths start with typed. Hidden ones need their dot.

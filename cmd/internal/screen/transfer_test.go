@@ -96,15 +96,17 @@ func withFile(seq uint64, name, content string) *event.Event {
 }
 
 func TestUploadSendsFilesWithTheirText(t *testing.T) {
-	home := homeWith(t, "a.txt", "b.txt", "my docs/it's.md")
+	home := homeWith(t, "a.txt", "b.txt", "my docs/it's.md", ".key.txt", ".old/c.md")
 	perform(t, Config{}, func(t *testing.T, p *play) {
 		p.joinWithFiles()
 		for args, want := range map[string]wire.Send{
-			"a.txt b.txt is  next":                    {Files: []string{"a.txt"}, Text: "b.txt is  next"},
-			"a.txt " + home + "/b.txt":                {Files: []string{"a.txt"}, Text: home + "/b.txt"},
-			"*.txt":                                   {Files: []string{"a.txt", "b.txt"}},
-			"~/my docs/it's.md":                       {Files: []string{"my docs/it's.md"}},
-			`"my docs/it's.md" @bob`:                  {Files: []string{"my docs/it's.md"}, Text: "@bob"},
+			"a.txt b.txt is  next":     {Files: []string{"a.txt"}, Text: "b.txt is  next"},
+			"a.txt " + home + "/b.txt": {Files: []string{"a.txt"}, Text: home + "/b.txt"},
+			"*.txt":                    {Files: []string{"a.txt", "b.txt"}},
+			".*.txt":                   {Files: []string{".key.txt"}},
+			"./*/*.md":                 {Files: []string{"my docs/it's.md"}},
+			"~/my docs/it's.md":        {Files: []string{"my docs/it's.md"}},
+			`"my docs/it's.md" @bob`:   {Files: []string{"my docs/it's.md"}, Text: "@bob"},
 			"'" + home + "/b.txt' " + home + "/a.txt": {Files: []string{"b.txt", "a.txt"}},
 		} {
 			p.do(tea.PasteMsg{Content: "/upload " + args})

@@ -57,7 +57,7 @@ func splitUpload(args string) (paths []string, text string) {
 	}
 	path, text := cutPath(args)
 	paths = []string{expandHome(path)}
-	if matches, _ := filepath.Glob(paths[0]); !exists(paths[0]) && len(matches) > 0 { // a bad pattern has none
+	if matches := glob(paths[0]); !exists(paths[0]) && len(matches) > 0 {
 		paths = matches
 	}
 	for {
