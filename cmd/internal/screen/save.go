@@ -120,7 +120,10 @@ func (m *model) saveFile(
 	if err != nil {
 		return "", err
 	}
-	return path, os.Rename(part.Name(), path)
+	if err := os.Rename(part.Name(), path); err != nil {
+		return "", errors.Join(err, os.Remove(path))
+	}
+	return path, nil
 }
 
 // progressWriter reports how many bytes were written to it.
