@@ -21,8 +21,8 @@ type sampleLine struct {
 	name string
 }
 
-// sampleLines returns the sample conversation. Each user's lines make sense without those of later users, who exist only
-// with enough regions.
+// sampleLines returns the sample conversation. Each user's lines make sense without those of later users, who exist
+// only with enough regions.
 func (d *Deployment) sampleLines() []sampleLine {
 	const alice, bob, carol = 0, 1, 2
 	region := func(i int) string { return d.Regions[i%len(d.Regions)].Name }
@@ -37,9 +37,10 @@ func (d *Deployment) sampleLines() []sampleLine {
 		{from: carol, kind: event.KindReaction, text: "👋", ref: "welcome"},
 		message(bob, "cut", "Then cut my region off, in another terminal:\n"+
 			"```sh\nparley admin wan --isolate "+region(bob)+d.adminFlag()+"\n```"),
-		{from: carol, kind: event.KindMessage, text: "What happens to the messages that we send meanwhile?", ref: "cut"},
+		{from: carol, kind: event.KindMessage, text: "What happens to messages that we send meanwhile?", ref: "cut"},
 		{from: bob, kind: event.KindMessage, text: "They wait, and arrive once the links are back.", ref: "cut"},
-		message(bob, "", "@alice keep chatting, and restore the links with `parley admin wan --reset"+d.adminFlag()+"`."),
+		message(bob, "", "@alice keep chatting, and restore the links with "+
+			"`parley admin wan --reset"+d.adminFlag()+"`."),
 	}
 }
 
