@@ -69,6 +69,7 @@ export function draw(f, on) {
       f.calls && h('span', { class: 'sr' }, ' mentions you'),
       h('div', { class: 'bubble-line' },
         h('div', { class: `bubble${f.plain ? ' plain' : ''}${JUMBO.test(f.text) ? ' jumbo' : ''}` },
+          f.shared && h('div', { class: 'shared' }, f.shared),
           f.quoted && quote(f.quoted, on),
           f.forwarded && h('div', { class: 'forwarded' }, 'Forwarded from ', h('bdi', {}, f.forwarded)),
           f.files && files(f.conv, f.files, on.url, !unsent),
@@ -79,7 +80,7 @@ export function draw(f, on) {
         type: 'button', class: 'chip', tabindex: -1, title: users.join(', '), 'aria-pressed': String(own),
         'aria-label': `${shown} ${count(users.length, 'reaction')} from ${users.join(', ')}`, onclick: () => on.react(f.id, text),
       }, h('span', { class: 'reaction', dir: 'auto' }, shown), ' ', h('span', {}, users.length)))),
-      h('div', { class: `meta${unsent || f.edited || f.seen || f.delayed || f.shared ? '' : ' quiet'}` }, unsent ? sending(f, on) : facts(f)),
+      h('div', { class: `meta${unsent || f.edited || f.seen || f.delayed ? '' : ' quiet'}` }, unsent ? sending(f, on) : facts(f)),
       f.summary && drawSummary(f.summary, () => on.thread(f.id))));
 }
 
@@ -99,7 +100,6 @@ function facts(f) {
   const took = f.own ? 'Time to send' : 'Delivery time';
   return [h('time', {}, f.at), h('span', { class: 'net' }, region(f.region), f.took && h('span', { class: 'took', title: took }, f.took)),
     f.delayed && h('span', { class: 'delayed', title: 'Arrived late, and appears where it was sent' }, 'Delayed'),
-    f.shared && h('span', {}, f.shared),
     f.edited && h('span', {}, 'Edited'), f.seen && h('span', {}, 'Seen')];
 }
 
