@@ -255,6 +255,7 @@ test('on a phone, a thread covers the room without reading it, and Back closes i
     await eventually(() => assert.ok(isRead(event)));
   }
   assert.ok(!Cursor.has(Cursor.parse(world.conversations.get(id).reads.get('alice')), prepared));
+  assert.equal(await page.locator('.conversation-body :visible').count(), 0, 'nothing of the room shows through');
   await check(page, 'a thread on a phone', ['light', 'dark']);
   await touch(page, 'a thread');
   await button(panel, 'Close thread').tap();
