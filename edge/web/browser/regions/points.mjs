@@ -238,6 +238,8 @@ async function lists() {
   };
   await choose('Add to favorites');
   await phone.page.getByRole('list', { name: 'Favorites' }).getByText('Places').waitFor();
+  // On a busy machine, some of bob's messages passed alice's screen between two frames, and are still unread.
+  if (await alice.conv('Places').and(alice.page.locator('.unread')).count() > 0) await choose('Mark as read');
   await choose('Mark as unread');
   await phone.page.locator('.unread').filter({ hasText: 'Places' }).waitFor();
   await phone.choose('Places');

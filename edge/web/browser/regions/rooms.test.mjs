@@ -11,7 +11,7 @@ for (const [name, link] of Object.entries(LINKS)) people[name] = await Person.op
 const { alice, bob, carol } = people;
 
 const button = ({ page }, name) => page.getByRole('button', { name, exact: true });
-const sees = ({ page }, text) => page.getByText(text).first().waitFor();
+const sees = ({ page }, text) => page.getByText(text).filter({ visible: true }).first().waitFor();
 const noDialog = ({ page }) => page.locator('dialog').waitFor({ state: 'detached' });
 
 /** Opens the directory until it has an element, because a link between regions takes a moment to change. */
