@@ -54,18 +54,24 @@ func (d *Deployment) adminFlag() string {
 
 // createSample creates a room in which the users of the links have talked, each through their own region. It returns
 // when all regions have the whole conversation.
-func (d *Deployment) createSample(ctx context.Context) (err error) {
+func (d *Deployment) createSample(ctx context.Context) error {
 	if !d.cfg.Sample || d.hasOldData {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
-	clients := make([]*client.Client, len(d.Regions))
-	for i := range clients {
-		if clients[i], err = d.connect(i); err != nil {
+	var clients []*client.Client
+	defer func() {
+		for _, c := range clients {
+			c.Close()
+		}
+	}()
+	for region := range d.Regions {
+		c, err := d.connect(region)
+		if err != nil {
 			return err
 		}
-		defer clients[i].Close()
+		clients = append(clients, c)
 	}
 	if err := d.postSample(ctx, clients); err != nil {
 		return fmt.Errorf("create the sample room (--sample=false starts without it): %w", err)

@@ -209,7 +209,7 @@ func TestSavingReplacesNothingAndStaysInItsFolder(t *testing.T) {
 		}, contentsOf(t, "Downloads"))
 	})
 	for name, want := range map[string]string{
-		"..": "file", ".bashrc": "bashrc", "-rf": "rf", `C:\a/b`: "C__a_b", "a\u202egpj.exe. ": "a_gpj.exe",
+		"..": "file", ".bashrc": "bashrc", "-rf": "rf", `C:\a/b`: "C__a_b", "a\u202egpj.exe .": "a_gpj.exe",
 		strings.Repeat("é", 125) + ".jpeg": strings.Repeat("é", 117) + ".jpeg",
 	} {
 		require.Equal(t, want, safeName(name))
