@@ -22,8 +22,9 @@ test('a link signs the user in, and its token disappears from the address', asyn
   await page.getByRole('button', { name: 'Sign in' }).click();
   await bob.online();
   await page.locator('.me').click();
-  await page.getByRole('tab', { name: 'Account' }).click();
+  await page.getByRole('tab', { name: 'Network' }).click();
   await page.locator('.facts', { hasText: /Region\s*eu-west\s*Server\s*eu-west-1\s*Latency\s*\S+ m?s/ }).waitFor();
+  await page.getByRole('tab', { name: 'Account' }).click();
   await page.getByRole('button', { name: 'Sign out', exact: true }).click();
   await page.getByRole('textbox', { name: 'Token' }).waitFor();
   assert.equal(await page.evaluate(() => sessionStorage.length), 0);

@@ -95,8 +95,9 @@ test('another region accepts the session while the page’s own host does not an
   own.isLost = true;
   for (const socket of own.sockets) socket.close({ code: 1001 });
   await page.locator('.me').click();
-  await page.getByRole('tab', { name: 'Account' }).click();
+  await page.getByRole('tab', { name: 'Network' }).click();
   await page.locator('.facts', { hasText: /Region\s*eu\s*Server/ }).waitFor();
+  await page.getByRole('tab', { name: 'Account' }).click();
   await page.getByRole('button', { name: 'Sign out', exact: true }).click();
   await page.getByRole('alert').getByText('You’re still signed in.').waitFor();
   await page.keyboard.press('Escape');
