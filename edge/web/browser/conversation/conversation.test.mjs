@@ -202,8 +202,9 @@ test('a conversation opens at the first unread message, and later at the last sc
   await page.locator('.jump').getByText(/^2\d\d new messages$/).waitFor();
   await alice.conv('Places').and(page.locator('.unread')).waitFor(); // what is below the view is unread
   await page.locator('.scroller').evaluate((scroller) => { scroller.scrollTop += 2000; });
-  const first = () => page.evaluate(() => [...document.querySelectorAll('[data-id]')].find((r) => r.getBoundingClientRect().top > 60).querySelector('.bubble > p').textContent);
-  const text = await first();
+  const first = await page.waitForFunction(() => [...document.querySelectorAll('[data-id]')] // drawn in the next frame
+    .find((row) => row.getBoundingClientRect().top > 60)?.querySelector('.bubble > p').textContent);
+  const text = await first.jsonValue();
   const place = await top(text);
   await alice.start('bob', 'Elsewhere');
   assert.match(page.url(), /#conv=/);
