@@ -231,8 +231,8 @@ test('the first screen welcomes the user, and each of its steps leads somewhere'
   await audit(alice, 'welcome-empty');
   const steps = {
     'Find a room': page.getByRole('dialog', { name: 'Browse rooms' }),
-    'Start a room': page.getByRole('checkbox', { name: 'Public room', checked: true }),
-    'Write to someone': page.getByRole('checkbox', { name: 'Public room', checked: false }),
+    'Create a room': page.getByRole('checkbox', { name: 'Public room', checked: true }),
+    'Send a direct message': page.getByRole('checkbox', { name: 'Public room', checked: false }),
     'Set up your profile': page.getByRole('textbox', { name: 'Display name' }),
   };
   for (const [name, next] of Object.entries(steps)) {

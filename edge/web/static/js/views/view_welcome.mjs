@@ -57,8 +57,8 @@ export class WelcomeView {
         this.#suggested,
         h('div', {}, h('h3', {}, 'Next steps'), h('ul', {},
           step('search', 'Find a room', 'See what your team is talking about.', on.browse),
-          step('plus', 'Start a room', 'Give a project or a topic its own place.', on.createRoom),
-          step('thread', 'Write to someone', 'Talk one-on-one, in any region.', on.write),
+          step('plus', 'Create a room', 'Give a project or topic its own place.', on.createRoom),
+          step('thread', 'Send a direct message', 'Talk one-on-one, in any region.', on.write),
           on.invite && step('invite', 'Invite your team', 'Share a link to bring people in.', on.invite),
           this.#profile))));
     narrow.addEventListener('change', () => client.on.changed());
