@@ -13,7 +13,7 @@ import (
 )
 
 var roomBotRecords = []declaration{
-	declare(listRoomBots, parallel, readPolicy.For(policy.People).Costing(5)).
+	declare(listRoomBots, parallel, readPolicy.For(policy.People).Costing(ListCost)).
 		route("GET /v1/conversations/{conv}/bots"),
 	declare(revokeBot, serial, changePolicy.For(policy.People)).route("DELETE /v1/conversations/{conv}/bots/{user}"),
 }
