@@ -33,6 +33,8 @@ type Config struct {
 	Zones  map[string][]string `yaml:"zones"`
 	Store  Store               `yaml:"store"`
 	Backup Backup              `yaml:"backup"`
+	// Encryption applies to Store, Backup and Files.
+	Encryption Encryption `yaml:"encryption"`
 	// Export are the systems that receive the region's events.
 	Export        []ExportTarget `yaml:"export"`
 	Recover       Recover        `yaml:"recover"`
@@ -158,6 +160,13 @@ type Store struct {
 	UnflushedBytes int `yaml:"unflushed_bytes"`
 	// Zone is the zone or region in which the database stores this region's rows, with all their replicas.
 	Zone string `yaml:"zone"`
+}
+
+// Encryption has the keys for encryption at rest. Without KeyFile, nothing is encrypted.
+type Encryption struct {
+	KeyFile string `yaml:"key_file"`
+	// LostKeys are the IDs of keys that are gone for good. The region runs without what they encrypted.
+	LostKeys []string `yaml:"lost_keys"`
 }
 
 // Backup is the schedule of backups of the region's log. Without To there is none.
@@ -385,7 +394,7 @@ func (c *Config) directories() []*string {
 // files are the settings that name a file.
 func (c *Config) files() []*string {
 	files := []*string{
-		&c.Edge.TLS.CertFile, &c.Edge.TLS.KeyFile, &c.Probes.CAFile,
+		&c.Edge.TLS.CertFile, &c.Edge.TLS.KeyFile, &c.Probes.CAFile, &c.Encryption.KeyFile,
 		&c.Peer.TLS.CAFile, &c.Peer.TLS.CertFile, &c.Peer.TLS.KeyFile, &c.Gossip.KeyFile, &c.Admin.ObjectivesFile,
 		&c.Admin.CredentialsFile, &c.Admin.ReadCredentialsFile, &c.Backup.CredentialsFile, &c.Files.CredentialsFile, &c.Auth.OIDC.SecretFile,
 		&c.Notifications.PushKeyFile, &c.Notifications.SMTP.SecretFile, &c.Notifications.Webhook.SecretFile,

@@ -28,7 +28,7 @@ var layers = [][]string{
 	{"region"},
 	{"region/shard", "region/querypb"},
 	{"region/commitlog", "region/internal/disk", "region/internal/lsm"},
-	{"config", "docs", "region/transport"},
+	{"config", "docs", "region/keyring", "region/transport"},
 	{"region/commitlog/logpb", "region/storage"},
 	{"region/clock", "region/event", "region/markdown", "region/retry"},
 }
