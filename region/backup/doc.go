@@ -10,6 +10,8 @@
 //   - An interrupted backup never counts as complete. Its files are removed before the next backup.
 //   - Old backups are removed only after a newer one is complete.
 //   - A failure to copy files never prevents a backup of the log. A file is removed with the last backup that has it.
+//   - With a primary key, shards and files are written encrypted. Decrypt verifies a backup before it is restored.
+//   - A rotation replaces one object at a time, so a backup can always be restored. It brings no expired one back.
 //   - Backups of other regions and other files in the same place are not changed.
 //
 // # Ownership

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/parley-chat/parley/region/files"
+	"github.com/parley-chat/parley/region/keyring"
 )
 
 // The backups of a region share one copy of each file, in a folder beside them such as us-east.files. For each backup,
@@ -98,7 +99,32 @@ func readList(ctx context.Context, pool files.Bucket, name string) ([]string, er
 // RestoreFiles copies the files of a backup that a bucket lacks, and returns their number. address is the name that Find
 // has returned for the target. A backup without files, such as that of an earlier version, restores none. If the copying
 // of its files was interrupted, those of earlier backups are restored too.
-func RestoreFiles(ctx context.Context, target Target, region, address string, to files.Bucket) (int, error) {
+func RestoreFiles(
+	ctx context.Context, target Target, region, address string, to files.Bucket, keys *keyring.Keyring,
+) (int, error) {
+	pool, ids, err := findFiles(ctx, target, region, address)
+	if err != nil || len(ids) == 0 {
+		return 0, err
+	}
+	return files.Restore(ctx, pool, to, keys, ids)
+}
+
+// CheckFiles fails if RestoreFiles would copy a file that is damaged or needs a missing key. It writes nothing.
+func CheckFiles(
+	ctx context.Context, target Target, region, address string, to files.Bucket, keys *keyring.Keyring,
+) error {
+	pool, ids, err := findFiles(ctx, target, region, address)
+	if err != nil || len(ids) == 0 {
+		return err
+	}
+	if err := files.CheckRestore(ctx, pool, to, keys, ids); err != nil {
+		return fmt.Errorf("%w. To recover without the files, rename %s", err, pool)
+	}
+	return nil
+}
+
+// findFiles returns the files of a backup, and their place.
+func findFiles(ctx context.Context, target Target, region, address string) (files.Bucket, []string, error) {
 	name, places := path.Base(address), []Target{target}
 	if _, isScheduled := parseName(name, region); isScheduled && address == target.String() {
 		places = append(places, target.Parent())
@@ -106,7 +132,7 @@ func RestoreFiles(ctx context.Context, target Target, region, address string, to
 	for _, place := range places {
 		pool, err := place.Files(region, false)
 		if err != nil {
-			return 0, err
+			return nil, nil, err
 		}
 		if pool == nil {
 			continue
@@ -115,12 +141,9 @@ func RestoreFiles(ctx context.Context, target Target, region, address string, to
 		if errors.Is(err, fs.ErrNotExist) {
 			ids, err = files.InBackup(ctx, pool)
 		}
-		if err != nil {
-			return 0, err
-		}
-		if len(ids) > 0 {
-			return files.Restore(ctx, pool, to, ids)
+		if err != nil || len(ids) > 0 {
+			return pool, ids, err
 		}
 	}
-	return 0, nil
+	return nil, nil, nil
 }

@@ -86,7 +86,7 @@ func restored(t *testing.T, target Target) map[string]string {
 	_, address, err := Find(t.Context(), target, "us-east")
 	require.NoError(t, err)
 	to := newFileStorage(t)
-	n, err := RestoreFiles(t.Context(), target, "us-east", address, to)
+	n, err := RestoreFiles(t.Context(), target, "us-east", address, to, nil)
 	require.NoError(t, err)
 	all := contentOf(t, to)
 	require.Len(t, all, n)
@@ -162,7 +162,7 @@ func TestFilesReachTheMachineThatAsks(t *testing.T) {
 	require.NoError(t, err)
 	to := newFileStorage(t)
 	for _, want := range []int{1, 0} { // it may be repeated
-		n, err := RestoreFiles(t.Context(), dir, "us-east", dir.String(), to)
+		n, err := RestoreFiles(t.Context(), dir, "us-east", dir.String(), to, nil)
 		require.NoError(t, err)
 		require.Equal(t, want, n)
 	}
@@ -171,7 +171,7 @@ func TestFilesReachTheMachineThatAsks(t *testing.T) {
 	pool, err := dir.Files("us-east", false)
 	require.NoError(t, err)
 	require.NoError(t, pool.Put(t.Context(), "files/us-east.1", strings.NewReader("he"), 2))
-	_, err = RestoreFiles(t.Context(), dir, "us-east", dir.String(), newFileStorage(t))
+	_, err = RestoreFiles(t.Context(), dir, "us-east", dir.String(), newFileStorage(t), nil)
 	require.ErrorContains(t, err, `file "us-east.1": 2 bytes, want 5: the backup is corrupt`)
 
 	stream.Reset()

@@ -2,7 +2,10 @@ package backup
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
+	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -38,6 +41,9 @@ func (f Folder) List(_ context.Context, region string) ([]StoredBackup, error) {
 		}
 		for _, file := range files {
 			info, err := file.Info()
+			if errors.Is(err, fs.ErrNotExist) { // Replace has renamed it
+				continue
+			}
 			if err != nil {
 				return nil, err
 			}
@@ -54,6 +60,35 @@ func (f Folder) Write(_ context.Context, name, region string, shards int, copyOf
 		return commitlog.Backup{}, err
 	}
 	return commitlog.WriteBackup(filepath.Join(string(f), name), region, shards, copyOf)
+}
+
+// Replace implements Target. Remove renames the backup first, so the last step here then fails.
+func (f Folder) Replace(ctx context.Context, name, file string, content io.Reader, size int64) error {
+	dir, prefix := filepath.Join(string(f), name), file+commitlog.UnfinishedSuffix
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return err
+	}
+	for _, e := range entries {
+		if strings.HasPrefix(e.Name(), prefix) { // left by a crash
+			_ = os.Remove(filepath.Join(dir, e.Name())) // else it goes with the backup
+		}
+	}
+	temp := filepath.Join(dir, prefix+"-"+rand.Text())
+	out, err := os.Create(temp) //nolint:gosec // the operator names the folder
+	if err != nil {
+		return err
+	}
+	defer os.Remove(temp)                                      //nolint:errcheck // it is gone after a success
+	defer context.AfterFunc(ctx, func() { _ = out.Close() })() // ends the copy
+	n, err := io.Copy(out, content)
+	if err == nil && n != size {
+		err = fmt.Errorf("%d of %d bytes: %w", n, size, io.ErrUnexpectedEOF)
+	}
+	if err := errors.Join(err, out.Sync(), out.Close(), ctx.Err()); err != nil {
+		return err
+	}
+	return commitlog.PublishBackup(temp, filepath.Join(dir, file))
 }
 
 // Remove implements Target. After an interruption, the remaining files do not count as a complete backup.

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -91,6 +92,18 @@ func (s *S3) Write(ctx context.Context, name, region string, shards int, copyOf 
 		_ = s.Remove(cleaning, name) // else the next backup does it
 	}
 	return b, err
+}
+
+// Replace implements Target. After a crash, a removed backup may have this file, but it counts as incomplete.
+func (s *S3) Replace(ctx context.Context, name, file string, content io.Reader, size int64) error {
+	err := files.NewS3(s.bucket).Put(ctx, name+"/"+file, content, size)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), removeTimeout)
+	defer cancel()
+	isComplete, failure := commitlog.IsBackup(s.Open(ctx, name))
+	if failure == nil && !isComplete {
+		return cmp.Or(s.Remove(ctx, name), fs.ErrNotExist)
+	}
+	return cmp.Or(err, failure)
 }
 
 // removeTimeout bounds the time for removing the files of a failed backup.
@@ -188,24 +201,28 @@ func (o objects) Open(name string) (fs.File, error) {
 	if err != nil {
 		return nil, errors.Join(&fs.PathError{Op: "open", Path: o.prefix + name, Err: o.explain(err)}, opened.Close())
 	}
-	return object{opened, info}, nil
+	return openFile{opened, fileInfo{path.Base(info.Key), info.Size, info.LastModified}}, nil
 }
 
-// object is an open file of objects.
-type object struct {
-	*minio.Object
+// openFile is an open file of a backup.
+type openFile struct {
+	io.ReadCloser
 
-	info minio.ObjectInfo
+	info fileInfo
 }
 
 // Stat implements fs.File.
-func (o object) Stat() (fs.FileInfo, error) { return objectInfo{o.info}, nil }
+func (f openFile) Stat() (fs.FileInfo, error) { return f.info, nil }
 
-type objectInfo struct{ info minio.ObjectInfo }
+type fileInfo struct {
+	name    string
+	size    int64
+	written time.Time
+}
 
-func (i objectInfo) Name() string       { return path.Base(i.info.Key) }
-func (i objectInfo) Size() int64        { return i.info.Size }
-func (i objectInfo) Mode() fs.FileMode  { return 0o400 }
-func (i objectInfo) ModTime() time.Time { return i.info.LastModified }
-func (i objectInfo) IsDir() bool        { return false }
-func (i objectInfo) Sys() any           { return nil }
+func (i fileInfo) Name() string       { return i.name }
+func (i fileInfo) Size() int64        { return i.size }
+func (i fileInfo) Mode() fs.FileMode  { return 0o400 }
+func (i fileInfo) ModTime() time.Time { return i.written }
+func (i fileInfo) IsDir() bool        { return false }
+func (i fileInfo) Sys() any           { return nil }

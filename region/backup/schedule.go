@@ -1,12 +1,16 @@
 package backup
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"io"
 	"log/slog"
 	"sync"
 	"time"
 
+	"github.com/parley-chat/parley/region/files"
+	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -18,6 +22,7 @@ type Config struct {
 	Every  time.Duration // from the start of one backup to the start of the next
 	Keep   time.Duration // how long a backup is kept; the latest one always is
 	Shards int
+	Keys   *keyring.Keyring // nil means that there are none
 	// Copy returns a copy of a shard, to be read and closed, and its size in bytes.
 	Copy func(ctx context.Context, shard int) (io.ReadCloser, int64, error)
 	// CopyFiles is nil if the backups have no files.
@@ -29,7 +34,8 @@ type Config struct {
 
 // Schedule makes the backups of a region while this node leads shard 0. Its methods may be called concurrently.
 type Schedule struct {
-	cfg Config
+	cfg    Config
+	census files.Census // of Reencrypt
 
 	mu       sync.Mutex
 	active   bool         // this node makes the backups
@@ -77,6 +83,9 @@ func (s *Schedule) set(change func()) {
 
 // makeBackups makes backups until ctx ends, and tries again soon after a failure.
 func (s *Schedule) makeBackups(ctx context.Context) {
+	starting, cancel := context.WithTimeout(ctx, time.Minute)
+	_, _ = s.cfg.Keys.WaitPrimary(starting) // a node learns it soon after its start; otherwise the backup fails
+	cancel()
 	delays := retry.New(min(time.Minute, s.cfg.Every), min(time.Hour, s.cfg.Every))
 	for ctx.Err() == nil {
 		wait, err := s.backUpIfDue(ctx)
@@ -133,9 +142,24 @@ func (s *Schedule) backUpIfDue(ctx context.Context) (time.Duration, error) {
 }
 
 func (s *Schedule) write(ctx context.Context, start time.Time) (StoredBackup, error) {
+	primary, err := s.cfg.Keys.Primary()
+	if err != nil {
+		return StoredBackup{}, err
+	}
 	stored := StoredBackup{Name: nameOf(s.cfg.Region, start), Began: start, IsComplete: true}
 	b, err := s.cfg.Target.Write(ctx, stored.Name, s.cfg.Region, s.cfg.Shards, func(shard int) (io.ReadCloser, int64, error) {
-		return s.cfg.Copy(ctx, shard)
+		if now, err := s.cfg.Keys.Primary(); err != nil || now != primary { // a rotation skips incomplete backups
+			return nil, 0, cmp.Or(err, keyring.ErrPrimaryChanged)
+		}
+		content, size, err := s.cfg.Copy(ctx, shard)
+		if err != nil {
+			return nil, 0, err
+		}
+		stored, size, err := EncryptShard(s.cfg.Keys, s.cfg.Region, shard, start, content, size)
+		if err != nil {
+			return nil, 0, errors.Join(err, content.Close())
+		}
+		return &shardCopy{Reader: stored, Closer: content}, size, nil
 	})
 	for _, size := range b.Shards {
 		stored.Bytes += size

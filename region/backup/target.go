@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"slices"
 	"strings"
@@ -28,6 +29,9 @@ type Target interface {
 	// Write makes a backup with copies of all shards. Until it has all of them, List returns it as incomplete. After an
 	// error it is removed if possible.
 	Write(ctx context.Context, name, region string, shards int, copyOf commitlog.CopyOf) (commitlog.Backup, error)
+	// Replace replaces a file of a complete backup, whole or not at all. If the backup is removed meanwhile, it stays
+	// removed, and the error is fs.ErrNotExist.
+	Replace(ctx context.Context, name, file string, content io.Reader, size int64) error
 	// Remove removes a backup, complete or not.
 	Remove(ctx context.Context, name string) error
 	// Open returns the files of a backup, which can be read until ctx ends. If name is "", it returns

@@ -66,6 +66,9 @@ func backupTerm(backup fs.FS, shard int) (uint64, error) {
 // backup.
 const BackupFile = "backup.json"
 
+// BackupShardFile returns the name of the file with the copy of a shard.
+func BackupShardFile(shard int) string { return shardDir(shard) }
+
 // Backup describes the content of a backup.
 type Backup struct {
 	Region string    `json:"region"`

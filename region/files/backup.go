@@ -10,11 +10,13 @@ import (
 	"iter"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/keyring"
 )
 
 // A backup of files has the layout of a bucket, with only the kept files and their descriptions.
@@ -31,7 +33,8 @@ func (f *Files) IsInFolder() bool {
 }
 
 // BackUp copies the kept files that a sink lacks, and returns all kept files that it has then. It leaves out unsent files,
-// and those that only pinned rooms have whose zones mayHold rejects.
+// and those that only pinned rooms have whose zones mayHold rejects. It copies the other files before it fails
+// for one that is unreadable, which never replaces its earlier copy.
 func (f *Files) BackUp(ctx context.Context, to Sink, mayHold func(*logpb.Zone) bool) ([]string, error) {
 	have, err := listObjects(ctx, to)
 	if err != nil {
@@ -46,27 +49,30 @@ func (f *Files) BackUp(ctx context.Context, to Sink, mayHold func(*logpb.Zone) b
 		return nil, f.bucketError(err)
 	}
 	ids := wholeFiles(kept)
+	unreadable := make([]error, len(ids))
 	copying, ctx := errgroup.WithContext(ctx)
 	copying.SetLimit(maxSettling)
 	for i, id := range ids {
 		info, was := kept[id+infoSuffix], have[id+infoSuffix]
-		hasContent := was.Name != "" && have[id].Bytes == kept[id].Bytes
-		if hasContent && was.Bytes == info.Bytes && !info.Written.After(was.Written) {
+		hasContent := was.Name != "" && have[id].Bytes == kept[id].Bytes && !f.isLostIn(ctx, to, fileDir+id)
+		if hasContent && was.Bytes == info.Bytes && !info.Written.After(was.Written) &&
+			!f.isLostIn(ctx, to, fileDir+id+infoSuffix) {
 			continue
 		}
 		copying.Go(func() error {
-			var err error
-			if !hasContent {
+			d, err := f.describe(ctx, fileDir+id)
+			if err == nil && !hasContent {
 				_, isUnsent := slices.BinarySearch(unsent, id)
-				if err = f.checkBackup(ctx, id, isUnsent, mayHold); err == nil {
-					err = copyObject(ctx, f.cfg.Bucket, to, fileDir+id)
-				}
+				err = f.checkBackup(ctx, d, isUnsent, mayHold)
 			}
 			if err == nil {
-				err = copyObject(ctx, f.cfg.Bucket, to, fileDir+id+infoSuffix)
+				err = f.copyFile(ctx, to, d, hasContent)
 			}
 			if errors.Is(err, ErrNotFound) {
 				ids[i], err = "", nil
+			}
+			if isUnreadable(err) {
+				unreadable[i], err = f.bucketError(err), nil
 			}
 			return err
 		})
@@ -74,17 +80,30 @@ func (f *Files) BackUp(ctx context.Context, to Sink, mayHold func(*logpb.Zone) b
 	if err := copying.Wait(); err != nil {
 		return nil, err
 	}
+	if err := cmp.Or(unreadable...); err != nil {
+		return nil, err
+	}
 	return slices.DeleteFunc(ids, func(id string) bool { return id == "" }), nil
 }
 
-// checkBackup returns ErrNotFound for a file that a backup leaves out.
-func (f *Files) checkBackup(ctx context.Context, id string, isUnsent bool, mayHold func(*logpb.Zone) bool) error {
-	d, err := f.describe(ctx, fileDir+id)
-	isOpen := func(conv event.Conv) bool { return !conv.IsPinned() }
-	if err != nil || slices.ContainsFunc(d.Convs, isOpen) || len(d.Convs) == 0 && !isUnsent {
-		return err
+// isLostIn reports whether an object in a backup is encrypted with a lost key.
+func (f *Files) isLostIn(ctx context.Context, backup Sink, name string) bool {
+	bucket, isReadable := backup.(Bucket)
+	lost := f.cfg.Keys.LostKeys()
+	if !isReadable || len(lost) == 0 {
+		return false
 	}
-	x := f.locateUses(ctx, id)
+	key, _ := vault{bucket, f.cfg.Keys}.keyOf(ctx, name) // after a failure, the next backup looks again
+	return slices.Contains(lost, key)
+}
+
+// checkBackup returns ErrNotFound for a file that a backup leaves out.
+func (f *Files) checkBackup(ctx context.Context, d description, isUnsent bool, mayHold func(*logpb.Zone) bool) error {
+	isOpen := func(conv event.Conv) bool { return !conv.IsPinned() }
+	if slices.ContainsFunc(d.Convs, isOpen) || len(d.Convs) == 0 && !isUnsent {
+		return nil
+	}
+	x := f.locateUses(ctx, d.ID)
 	for _, uses := range x.uses {
 		for _, u := range uses {
 			if isOpen(convOf(u)) || mayHold(&logpb.Zone{Name: u.GetZone(), Regions: u.GetAllowedRegions()}) {
@@ -95,6 +114,27 @@ func (f *Files) checkBackup(ctx context.Context, id string, isUnsent bool, mayHo
 	return cmp.Or(x.failures[f.cfg.Region], ErrNotFound)
 }
 
+// copyFile copies a kept file to a backup with the primary key, or returns ErrNotFound.
+func (f *Files) copyFile(ctx context.Context, to Sink, d description, hasContent bool) error {
+	transfer := func(name string, open func() (plaintext, error)) error {
+		content, err := open()
+		if errors.Is(err, fs.ErrNotExist) {
+			return ErrNotFound
+		}
+		if err != nil {
+			return err
+		}
+		return errors.Join(putEncrypted(ctx, to, f.cfg.Keys, name, inOrder(content), content.Size()), content.Close())
+	}
+	v, name := f.vault(), fileDir+d.ID
+	if !hasContent {
+		if err := transfer(name, func() (plaintext, error) { return v.open(ctx, name, d.Size) }); err != nil {
+			return err
+		}
+	}
+	return transfer(name+infoSuffix, func() (plaintext, error) { return v.openByHeader(ctx, name+infoSuffix) })
+}
+
 // InBackup returns the files that are whole in a backup, sorted.
 func InBackup(ctx context.Context, backup Bucket) ([]string, error) {
 	objects, err := listObjects(ctx, backup)
@@ -103,53 +143,90 @@ func InBackup(ctx context.Context, backup Bucket) ([]string, error) {
 
 // Restore copies some files from a backup to a bucket, unless that has them, and returns the number of copies. No node may
 // use the bucket meanwhile. Files that were deleted after the backup go with the first sweep.
-func Restore(ctx context.Context, backup, to Bucket, ids []string) (restored int, err error) {
-	have, err := InBackup(ctx, to)
+// Each object keeps its key.
+func Restore(ctx context.Context, backup, to Bucket, keys *keyring.Keyring, ids []string) (restored int, err error) {
+	return eachMissing(ctx, to, ids, func(ctx context.Context, id string) error {
+		d, content, err := vault{backup, keys}.openBackedUp(ctx, id)
+		if err != nil {
+			return err
+		}
+		if err := content.Close(); err != nil {
+			return err
+		}
+		if err := copyObject(ctx, backup, to, fileDir+id); err != nil {
+			return err
+		}
+		if err := to.Put(ctx, chargeName(d), newBytes(nil), 0); err != nil {
+			return err
+		}
+		return copyObject(ctx, backup, to, fileDir+id+infoSuffix)
+	})
+}
+
+// CheckRestore reads the encrypted files that Restore would copy. It fails if one is damaged or needs a missing key,
+// and leaves all other failures to Restore.
+func CheckRestore(ctx context.Context, backup, to Bucket, keys *keyring.Keyring, ids []string) error {
+	_, err := eachMissing(ctx, to, ids, func(ctx context.Context, id string) error {
+		_, content, err := vault{backup, keys}.openBackedUp(ctx, id)
+		if err == nil {
+			if content.key != keyring.Plaintext {
+				_, err = io.Copy(io.Discard, content)
+			}
+			err = errors.Join(err, content.Close())
+		}
+		if isUnreadable(err) {
+			return err
+		}
+		return nil
+	})
+	return err
+}
+
+// eachMissing calls visit in parallel for those of some files that a bucket lacks, and returns their number
+// without those whose key is lost.
+func eachMissing(
+	ctx context.Context, in Bucket, ids []string, visit func(context.Context, string) error,
+) (n int, err error) {
+	have, err := InBackup(ctx, in)
 	if err != nil {
 		return 0, err
 	}
-	copying, ctx := errgroup.WithContext(ctx)
-	copying.SetLimit(maxSettling)
+	var lost atomic.Int64
+	visiting, ctx := errgroup.WithContext(ctx)
+	visiting.SetLimit(maxSettling)
 	for _, id := range ids {
 		if _, ok := slices.BinarySearch(have, id); !ok {
-			restored++
-			copying.Go(func() error {
-				if err := restoreFile(ctx, backup, to, id); err != nil {
+			n++
+			visiting.Go(func() error {
+				if err := visit(ctx, id); isLost(err) {
+					lost.Add(1)
+				} else if err != nil {
 					return fmt.Errorf("file %q: %w", id, err)
 				}
 				return nil
 			})
 		}
 	}
-	return restored, copying.Wait()
+	err = visiting.Wait()
+	return n - int(lost.Load()), err
 }
 
-func restoreFile(ctx context.Context, backup, to Bucket, id string) error {
+// openBackedUp opens a file in a backup.
+func (v vault) openBackedUp(ctx context.Context, id string) (d description, content plaintext, err error) {
 	if err := event.CheckFile(id); err != nil { // it could be a path
-		return err
+		return d, content, err
 	}
-	var d description
-	if err := readJSON(ctx, backup, fileDir+id+infoSuffix, &d); err != nil {
-		return err
+	if _, err := v.readJSON(ctx, fileDir+id+infoSuffix, &d); err != nil {
+		return d, content, err
 	}
 	if d.ID != id {
-		return fmt.Errorf("its metadata has the ID %q: the backup is corrupt", d.ID)
+		return d, content, fmt.Errorf("its metadata has the ID %q: the backup is corrupt", d.ID)
 	}
-	content, err := backup.Open(ctx, fileDir+id)
-	if err != nil {
-		return err
+	content, err = v.open(ctx, fileDir+id, d.Size)
+	if wrong := (sizeError{}); errors.As(err, &wrong) {
+		err = fmt.Errorf("%w: the backup is corrupt", wrong)
 	}
-	defer content.Close() //nolint:errcheck // it was only read
-	if content.Size() != d.Size {
-		return fmt.Errorf("%d bytes, want %d: the backup is corrupt", content.Size(), d.Size)
-	}
-	if err := to.Put(ctx, fileDir+id, inOrder(content), d.Size); err != nil {
-		return err
-	}
-	if err := to.Put(ctx, chargeName(d), newBytes(nil), 0); err != nil {
-		return err
-	}
-	return copyObject(ctx, backup, to, fileDir+id+infoSuffix)
+	return d, content, err
 }
 
 // Prune removes the files from a backup that are not needed, and what interrupted copies have left.
@@ -196,7 +273,7 @@ func wholeFiles(objects map[string]Stored) (ids []string) {
 	return ids
 }
 
-// copyObject copies an object, or returns ErrNotFound.
+// copyObject copies an object as it is stored, or returns ErrNotFound.
 func copyObject(ctx context.Context, from Bucket, to Sink, name string) error {
 	content, err := from.Open(ctx, name)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -32,7 +32,7 @@ func TestBackupHasSentFilesThatItsPlaceMayHold(t *testing.T) {
 	room.delete(message)
 	w.work()
 	empty := newFolder(t)
-	_, err := Restore(t.Context(), backup, empty, []string{open.ID, fresh.ID})
+	_, err := Restore(t.Context(), backup, empty, nil, []string{open.ID, fresh.ID})
 	require.NoError(t, err)
 	w.start(us, empty)
 	w.requireKept(open, us)

@@ -14,6 +14,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -129,7 +130,8 @@ func (f *Files) remove(ctx context.Context, id string) error {
 	return f.removeFrom(ctx, copyDir, id)
 }
 
-// removeFrom removes a file from one folder of the bucket. The description goes last: it names the charge.
+// removeFrom removes a file from one folder of the bucket. The description names the charge, so it goes after the
+// content. A rotation may write the content again in between: see rotate.go.
 func (f *Files) removeFrom(ctx context.Context, dir, id string) error {
 	ctx, cancel := context.WithTimeout(ctx, pieceTimeout)
 	defer cancel()
@@ -137,7 +139,7 @@ func (f *Files) removeFrom(ctx context.Context, dir, id string) error {
 		f.forget(id)
 		f.refundFile(ctx, id)
 	}
-	for _, name := range []string{dir + id, dir + id + infoSuffix} {
+	for _, name := range []string{dir + id, dir + id + infoSuffix, dir + id} {
 		if err := f.cfg.Bucket.Remove(ctx, name); err != nil {
 			return f.bucketError(err)
 		}
@@ -297,7 +299,10 @@ func (f *Files) cleanUnsent(ctx context.Context) error {
 // No more of those arrive while their keepers are away.
 func (f *Files) cleanCopies(ctx context.Context) error {
 	var all []Stored
-	bytes := int64(0)
+	bytes, limit := int64(0), f.cfg.CopyBytes
+	if primary, _ := f.cfg.Keys.Primary(); primary != keyring.Plaintext { // so that the largest copy still fits
+		limit = keyring.EncryptedSize(limit)
+	}
 	for o, err := range f.cfg.Bucket.List(ctx, copyDir) {
 		if err != nil {
 			return f.bucketError(err)
@@ -305,7 +310,7 @@ func (f *Files) cleanCopies(ctx context.Context) error {
 		if o.Name = strings.TrimPrefix(o.Name, copyDir); HomeOf(o.Name) == "" { // a description
 			continue
 		}
-		if o.Bytes > f.cfg.CopyBytes { // the limit was lowered: this copy goes first, so that it does not displace all others
+		if o.Bytes > limit { // the limit was lowered: this copy goes first, so that it does not displace all others
 			o.Written = time.Time{}
 		}
 		all, bytes = append(all, o), bytes+o.Bytes
@@ -314,7 +319,7 @@ func (f *Files) cleanCopies(ctx context.Context) error {
 	f.copied.Store(0)
 	var oldest []string
 	for _, o := range all {
-		if bytes <= f.cfg.CopyBytes {
+		if bytes <= limit {
 			break
 		}
 		oldest, bytes = append(oldest, o.Name), bytes-o.Bytes

@@ -21,6 +21,10 @@
 //   - An upload begins only if it fits its user's quota, with all uploads and files that the user and their bots have in the bucket.
 //   - The bucket takes no content while the region has pinned rooms that it may not hold.
 //   - Decoding an image takes bounded memory and time. One that needs more gets no preview or thumbnail.
+//   - With a primary key, all content and descriptions are written encrypted, and tied to their names (see vault.go).
+//     Regions send each other plaintext, so each has its own keys.
+//   - An object that is damaged or needs a missing key is an error, and never counts as missing or as kept.
+//   - A rotation replaces one object at a time, and brings no removed file back (see rotate.go).
 //   - Thumbnails are never stored. A node serves one only while it can open the file.
 //
 // # Left to others
@@ -30,6 +34,7 @@
 //
 // # Ownership
 //
-// The leader of a shard removes the files of its messages. The leader of shard 0 also sweeps the bucket, and removes
-// uploads and cached copies. The bucket has all state, so any node can continue an upload, or fetch a file to keep it.
+// The leader of a shard removes the files of its messages. The leader of shard 0 also sweeps the bucket, rotates its
+// keys, and removes uploads and cached copies. The bucket has all state, so any node can continue an upload, or fetch a
+// file to keep it.
 package files

@@ -42,7 +42,8 @@ func (f *Files) Open(ctx context.Context, id string) (event.File, Object, error)
 		return file, newRemoteFile(ctx, f, file, x), content.Close()
 	}
 	for fetches := 0; ; fetches++ {
-		if d, content, err := f.openIn(ctx, copyDir, id); !errors.Is(err, ErrNotFound) {
+		d, content, err := f.openIn(ctx, copyDir, id)
+		if isReplaceable := fetches == 0 && isUnreadable(err); !isReplaceable && !errors.Is(err, ErrNotFound) {
 			return d.File, content, err
 		}
 		if fetches == maxOpenFetches {
@@ -59,16 +60,17 @@ func (f *Files) Open(ctx context.Context, id string) (event.File, Object, error)
 	}
 }
 
+// openIn opens a file in a folder of the bucket. If only its content is unreadable, it still returns the description.
 func (f *Files) openIn(ctx context.Context, dir, id string) (description, Object, error) {
 	d, err := f.describe(ctx, dir+id)
 	if err != nil {
 		return description{}, nil, err
 	}
-	content, err := f.cfg.Bucket.Open(ctx, dir+id)
+	content, err := f.vault().open(ctx, dir+id, d.Size)
 	if errors.Is(err, fs.ErrNotExist) {
 		return description{}, nil, ErrNotFound
 	}
-	return d, content, f.bucketError(err)
+	return d, content.Object, f.bucketError(err)
 }
 
 // Fetch caches a file of another region, unless Open would not.
@@ -151,7 +153,7 @@ func (f *Files) fetch(ctx context.Context, x *findings) (event.File, error) {
 
 // putContent writes the content of a file. If it comes from another region, that region's failure is not one of the bucket.
 func (f *Files) putContent(ctx context.Context, name string, content io.Reader, size int64) error {
-	err := f.cfg.Bucket.Put(ctx, name, content, size)
+	err := f.vault().put(ctx, name, content, size)
 	if remote, ok := content.(*parts); ok && err != nil && remote.err != nil && !errors.Is(remote.err, io.EOF) {
 		return remote.err
 	}

@@ -2,10 +2,10 @@ package files
 
 import (
 	"context"
-	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"log/slog"
 	"slices"
@@ -21,6 +21,7 @@ import (
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files/internal/filespb"
+	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/share"
 	"github.com/parley-chat/parley/region/storage"
@@ -30,6 +31,8 @@ import (
 type Config struct {
 	Region string
 	Bucket Bucket
+	// Keys encrypt the content of the bucket and of backups. Nil means that there are none.
+	Keys *keyring.Keyring
 	// MaxBytes is the maximum size of a file.
 	MaxBytes int64
 	// UserBytes is how much a user and their bots can store in the bucket; 0 means no limit.
@@ -82,6 +85,9 @@ type Files struct {
 
 	isInFolder   bool
 	homesChanged atomic.Bool // a user's regions may have changed since the last sweep began
+	wasRewritten atomic.Bool // a rotation has rewritten files since then
+
+	census Census // of Reencrypt
 
 	mu         sync.Mutex
 	recent     map[string]description // finished uploads of this node, which are sent soon
@@ -163,7 +169,11 @@ func (f *Files) bucketError(err error) error {
 		f.metrics.failures.Inc()
 		if now := time.Now().Unix(); now-f.warned.Load() >= 60 {
 			f.warned.Store(now)
-			f.logger.Warn("file storage is unavailable", "err", err)
+			if isUnreadable(err) {
+				f.logger.Error("cannot read a stored file", "err", err)
+			} else {
+				f.logger.Warn("file storage is unavailable", "err", err)
+			}
 		}
 	}
 	return fmt.Errorf("%w: file storage: %w", shard.ErrUnavailable, err)
@@ -222,19 +232,27 @@ const (
 func (f *Files) read(ctx context.Context, name string, into any) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, smallTimeout)
 	defer cancel()
-	return f.bucketError(readJSON(ctx, f.cfg.Bucket, name, into))
+	_, err = f.vault().readJSON(ctx, name, into)
+	return f.bucketError(err)
 }
 
-// readJSON reads an object with JSON from any bucket, or returns ErrNotFound.
-func readJSON(ctx context.Context, b Bucket, name string, into any) error {
-	object, err := b.Open(ctx, name)
+// readJSON reads an object with JSON and returns its key, or ErrNotFound.
+func (v vault) readJSON(ctx context.Context, name string, into any) (keyring.ID, error) {
+	object, err := v.openByHeader(ctx, name)
+	if isLost(err) {
+		return 0, fmt.Errorf("%w: %w", ErrNotFound, err)
+	}
 	if errors.Is(err, fs.ErrNotExist) {
-		return ErrNotFound
+		return 0, ErrNotFound
 	}
 	if err != nil {
-		return err
+		return 0, err
 	}
-	return errors.Join(json.NewDecoder(object).Decode(into), object.Close())
+	data, err := io.ReadAll(object)
+	if err == nil && json.Unmarshal(data, into) != nil {
+		err = fmt.Errorf("%s in %s: %w", name, v.bucket, keyring.ErrCorrupt)
+	}
+	return object.key, errors.Join(err, object.Close())
 }
 
 // write writes an object with JSON.
@@ -245,45 +263,5 @@ func (f *Files) write(ctx context.Context, name string, content any) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, smallTimeout)
 	defer cancel()
-	return f.bucketError(f.cfg.Bucket.Put(ctx, name, newBytes(data), int64(len(data))))
-}
-
-// marker identifies a bucket. Nodes that read different markers do not share a bucket.
-type marker struct {
-	ID  string `json:"id"`
-	Key []byte `json:"key"` // signs the URLs of files
-}
-
-// bucketMarker returns the marker of the bucket, which the first node writes.
-func (f *Files) bucketMarker(ctx context.Context) (*marker, error) {
-	if m := f.marker.Load(); m != nil {
-		return m, nil
-	}
-	m := &marker{}
-	err := f.read(ctx, markerName, m)
-	if errors.Is(err, ErrNotFound) {
-		first := marker{ID: newSuffix()[:10], Key: make([]byte, 32)}
-		_, _ = rand.Read(first.Key)    // never fails
-		data, _ := json.Marshal(first) // only plain fields
-		if err = f.bucketError(f.cfg.Bucket.Create(ctx, markerName, data)); err == nil {
-			err = f.read(ctx, markerName, m) // another node may have been first
-		}
-	}
-	if err != nil {
-		return nil, err
-	}
-	if m.ID == "" || len(m.Key) < 32 {
-		return nil, fmt.Errorf("%w: %s in %s is corrupt", shard.ErrUnavailable, markerName, f.cfg.Bucket)
-	}
-	f.marker.CompareAndSwap(nil, m)
-	return f.marker.Load(), nil
-}
-
-// BucketID returns an ID that all nodes with the same bucket have. It fails while the bucket is away.
-func (f *Files) BucketID(ctx context.Context) (string, error) {
-	m, err := f.bucketMarker(ctx)
-	if err != nil {
-		return "", err
-	}
-	return m.ID, nil
+	return f.bucketError(f.vault().put(ctx, name, newBytes(data), int64(len(data))))
 }

@@ -204,7 +204,7 @@ func (x *findings) keepTimeout() time.Duration {
 func (f *Files) keep(ctx context.Context, x *findings) error {
 	d, cached, err := f.openIn(ctx, copyDir, x.id)
 	var content io.ReadCloser = cached
-	if errors.Is(err, ErrNotFound) {
+	if errors.Is(err, ErrNotFound) || isUnreadable(err) {
 		d.File, content, err = f.readRemote(ctx, f.sources(x), &filespb.ReadRequest{Id: x.id, IsUsed: true})
 	}
 	if err != nil {
@@ -215,6 +215,9 @@ func (f *Files) keep(ctx context.Context, x *findings) error {
 	d = description{File: d.File, User: x.owner(), Uploaded: f.cfg.Now().UnixMilli(), Convs: sorted(x.convsFor(f.cfg.Region))}
 	if err := f.putContent(ctx, fileDir+x.id, content, d.Size); err != nil {
 		return err
+	}
+	if x.holdings[f.cfg.Region] != nil { // it may replace damaged content, which was charged on another day
+		f.refundFile(ctx, x.id)
 	}
 	if err := f.putCharge(ctx, d); err != nil {
 		return err

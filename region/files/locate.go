@@ -281,7 +281,8 @@ func (f *Files) answerLocate(ctx context.Context, q *filespb.LocateRequest) (*fi
 	return reply, nil
 }
 
-// holdings returns those of some files that are whole in the bucket.
+// holdings returns those of some files that are whole in the bucket. One with unreadable content doesn't count as kept,
+// so no other region gives it up, and a keeper fetches it again.
 func (f *Files) holdings(ctx context.Context, ids []string) ([]*filespb.Holding, error) {
 	found := make([]*filespb.Holding, len(ids))
 	inspecting, ctx := errgroup.WithContext(ctx)
@@ -293,13 +294,17 @@ func (f *Files) holdings(ctx context.Context, ids []string) ([]*filespb.Holding,
 				if errors.Is(err, ErrNotFound) {
 					continue
 				}
-				if err != nil {
+				isDamaged := isUnreadable(err) && d.ID == id
+				if err != nil && !isDamaged {
 					return err
 				}
 				d.Preview = nil // a message has it, and it makes the reply large
-				found[i] = &filespb.Holding{File: fromFile(d.File), Owner: d.User, IsKept: dir == fileDir}
+				found[i] = &filespb.Holding{File: fromFile(d.File), Owner: d.User, IsKept: dir == fileDir && !isDamaged}
 				for _, conv := range d.Convs {
 					found[i].Convs = append(found[i].Convs, conv[:])
+				}
+				if isDamaged {
+					return nil
 				}
 				return content.Close()
 			}

@@ -53,7 +53,7 @@ func (f *Files) addPicture(ctx context.Context, user string, file *event.File) e
 
 // measure returns the display size of a picture that this region keeps, or zeros.
 func (f *Files) measure(ctx context.Context, file event.File) (image.Point, error) {
-	content, err := f.cfg.Bucket.Open(ctx, fileDir+file.ID)
+	content, err := f.vault().open(ctx, fileDir+file.ID, file.Size)
 	if err != nil {
 		return image.Point{}, err
 	}
@@ -83,7 +83,7 @@ func (f *Files) addPreview(ctx context.Context, file *event.File) error {
 	defer cancel()
 	data := make([]byte, file.Size)
 	var picture image.Image
-	readErr := f.readStart(ctx, fileDir+file.ID, data)
+	readErr := f.readContent(ctx, fileDir+file.ID, data)
 	err := readErr
 	if err == nil {
 		picture, err = decodeWithinBudget(ctx, data)
@@ -101,9 +101,9 @@ func (f *Files) addPreview(ctx context.Context, file *event.File) error {
 	return nil
 }
 
-// readStart fills a buffer with the first bytes of an object.
-func (f *Files) readStart(ctx context.Context, name string, into []byte) error {
-	content, err := f.cfg.Bucket.Open(ctx, name)
+// readContent reads the content of a file into a buffer of its size.
+func (f *Files) readContent(ctx context.Context, name string, into []byte) error {
+	content, err := f.vault().open(ctx, name, int64(len(into)))
 	if err != nil {
 		return err
 	}

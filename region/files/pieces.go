@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -29,7 +30,7 @@ func pieceName(d description, offset, bytes int64) string {
 
 // piece is a stored part of an upload.
 type piece struct {
-	Stored
+	Stored // with the size of its plaintext
 
 	overlap int64 // how many of its first bytes the pieces before it have
 }
@@ -42,17 +43,26 @@ type received struct {
 }
 
 // listPieces returns what has arrived of an upload.
-func (f *Files) listPieces(ctx context.Context, id string) (r received, err error) {
-	for o, err := range f.cfg.Bucket.List(ctx, uploadDir+id+"/") {
+func (f *Files) listPieces(ctx context.Context, d description) (r received, err error) {
+	for o, err := range f.cfg.Bucket.List(ctx, uploadDir+d.ID+"/") {
 		if err != nil {
 			return received{}, f.bucketError(err)
 		}
-		offset, _, _ := strings.Cut(path.Base(o.Name), "-")
+		offset, length, _ := strings.Cut(path.Base(o.Name), "-")
 		start, err := strconv.ParseInt(offset, 10, 64)
 		if err != nil { // the description
 			continue
 		}
 		r.objects++
+		most, err := strconv.ParseInt(length, 10, 64)
+		if err != nil {
+			most = min(PieceBytes, d.Size-start)
+		}
+		if o.Bytes == keyring.EncryptedSize(most) {
+			o.Bytes = most
+		} else if o.Bytes > most { // it is damaged, so the client sends it again
+			continue
+		}
 		if end := start + o.Bytes; start <= r.bytes && r.bytes < end {
 			r.pieces, r.bytes = append(r.pieces, piece{o, r.bytes - start}), end
 		}
@@ -66,7 +76,7 @@ var errPiecesChanged = fmt.Errorf("%w: another request is modifying the upload",
 // pieceReader reads the pieces of an upload one after the other.
 type pieceReader struct {
 	ctx     context.Context //nolint:containedctx // of the assembly that reads it
-	bucket  Bucket
+	vault   vault
 	pieces  []piece
 	onPiece func() // called for each piece that it begins
 	open    Object // or nil
@@ -96,14 +106,12 @@ func (r *pieceReader) openNext() error {
 		return io.EOF
 	}
 	next := r.pieces[0]
-	object, err := r.bucket.Open(r.ctx, next.Name)
+	object, err := r.vault.open(r.ctx, next.Name, next.Bytes)
 	switch {
-	case errors.Is(err, fs.ErrNotExist):
+	case errors.Is(err, fs.ErrNotExist), errors.As(err, new(sizeError)): // a node of an earlier version has replaced it
 		return errPiecesChanged
 	case err != nil:
 		return err
-	case object.Size() != next.Bytes: // a node of an earlier version has replaced it
-		err = errPiecesChanged
 	case next.overlap > 0:
 		_, err = object.Seek(next.overlap, io.SeekStart)
 	}

@@ -37,11 +37,11 @@ func (f *Files) signedPath(ctx context.Context, id, mark string) (path string, e
 	}
 	expires = f.cfg.Now().Truncate(urlPeriod).Add(2 * urlPeriod)
 	until := mark + strconv.FormatInt(expires.Unix(), 36)
-	return "/v1/files/" + id + "/" + until + "." + m.sign(id, until), expires, nil
+	return "/v1/files/" + id + "/" + until + "." + sign(m.Key, id, until), expires, nil
 }
 
-func (m *marker) sign(id, until string) string {
-	mac := hmac.New(sha256.New, m.Key)
+func sign(key []byte, id, until string) string {
+	mac := hmac.New(sha256.New, key)
 	_, _ = mac.Write([]byte(id + " " + until)) // never fails
 	return hex.EncodeToString(mac.Sum(nil)[:16])
 }
@@ -54,7 +54,9 @@ func (f *Files) CheckSignature(ctx context.Context, id, signature string) (expir
 	}
 	until, mac, _ := strings.Cut(signature, ".")
 	seconds, err := strconv.ParseInt(strings.TrimPrefix(until, privateMark), 36, 64)
-	if err != nil || !hmac.Equal([]byte(mac), []byte(m.sign(id, until))) || !f.cfg.Now().Before(time.Unix(seconds, 0)) {
+	isSignedBy := func(key []byte) bool { return hmac.Equal([]byte(mac), []byte(sign(key, id, until))) }
+	isValid := isSignedBy(m.Key) || len(m.FormerKey) > 0 && seconds <= m.FormerUntil && isSignedBy(m.FormerKey)
+	if err != nil || !isValid || !f.cfg.Now().Before(time.Unix(seconds, 0)) {
 		return time.Time{}, ErrNotFound
 	}
 	return time.Unix(seconds, 0), nil

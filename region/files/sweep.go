@@ -104,7 +104,7 @@ func (s *sweeper) watchRegions(ctx context.Context) {
 	names := s.regions()
 	found, answering := s.ask(ctx, names, &filespb.LocateRequest{}), make(map[string]bool)
 	hasSameLinks := slices.Equal(slices.Sorted(slices.Values(names)), slices.Sorted(maps.Keys(s.answering)))
-	isStale := !hasSameLinks || time.Since(s.settledSince) > settledTime
+	isStale := s.wasRewritten.Swap(false) || !hasSameLinks || time.Since(s.settledSince) > settledTime
 	for _, name := range names {
 		reply := found.replies[name]
 		if answering[name] = reply != nil && !reply.GetStorageFailed(); answering[name] {

@@ -150,7 +150,7 @@ func (l localUploads) find(ctx context.Context, user, id string) (d description,
 		err = ErrNotFound
 	}
 	if err == nil {
-		r, err = l.listPieces(ctx, id)
+		r, err = l.listPieces(ctx, d)
 	}
 	return d, r, err
 }
@@ -207,7 +207,7 @@ func (l localUploads) Append(ctx context.Context, user, id string, offset int64,
 	ctx, cancel := context.WithTimeout(ctx, pieceTimeout)
 	defer cancel()
 	size := int64(len(data))
-	return l.bucketError(l.cfg.Bucket.Put(ctx, pieceName(d, offset, size), newBytes(data), size))
+	return l.bucketError(l.vault().put(ctx, pieceName(d, offset, size), newBytes(data), size))
 }
 
 // assemble checks a complete upload, and makes it a file. It calls onPiece for each piece that it begins to copy.
@@ -219,7 +219,7 @@ func (l localUploads) assemble(ctx context.Context, user, id string, onPiece fun
 	if r.bytes != d.Size {
 		return Upload{}, refusalf("content: received %d bytes: want %d", r.bytes, d.Size)
 	}
-	content := &pieceReader{ctx: ctx, bucket: l.cfg.Bucket, pieces: r.pieces, onPiece: onPiece}
+	content := &pieceReader{ctx: ctx, vault: l.vault(), pieces: r.pieces, onPiece: onPiece}
 	defer content.Close()
 	head := make([]byte, min(d.Size, sniffBytes))
 	if _, err := io.ReadFull(content, head); err != nil {
@@ -228,7 +228,7 @@ func (l localUploads) assemble(ctx context.Context, user, id string, onPiece fun
 	if d.Type, err = l.typeOf(d.Type, head); err != nil {
 		return Upload{}, errors.Join(err, l.Remove(ctx, user, id))
 	}
-	if err := l.cfg.Bucket.Put(ctx, fileDir+id, io.MultiReader(bytes.NewReader(head), content), d.Size); err != nil {
+	if err := l.vault().put(ctx, fileDir+id, io.MultiReader(bytes.NewReader(head), content), d.Size); err != nil {
 		return Upload{}, l.bucketError(err)
 	}
 	if strings.HasPrefix(d.Type, "image/") {

@@ -19,6 +19,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
+	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/link"
 	"github.com/parley-chat/parley/region/share"
 	"github.com/parley-chat/parley/region/storage"
@@ -44,7 +45,8 @@ type Backend struct {
 	Storage   Storage
 	Database  *store.Store // nil without a database
 	Files     *files.Files // nil without file storage
-	WAN       *wan.WAN     // nil except in parley dev
+	Keys      *keyring.Keyring
+	WAN       *wan.WAN // nil except in parley dev
 	Logger    *slog.Logger
 	Now       func() time.Time // dates audit entries
 

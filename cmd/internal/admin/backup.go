@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"time"
 
 	"github.com/parley-chat/parley/region/backup"
 	"github.com/parley-chat/parley/region/commitlog"
@@ -32,8 +33,9 @@ type backupInfo struct {
 
 // copyRequest is the request for a copy of a shard, or of the files.
 type copyRequest struct {
-	Shard int    `json:"shard"`
-	Zone  string `json:"zone,omitempty"` // the zone or region in which the copy will be stored
+	Shard int       `json:"shard"`
+	Zone  string    `json:"zone,omitempty"` // the zone or region in which the copy will be stored
+	Began time.Time `json:"began,omitzero"` // the same for all shards of a backup
 }
 
 // BackupResult describes a complete backup.
@@ -59,7 +61,7 @@ func (c *Client) Backup(ctx context.Context, dir, zone string) (result BackupRes
 		return result, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(unfinished)) }()
-	req := copyRequest{Zone: zone}
+	req := copyRequest{Zone: zone, Began: time.Now()}
 	log, err := commitlog.WriteBackup(unfinished, info.Region, info.Shards, func(i int) (io.ReadCloser, int64, error) {
 		req.Shard = i
 		body, err := c.post(ctx, copyShardRoute, req)
@@ -111,8 +113,13 @@ func (b *Backend) copyShard(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer func() { _ = content.Close() }() // it was only read
+	stored, size, err := backup.EncryptShard(b.Keys, b.RegionName, req.Shard, req.Began, content, size)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusServiceUnavailable)
+		return
+	}
 	w.Header().Set("Content-Length", strconv.FormatInt(size, 10))
-	if _, err := io.Copy(w, content); err != nil {
+	if _, err := io.Copy(w, stored); err != nil {
 		panic(http.ErrAbortHandler) // makes the client see an incomplete response
 	}
 }

@@ -170,7 +170,7 @@ func (n *Node) openBackup(ctx context.Context, address string) (content fs.FS, r
 			return nil
 		}
 		n.log.Info("restoring the files that are missing from file storage", "to", bucket.String())
-		restored, err := backup.RestoreFiles(ctx, target, n.cfg.Region, name, bucket)
+		restored, err := backup.RestoreFiles(ctx, target, n.cfg.Region, name, bucket, nil)
 		if err == nil {
 			n.log.Info("restored files", "files", restored)
 		}

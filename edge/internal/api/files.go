@@ -15,6 +15,7 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
+	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -41,6 +42,12 @@ func refusalOf(err error) *wire.Error {
 		return &wire.Error{
 			Code:    wire.CodeBadRequest,
 			Message: strings.TrimPrefix(err.Error(), files.ErrRefused.Error()+": "),
+		}
+	case errors.Is(err, keyring.ErrMissingKey), errors.Is(err, keyring.ErrCorrupt):
+		return &wire.Error{
+			Code:    wire.CodeUnavailable,
+			Message: "The server can't read or store this file. If this continues, contact your administrator.",
+			RetryMS: fileRetryMS,
 		}
 	case errors.Is(err, shard.ErrUnavailable):
 		return &wire.Error{

@@ -1,0 +1,124 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"slices"
+
+	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/files"
+	"github.com/parley-chat/parley/region/keyring"
+)
+
+// storedShard is a shard of a complete backup.
+type storedShard struct {
+	backup   StoredBackup
+	shard    int
+	recorded int64 // its size in commitlog.BackupFile
+	key      keyring.ID
+}
+
+// Reencrypt is one pass of a rotation: it rewrites the shards and files of the region's backups that aren't stored with
+// the primary key, the latest backup first. See keyring.Rotation. It leaves what it can't read as it is, and returns
+// the first error. Only the leader of shard 0 calls it, one pass at a time.
+func (s *Schedule) Reencrypt(ctx context.Context, primary keyring.ID, report func(keyring.Counts)) error {
+	shards, err := s.listShards(ctx)
+	if err != nil {
+		return err
+	}
+	pool, err := s.cfg.Target.Files(s.cfg.Region, false)
+	if err != nil {
+		return err
+	}
+	ofShards, ofFiles := keyring.Counts{}, keyring.Counts{}
+	var pass *files.Pass
+	if pool != nil {
+		if pass, err = s.census.Count(ctx, pool, s.cfg.Keys, primary); err != nil {
+			return err
+		}
+		ofFiles = pass.Counts()
+	}
+	for _, x := range shards {
+		ofShards[x.key]++
+	}
+	reportWith := func(ofFiles keyring.Counts) {
+		sum := maps.Clone(ofShards)
+		for key, n := range ofFiles {
+			sum[key] += n
+		}
+		report(sum)
+	}
+	reportWith(ofFiles)
+	var failure error
+	for _, x := range slices.Backward(shards) {
+		if x.key == primary {
+			continue
+		}
+		switch err := s.rewriteShard(ctx, x); {
+		case err == nil:
+			ofShards[primary]++
+		case !errors.Is(err, fs.ErrNotExist):
+			failure = cmp.Or(failure, fmt.Errorf("%s/%s: %w", x.backup.Name, commitlog.BackupShardFile(x.shard), err))
+			continue
+		}
+		ofShards[x.key]--
+		reportWith(ofFiles)
+	}
+	if pass != nil {
+		failure = cmp.Or(failure, pass.Rewrite(ctx, reportWith))
+	}
+	return failure
+}
+
+// listShards returns the shards of all complete backups, except those with a lost key. A backup that is being written
+// has the primary key, or fails.
+func (s *Schedule) listShards(ctx context.Context) (shards []storedShard, err error) {
+	all, err := s.cfg.Target.List(ctx, s.cfg.Region)
+	if err != nil {
+		return nil, err
+	}
+	for _, b := range all {
+		if !b.IsComplete {
+			continue
+		}
+		content := s.cfg.Target.Open(ctx, b.Name)
+		description, err := describe(content)
+		for shard := 0; err == nil && shard < len(description.Shards); shard++ {
+			c, failure := openHeader(content, shard)
+			if failure == nil {
+				failure = c.Close()
+			}
+			if failure == nil && !slices.Contains(s.cfg.Keys.LostKeys(), c.key) {
+				shards = append(shards, storedShard{b, shard, description.Shards[shard], c.key})
+			}
+			if !errors.Is(failure, fs.ErrNotExist) {
+				err = failure
+			}
+		}
+		if err != nil && !errors.Is(err, fs.ErrNotExist) { // unless it has expired meanwhile
+			return nil, fmt.Errorf("%s: %w", b.Name, err)
+		}
+	}
+	return shards, nil
+}
+
+// rewriteShard stores a shard with the primary key, or returns fs.ErrNotExist if its backup has expired.
+func (s *Schedule) rewriteShard(ctx context.Context, x storedShard) error {
+	c, err := openShard(s.cfg.Target.Open(ctx, x.backup.Name), s.cfg.Keys, s.cfg.Region, x.shard)
+	if err != nil {
+		return err
+	}
+	defer c.Close() //nolint:errcheck // it was only read
+	if !c.hasSize(x.recorded) {
+		return fmt.Errorf("%d bytes, want %d: the backup is corrupt", c.size, x.recorded)
+	}
+	content, size, err := EncryptShard(s.cfg.Keys, s.cfg.Region, x.shard, cmp.Or(c.began, x.backup.Began), c, c.size)
+	if err != nil {
+		return err
+	}
+	return s.cfg.Target.Replace(ctx, x.backup.Name, commitlog.BackupShardFile(x.shard), content, size)
+}

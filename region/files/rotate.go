@@ -1,0 +1,249 @@
+package files
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"hash/maphash"
+	"io/fs"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/parley-chat/parley/region/keyring"
+	"github.com/parley-chat/parley/region/retry"
+)
+
+// No lock spans the nodes, and not all stores have conditional writes. So a file can be removed while it is rewritten.
+// A removal takes its content, its description and its content again. A rewrite replaces the description and then the
+// content, and takes each back if the other is missing afterward. In no order of these steps does an object survive.
+// After a crash between two of them, half a file may remain, which can't be opened and goes with the next sweep.
+
+// Reencrypt is one pass of a rotation: it rewrites all files that aren't stored with the primary key. See
+// keyring.Rotation. Only the leader of shard 0 calls it, one pass at a time.
+func (f *Files) Reencrypt(ctx context.Context, primary keyring.ID, report func(keyring.Counts)) error {
+	v := f.vault()
+	if placed, ok := v.bucket.(placedBucket); ok { // a rewrite brings nothing new to the place
+		v.bucket = placed.Bucket
+	}
+	if err := v.reencryptMarker(ctx, primary, f.cfg.Now()); err != nil {
+		return err
+	}
+	pass, err := f.census.Count(ctx, v.bucket, v.keys, primary)
+	if err != nil {
+		return err
+	}
+	report(pass.Counts())
+	if len(pass.stale) > 0 { // a rewrite may undo a concurrent recordConvs
+		defer f.wasRewritten.Store(true)
+	}
+	return pass.Rewrite(ctx, report)
+}
+
+// Census finds out with which keys the objects of a bucket are stored. It remembers those that had the primary key, so
+// a later count reads only new ones. The zero value is ready to use, by one goroutine at a time.
+type Census struct {
+	primary keyring.ID
+	seed    maphash.Seed
+	current map[uint64]struct{} // hashes of listed objects
+}
+
+// Pass is the work that a Census has found.
+type Pass struct {
+	vault   vault
+	primary keyring.ID
+
+	mu     sync.Mutex
+	counts keyring.Counts
+	stale  map[string]bool // files with an object to rewrite, by the name of their content
+}
+
+// Count counts the objects of a bucket, or of a backup of files, by key.
+func (c *Census) Count(ctx context.Context, b Bucket, keys *keyring.Keyring, primary keyring.ID) (*Pass, error) {
+	if c.current == nil || c.primary != primary {
+		*c = Census{primary: primary, seed: maphash.MakeSeed(), current: make(map[uint64]struct{})}
+	}
+	p := &Pass{vault: vault{b, keys}, primary: primary, counts: keyring.Counts{}, stale: make(map[string]bool)}
+	current := make(map[uint64]struct{}, len(c.current))
+	counting, ctx := errgroup.WithContext(ctx)
+	counting.SetLimit(maxSettling)
+	count := func(o Stored) (err error) {
+		hash, key := maphash.String(c.seed, fmt.Sprint(o.Name, " ", o.Bytes, " ", o.Written.UnixNano())), primary
+		if _, ok := c.current[hash]; !ok {
+			if key, err = p.vault.keyOf(ctx, o.Name); err != nil {
+				return ignoreMissing(err)
+			}
+		}
+		if slices.Contains(keys.LostKeys(), key) { // no pass can rewrite it
+			return nil
+		}
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		if p.counts[key]++; key == primary {
+			current[hash] = struct{}{}
+		} else if !strings.HasPrefix(o.Name, uploadDir) { // a rewrite could revive an upload, which ends within a day
+			p.stale[contentName(o.Name)] = true
+		}
+		return nil
+	}
+	for _, dir := range []string{uploadDir, copyDir, fileDir} { // in the direction in which content moves
+		for o, err := range b.List(ctx, dir) {
+			if err != nil {
+				return nil, cmp.Or(counting.Wait(), err)
+			}
+			if o.Bytes > 0 && (dir == uploadDir || contentName(o.Name) != "") {
+				counting.Go(func() error { return count(o) })
+			}
+		}
+	}
+	if err := counting.Wait(); err != nil {
+		return nil, err
+	}
+	c.current = current
+	return p, nil
+}
+
+// contentName returns the name of the content to which an object of a kept or cached file belongs, or else "".
+func contentName(name string) string {
+	content := strings.TrimSuffix(name, infoSuffix)
+	if _, id, _ := strings.Cut(content, "/"); HomeOf(id) == "" {
+		return ""
+	}
+	return content
+}
+
+func ignoreMissing(err error) error {
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return err
+}
+
+// keyOf returns the key with which an object is stored, even if that key is missing.
+func (v vault) keyOf(ctx context.Context, name string) (keyring.ID, error) {
+	ctx, cancel := context.WithTimeout(ctx, pieceTimeout)
+	defer cancel()
+	object, err := v.bucket.Open(ctx, name)
+	if err != nil {
+		return 0, err
+	}
+	defer object.Close() //nolint:errcheck // it was only read
+	header, err := (&source{Object: object}).header()
+	key, hasHeader := keyring.StreamKey(header)
+	switch {
+	case err != nil || !hasHeader:
+		return keyring.Plaintext, err
+	case strings.HasSuffix(name, infoSuffix) || v.keys.Authenticates(header, associatedData(name)):
+		return key, nil
+	case strings.HasPrefix(name, uploadDir): // an imitation, or the description counts for the missing key
+		return keyring.Plaintext, nil
+	}
+	var d description
+	if _, err := v.readJSON(ctx, name+infoSuffix, &d); err == nil && d.Size == object.Size() {
+		return keyring.Plaintext, nil
+	}
+	return key, ctx.Err()
+}
+
+// Counts returns the number of objects by key.
+func (p *Pass) Counts() keyring.Counts {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return maps.Clone(p.counts)
+}
+
+// Rewrite stores the files with the primary key, and reports the counts after each object. It leaves a file that it
+// can't read as it is, continues with the others, and returns the first error.
+func (p *Pass) Rewrite(ctx context.Context, report func(keyring.Counts)) error {
+	var rewriting errgroup.Group
+	rewriting.SetLimit(maxSettling)
+	for _, name := range slices.Sorted(maps.Keys(p.stale)) {
+		if ctx.Err() != nil {
+			break
+		}
+		rewriting.Go(func() error {
+			began := time.Now()
+			err := p.rewriteFile(ctx, name, func(former keyring.ID) {
+				p.mu.Lock()
+				defer p.mu.Unlock()
+				if p.counts[former] > 0 { // unless it was replaced after the count
+					p.counts[former]--
+					p.counts[p.primary]++
+				}
+				report(p.counts)
+			})
+			retry.Sleep(ctx, time.Since(began)) // leaves half of the time to users
+			return ignoreMissing(err)
+		})
+	}
+	return cmp.Or(rewriting.Wait(), ctx.Err())
+}
+
+// rewriteFile rewrites the description and the content of a file, and calls done with the former key of each.
+func (p *Pass) rewriteFile(ctx context.Context, name string, done func(former keyring.ID)) error {
+	v, info := p.vault, name+infoSuffix
+	small, cancel := context.WithTimeout(ctx, pieceTimeout)
+	defer cancel()
+	var d description
+	_, err := v.readJSON(small, info, &d)
+	if errors.Is(err, ErrNotFound) {
+		return p.rewriteOrphan(ctx, name, done)
+	}
+	if err != nil {
+		return err
+	}
+	stored, err := v.openByHeader(small, info)
+	if err == nil {
+		err = p.replace(small, info, stored, name, done)
+	}
+	if err != nil {
+		return err
+	}
+	ctx, cancel = context.WithTimeout(ctx, fetchTimeout+time.Duration(d.Size/minKeepRate)*time.Second)
+	defer cancel()
+	if stored, err = v.open(ctx, name, d.Size); err != nil {
+		return err
+	}
+	return p.replace(ctx, name, stored, info, done)
+}
+
+// rewriteOrphan rewrites content that has no description, because its write was interrupted or is under way. Such
+// content is never served, so it does no harm if it returns.
+func (p *Pass) rewriteOrphan(ctx context.Context, name string, done func(former keyring.ID)) error {
+	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
+	defer cancel()
+	content, err := p.vault.openByHeader(ctx, name) // an imitated header is an error, which changes nothing
+	if err != nil {
+		return err
+	}
+	return p.replace(ctx, name, content, name, done)
+}
+
+// replace writes an object again with the primary key, unless it has that, and closes content. If the object other is
+// missing afterward, the file was removed meanwhile, and replace removes what it has written.
+func (p *Pass) replace(ctx context.Context, name string, content plaintext, other string, done func(keyring.ID)) error {
+	defer content.Close() //nolint:errcheck // it was only read
+	if content.key == p.primary {
+		return nil
+	}
+	v := p.vault
+	err := v.put(ctx, name, inOrder(content), content.Size())
+	// Also after an error, because the write may have taken effect.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), pieceTimeout)
+	defer cancel()
+	object, missing := v.bucket.Open(ctx, other)
+	switch {
+	case errors.Is(missing, fs.ErrNotExist):
+		return cmp.Or(v.bucket.Remove(ctx, name), missing)
+	case missing != nil:
+		return cmp.Or(err, missing)
+	case err == nil:
+		done(content.key)
+	}
+	return errors.Join(err, object.Close())
+}
