@@ -36,6 +36,12 @@ func (e *MissingKeyError) Error() string {
 // Is makes the error an ErrMissingKey.
 func (*MissingKeyError) Is(target error) bool { return target == ErrMissingKey }
 
+// IsLost reports whether err is about a key that the operator has declared lost.
+func IsLost(err error) bool {
+	var missing *MissingKeyError
+	return errors.As(err, &missing) && missing.IsLost
+}
+
 // Keyring has a node's keys, and knows which one encrypts. It is safe for concurrent use. A nil Keyring has no keys,
 // and its primary key is Plaintext.
 type Keyring struct {
@@ -98,9 +104,15 @@ func (k *Keyring) update(change func(*state)) {
 // Keys returns the keys.
 func (k *Keyring) Keys() Keys { return k.load().keys }
 
-// SetKeys replaces the keys, and the IDs of those that the operator has declared lost.
+// Lost returns the IDs of the keys that the operator has declared lost.
+func (k *Keyring) Lost() []ID { return k.load().lost }
+
+// SetKeys replaces the keys and the lost ones. If they are the same, rotations aren't interrupted.
 func (k *Keyring) SetKeys(keys Keys, lost ...ID) {
-	k.update(func(s *state) { s.keys, s.lost = keys, lost })
+	isSame := func(a, b Key) bool { return a.id == b.id }
+	if s := k.load(); !slices.EqualFunc(s.keys, keys, isSame) || !slices.Equal(s.lost, lost) {
+		k.update(func(s *state) { s.keys, s.lost = keys, lost })
+	}
 }
 
 // SetPrimary sets the key that the region encrypts with. It is Plaintext if the region has gone back to that.

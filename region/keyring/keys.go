@@ -14,8 +14,6 @@ import (
 
 	"github.com/tink-crypto/tink-go/v2/aead/subtle"
 	"github.com/tink-crypto/tink-go/v2/tink"
-
-	"github.com/parley-chat/parley/config/textfile"
 )
 
 // ID identifies a key. It isn't secret.
@@ -87,22 +85,6 @@ func newKey(secret []byte) (Key, error) {
 
 // Keys are the lines of a key file. The first is the one that the operator wants to be primary.
 type Keys []Key
-
-// ReadKeys reads a key file. Without a file there are no keys.
-func ReadKeys(file string) (Keys, error) {
-	if file == "" {
-		return nil, nil
-	}
-	text, err := textfile.Read(file)
-	if err != nil {
-		return nil, err
-	}
-	keys, err := ParseKeys(string(text))
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", file, err)
-	}
-	return keys, nil
-}
 
 // ParseKeys parses the text of a key file: a key in base64 or "plaintext" on each line, and comments after #. Its
 // errors never quote the text.

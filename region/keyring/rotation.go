@@ -123,6 +123,9 @@ func (r *Rotation) repeat(ctx context.Context, s *state, part int, pass Pass) {
 			err = pass(ctx, s.primary, func(c Counts) {
 				p.Counts, p.IsSettled, p.Err = make(Counts, len(c)), isSettled, nil
 				maps.Copy(p.Counts, c)
+				for _, id := range s.lost {
+					delete(p.Counts, id) // nothing can be done about them
+				}
 				publish()
 			})
 		}
