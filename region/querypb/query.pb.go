@@ -180,6 +180,7 @@ type AskRequest struct {
 	//	*AskRequest_StorePosition
 	//	*AskRequest_StoredZones
 	//	*AskRequest_Placement
+	//	*AskRequest_KeysInUse
 	Of            isAskRequest_Of `protobuf_oneof:"of"`
 	Member        string          `protobuf:"bytes,60,opt,name=member,proto3" json:"member,omitempty"` // the user on whose behalf a conversation, its members or a page are read: they must be a member
 	unknownFields protoimpl.UnknownFields
@@ -653,6 +654,15 @@ func (x *AskRequest) GetPlacement() bool {
 	return false
 }
 
+func (x *AskRequest) GetKeysInUse() bool {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_KeysInUse); ok {
+			return x.KeysInUse
+		}
+	}
+	return false
+}
+
 func (x *AskRequest) GetMember() string {
 	if x != nil {
 		return x.Member
@@ -852,6 +862,10 @@ type AskRequest_Placement struct {
 	Placement bool `protobuf:"varint,1100,opt,name=placement,proto3,oneof"`
 }
 
+type AskRequest_KeysInUse struct {
+	KeysInUse bool `protobuf:"varint,1900,opt,name=keys_in_use,json=keysInUse,proto3,oneof"`
+}
+
 func (*AskRequest_LastRow) isAskRequest_Of() {}
 
 func (*AskRequest_Bootstrap) isAskRequest_Of() {}
@@ -945,6 +959,8 @@ func (*AskRequest_StorePosition) isAskRequest_Of() {}
 func (*AskRequest_StoredZones) isAskRequest_Of() {}
 
 func (*AskRequest_Placement) isAskRequest_Of() {}
+
+func (*AskRequest_KeysInUse) isAskRequest_Of() {}
 
 // SearchQuery finds messages by their words. See commitlog.Search.
 type SearchQuery struct {
@@ -2457,6 +2473,7 @@ type AskReply struct {
 	UnstoredSince        int64                         `protobuf:"varint,961,opt,name=unstored_since,json=unstoredSince,proto3" json:"unstored_since,omitempty"` // Unix milliseconds
 	Zones                []*logpb.Zone                 `protobuf:"bytes,1020,rep,name=zones,proto3" json:"zones,omitempty"`
 	Placement            *logpb.Placement              `protobuf:"bytes,1100,opt,name=placement,proto3" json:"placement,omitempty"`
+	KeysInUse            *logpb.KeysInUse              `protobuf:"bytes,1900,opt,name=keys_in_use,json=keysInUse,proto3" json:"keys_in_use,omitempty"`
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
@@ -2809,6 +2826,13 @@ func (x *AskReply) GetZones() []*logpb.Zone {
 func (x *AskReply) GetPlacement() *logpb.Placement {
 	if x != nil {
 		return x.Placement
+	}
+	return nil
+}
+
+func (x *AskReply) GetKeysInUse() *logpb.KeysInUse {
+	if x != nil {
+		return x.KeysInUse
 	}
 	return nil
 }
@@ -3421,7 +3445,7 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\x9a\x13\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xbd\x13\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -3478,7 +3502,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\tretention\x18\x8e\f \x01(\v2\x1d.parley.log.v1.RetentionQueryH\x00R\tretention\x12(\n" +
 	"\x0estore_position\x18\xc0\a \x01(\bH\x00R\rstorePosition\x12$\n" +
 	"\fstored_zones\x18\xfc\a \x01(\bH\x00R\vstoredZones\x12\x1f\n" +
-	"\tplacement\x18\xcc\b \x01(\bH\x00R\tplacement\x12\x16\n" +
+	"\tplacement\x18\xcc\b \x01(\bH\x00R\tplacement\x12!\n" +
+	"\vkeys_in_use\x18\xec\x0e \x01(\bH\x00R\tkeysInUse\x12\x16\n" +
 	"\x06member\x18< \x01(\tR\x06memberB\x04\n" +
 	"\x02of\"\xb3\x01\n" +
 	"\vSearchQuery\x12\x12\n" +
@@ -3601,7 +3626,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\rthread_origin\x18\xfc\x02 \x01(\tR\fthreadOrigin\x12\x1e\n" +
 	"\n" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
-	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\x82\x11\n" +
+	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\xbd\x11\n" +
 	"\bAskReply\x126\n" +
 	"\tfailovers\x18\x98\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x19\n" +
 	"\blast_row\x18\x01 \x01(\x04R\alastRow\x126\n" +
@@ -3656,7 +3681,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"stored_row\x18\xc0\a \x01(\x04R\tstoredRow\x12&\n" +
 	"\x0eunstored_since\x18\xc1\a \x01(\x03R\runstoredSince\x12*\n" +
 	"\x05zones\x18\xfc\a \x03(\v2\x13.parley.log.v1.ZoneR\x05zones\x127\n" +
-	"\tplacement\x18\xcc\b \x01(\v2\x18.parley.log.v1.PlacementR\tplacement\"\x97\x02\n" +
+	"\tplacement\x18\xcc\b \x01(\v2\x18.parley.log.v1.PlacementR\tplacement\x129\n" +
+	"\vkeys_in_use\x18\xec\x0e \x01(\v2\x18.parley.log.v1.KeysInUseR\tkeysInUse\"\x97\x02\n" +
 	"\x05Found\x129\n" +
 	"\bmessages\x18\x01 \x03(\v2\x1d.parley.query.v1.FoundMessageR\bmessages\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x18\n" +
@@ -3803,7 +3829,8 @@ var file_region_querypb_query_proto_goTypes = []any{
 	(*logpb.ThreadView)(nil),           // 65: parley.log.v1.ThreadView
 	(*logpb.ThreadMark)(nil),           // 66: parley.log.v1.ThreadMark
 	(*logpb.Placement)(nil),            // 67: parley.log.v1.Placement
-	(*logpb.RoomSettings)(nil),         // 68: parley.log.v1.RoomSettings
+	(*logpb.KeysInUse)(nil),            // 68: parley.log.v1.KeysInUse
+	(*logpb.RoomSettings)(nil),         // 69: parley.log.v1.RoomSettings
 }
 var file_region_querypb_query_proto_depIdxs = []int32{
 	21, // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
@@ -3879,24 +3906,25 @@ var file_region_querypb_query_proto_depIdxs = []int32{
 	44, // 70: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
 	43, // 71: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
 	67, // 72: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
-	28, // 73: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
-	27, // 74: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
-	48, // 75: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
-	48, // 76: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
-	50, // 77: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
-	44, // 78: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
-	44, // 79: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
-	48, // 80: parley.query.v1.View.last:type_name -> parley.log.v1.Event
-	48, // 81: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
-	44, // 82: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
-	31, // 83: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	68, // 84: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
-	43, // 85: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
-	86, // [86:86] is the sub-list for method output_type
-	86, // [86:86] is the sub-list for method input_type
-	86, // [86:86] is the sub-list for extension type_name
-	86, // [86:86] is the sub-list for extension extendee
-	0,  // [0:86] is the sub-list for field type_name
+	68, // 73: parley.query.v1.AskReply.keys_in_use:type_name -> parley.log.v1.KeysInUse
+	28, // 74: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
+	27, // 75: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
+	48, // 76: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
+	48, // 77: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
+	50, // 78: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
+	44, // 79: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
+	44, // 80: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
+	48, // 81: parley.query.v1.View.last:type_name -> parley.log.v1.Event
+	48, // 82: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
+	44, // 83: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
+	31, // 84: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
+	69, // 85: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
+	43, // 86: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	87, // [87:87] is the sub-list for method output_type
+	87, // [87:87] is the sub-list for method input_type
+	87, // [87:87] is the sub-list for extension type_name
+	87, // [87:87] is the sub-list for extension extendee
+	0,  // [0:87] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }
@@ -3952,6 +3980,7 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_StorePosition)(nil),
 		(*AskRequest_StoredZones)(nil),
 		(*AskRequest_Placement)(nil),
+		(*AskRequest_KeysInUse)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

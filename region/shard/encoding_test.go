@@ -34,6 +34,7 @@ func examples(f *fixture) []example {
 	return []example{
 		call(shard.Shard.Bootstrap),
 		call(shard.Shard.Placement),
+		call(shard.Shard.KeysInUse),
 		call(shard.Shard.LastRow),
 		call(shard.Shard.BytesAfter, uint64(1)),
 		call(shard.Shard.StorePosition),

@@ -2023,6 +2023,7 @@ type Command struct {
 	MoveInvitation      *InvitationMove        `protobuf:"bytes,951,opt,name=move_invitation,json=moveInvitation,proto3" json:"move_invitation,omitempty"`                // from version 4 on
 	MailQuota           *MailQuota             `protobuf:"bytes,650,opt,name=mail_quota,json=mailQuota,proto3" json:"mail_quota,omitempty"`                               // from version 3 on
 	Joins               *Joins                 `protobuf:"bytes,800,opt,name=joins,proto3" json:"joins,omitempty"`                                                        // from version 4 on
+	SetKeysInUse        *KeysInUse             `protobuf:"bytes,1900,opt,name=set_keys_in_use,json=setKeysInUse,proto3" json:"set_keys_in_use,omitempty"`                 // from version 4 on, in shard 0: its revision must follow the stored one
 	SetPlacement        *Placement             `protobuf:"bytes,1100,opt,name=set_placement,json=setPlacement,proto3" json:"set_placement,omitempty"`                     // from version 4 on, in shard 0: its revision must follow that of the stored table
 	AcceptedBy          string                 `protobuf:"bytes,32,opt,name=accepted_by,json=acceptedBy,proto3" json:"accepted_by,omitempty"`                             // the node that received the request, for the traces of its events; from version 4 on
 	RequestId           []byte                 `protobuf:"bytes,60,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`                                // the same for each attempt of a request, at most 16 bytes
@@ -2469,6 +2470,13 @@ func (x *Command) GetMailQuota() *MailQuota {
 func (x *Command) GetJoins() *Joins {
 	if x != nil {
 		return x.Joins
+	}
+	return nil
+}
+
+func (x *Command) GetSetKeysInUse() *KeysInUse {
+	if x != nil {
+		return x.SetKeysInUse
 	}
 	return nil
 }
@@ -6583,7 +6591,7 @@ var File_region_commitlog_logpb_log_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
-	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a#region/commitlog/logpb/fields.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/placement.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xe0\x04\n" +
+	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a#region/commitlog/logpb/fields.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/placement.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xe0\x04\n" +
 	"\x05Event\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -6775,7 +6783,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\aversion\x18\x05 \x01(\rR\aversion\x12\x15\n" +
 	"\x06in_use\x18Z \x01(\rR\x05inUse\x12%\n" +
 	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12F\n" +
-	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\xa5\x1c\n" +
+	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\xe7\x1c\n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
@@ -6858,7 +6866,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x0fmove_invitation\x18\xb7\a \x01(\v2\x1d.parley.log.v1.InvitationMoveR\x0emoveInvitation\x128\n" +
 	"\n" +
 	"mail_quota\x18\x8a\x05 \x01(\v2\x18.parley.log.v1.MailQuotaR\tmailQuota\x12+\n" +
-	"\x05joins\x18\xa0\x06 \x01(\v2\x14.parley.log.v1.JoinsR\x05joins\x12>\n" +
+	"\x05joins\x18\xa0\x06 \x01(\v2\x14.parley.log.v1.JoinsR\x05joins\x12@\n" +
+	"\x0fset_keys_in_use\x18\xec\x0e \x01(\v2\x18.parley.log.v1.KeysInUseR\fsetKeysInUse\x12>\n" +
 	"\rset_placement\x18\xcc\b \x01(\v2\x18.parley.log.v1.PlacementR\fsetPlacement\x12\x1f\n" +
 	"\vaccepted_by\x18  \x01(\tR\n" +
 	"acceptedBy\x12\x1d\n" +
@@ -7357,8 +7366,9 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*Login)(nil),                // 78: parley.log.v1.Login
 	(*Newcomers)(nil),            // 79: parley.log.v1.Newcomers
 	(*Account)(nil),              // 80: parley.log.v1.Account
-	(*Placement)(nil),            // 81: parley.log.v1.Placement
-	(*DeliveryTrace)(nil),        // 82: parley.log.v1.DeliveryTrace
+	(*KeysInUse)(nil),            // 81: parley.log.v1.KeysInUse
+	(*Placement)(nil),            // 82: parley.log.v1.Placement
+	(*DeliveryTrace)(nil),        // 83: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	3,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
@@ -7446,89 +7456,90 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	50,  // 82: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
 	43,  // 83: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
 	51,  // 84: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	81,  // 85: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
-	37,  // 86: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	37,  // 87: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	4,   // 88: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	8,   // 89: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	4,   // 90: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	0,   // 91: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	4,   // 92: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	3,   // 93: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	4,   // 94: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	68,  // 95: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	21,  // 96: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	38,  // 97: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	75,  // 98: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	78,  // 99: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
-	41,  // 100: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	22,  // 101: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	73,  // 102: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
-	71,  // 103: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
-	70,  // 104: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
-	80,  // 105: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	48,  // 106: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	69,  // 107: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	39,  // 108: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	38,  // 109: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	39,  // 110: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	44,  // 111: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	45,  // 112: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	42,  // 113: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	69,  // 114: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	44,  // 115: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	45,  // 116: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	42,  // 117: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	4,   // 118: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	4,   // 119: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	4,   // 120: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	47,  // 121: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	47,  // 122: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	47,  // 123: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	47,  // 124: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	49,  // 125: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 126: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	49,  // 127: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 128: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	55,  // 129: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	54,  // 130: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 131: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	6,   // 132: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	56,  // 133: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	11,  // 134: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	82,  // 135: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	37,  // 136: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	4,   // 137: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	4,   // 138: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	4,   // 139: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	60,  // 140: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	59,  // 141: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	10,  // 142: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	4,   // 143: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	4,   // 144: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	8,   // 145: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	67,  // 146: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	68,  // 147: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	4,   // 148: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	19,  // 149: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	24,  // 150: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	29,  // 151: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	65,  // 152: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	6,   // 153: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	11,  // 154: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	82,  // 155: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	37,  // 156: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	11,  // 157: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	4,   // 158: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	3,   // 159: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	11,  // 160: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	67,  // 161: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	68,  // 162: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	163, // [163:163] is the sub-list for method output_type
-	163, // [163:163] is the sub-list for method input_type
-	163, // [163:163] is the sub-list for extension type_name
-	163, // [163:163] is the sub-list for extension extendee
-	0,   // [0:163] is the sub-list for field type_name
+	81,  // 85: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
+	82,  // 86: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	37,  // 87: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	37,  // 88: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	4,   // 89: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	8,   // 90: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	4,   // 91: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	0,   // 92: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	4,   // 93: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	3,   // 94: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	4,   // 95: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	68,  // 96: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	21,  // 97: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	38,  // 98: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	75,  // 99: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	78,  // 100: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
+	41,  // 101: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	22,  // 102: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	73,  // 103: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
+	71,  // 104: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
+	70,  // 105: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
+	80,  // 106: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	48,  // 107: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	69,  // 108: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	39,  // 109: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	38,  // 110: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	39,  // 111: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	44,  // 112: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	45,  // 113: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	42,  // 114: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	69,  // 115: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	44,  // 116: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	45,  // 117: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	42,  // 118: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	4,   // 119: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	4,   // 120: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	4,   // 121: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	47,  // 122: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	47,  // 123: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	47,  // 124: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	47,  // 125: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	49,  // 126: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 127: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	49,  // 128: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 129: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	55,  // 130: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	54,  // 131: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 132: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	6,   // 133: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	56,  // 134: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	11,  // 135: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	83,  // 136: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	37,  // 137: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	4,   // 138: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	4,   // 139: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	4,   // 140: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	60,  // 141: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	59,  // 142: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	10,  // 143: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	4,   // 144: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	4,   // 145: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	8,   // 146: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	67,  // 147: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	68,  // 148: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	4,   // 149: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	19,  // 150: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	24,  // 151: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	29,  // 152: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	65,  // 153: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	6,   // 154: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	11,  // 155: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	83,  // 156: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	37,  // 157: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	11,  // 158: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	4,   // 159: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	3,   // 160: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	11,  // 161: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	67,  // 162: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	68,  // 163: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	164, // [164:164] is the sub-list for method output_type
+	164, // [164:164] is the sub-list for method input_type
+	164, // [164:164] is the sub-list for extension type_name
+	164, // [164:164] is the sub-list for extension extendee
+	0,   // [0:164] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -7539,6 +7550,7 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_access_proto_init()
 	file_region_commitlog_logpb_administration_proto_init()
 	file_region_commitlog_logpb_binding_proto_init()
+	file_region_commitlog_logpb_encryption_proto_init()
 	file_region_commitlog_logpb_fields_proto_init()
 	file_region_commitlog_logpb_login_proto_init()
 	file_region_commitlog_logpb_measurements_proto_init()

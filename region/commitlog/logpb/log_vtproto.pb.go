@@ -1932,6 +1932,18 @@ func (m *Command) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.SetKeysInUse != nil {
+		size, err := m.SetKeysInUse.MarshalToSizedBufferVT(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(size))
+		i--
+		dAtA[i] = 0x76
+		i--
+		dAtA[i] = 0xe2
+	}
 	if m.ChangeProfile != nil {
 		size, err := m.ChangeProfile.MarshalToSizedBufferVT(dAtA[:i])
 		if err != nil {
@@ -7723,6 +7735,10 @@ func (m *Command) SizeVT() (n int) {
 	}
 	if m.ChangeProfile != nil {
 		l = m.ChangeProfile.SizeVT()
+		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	if m.SetKeysInUse != nil {
+		l = m.SetKeysInUse.SizeVT()
 		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
 	n += len(m.unknownFields)
@@ -16675,6 +16691,42 @@ func (m *Command) UnmarshalVT(dAtA []byte) error {
 				m.ChangeProfile = &ProfileChange{}
 			}
 			if err := m.ChangeProfile.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 1900:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field SetKeysInUse", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if m.SetKeysInUse == nil {
+				m.SetKeysInUse = &KeysInUse{}
+			}
+			if err := m.SetKeysInUse.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
 				return err
 			}
 			iNdEx = postIndex

@@ -41,6 +41,7 @@ const (
 	tableReportIndex = '[' // 'o' (open) or 'c' (closed), time, ID -> nothing; 'u', reporter, 0, ID of an open one
 
 	tablePlacement = 'V' // -> Placement
+	tableKeysInUse = '0' // -> KeysInUse
 
 	tableDirectory   = '*' // scope, folded name, 0, conversation -> folded topic; 'c', conversation -> the same position
 	tableDeletedRoom = '-' // conversation -> nothing: a deleted room that still has events
