@@ -30,6 +30,8 @@ type changes struct {
 	withDeletions   []event.Conv               // conversations with deletions of events that were copied from other regions, for which the log has no rows
 	homes           map[string]*logpb.UserHome
 	records         recordColumns
+
+	sealed sealedChanges // set by Store.encrypt
 }
 
 type eventID struct {
@@ -218,11 +220,15 @@ func (c *changes) queue(b *pgx.Batch, queries map[string]string) {
 	if len(c.convs) > 0 {
 		var ids []event.Conv
 		var kinds, names, zones, zoneRegions []string
+		var sealed [][]byte
 		for id, name := range c.convs {
+			if sealed = append(sealed, c.sealed.names[id]); c.sealed.names[id] != nil {
+				name.name = ""
+			}
 			ids, kinds, names = append(ids, id), append(kinds, name.kind), append(names, withoutNUL(name.name))
 			zones, zoneRegions = append(zones, name.zone.GetName()), append(zoneRegions, strings.Join(name.zone.GetRegions(), ","))
 		}
-		b.Queue(queries["conversations"], c.region, ids, kinds, names, zones, zoneRegions)
+		b.Queue(queries["conversations"], c.region, ids, kinds, names, zones, zoneRegions, sealed)
 	}
 	if len(c.withAllMembers) > 0 {
 		b.Queue(queries["delete_members"], c.region, c.withAllMembers)
@@ -326,8 +332,12 @@ func (c *changes) queueEvents(b *pgx.Batch, queries map[string]string) {
 		refOrigins, members    = make([]*string, 0, n), make([]*string, 0, n)
 		refSeqs                = make([]*int64, 0, n)
 		mentions               = make([]*string, 0, n)
+		sealed                 = make([][]byte, 0, n)
 	)
-	for _, e := range c.events {
+	for id, e := range c.events {
+		if sealed = append(sealed, c.sealed.events[id]); c.sealed.events[id] != nil {
+			e = withoutContent(e)
+		}
 		convs, origins, seqs = append(convs, e.Conv), append(origins, e.Origin), append(seqs, int64(e.Seq)) //nolint:gosec // at most event.MaxSeq
 		ts, ns = append(ts, e.Stamp.Packed()), append(ns, int32(e.Stamp.N))
 		authors, keys, kinds, data = append(authors, e.From), append(keys, e.Key), append(kinds, e.Kind), append(data, e.Data)
@@ -354,12 +364,12 @@ func (c *changes) queueEvents(b *pgx.Batch, queries map[string]string) {
 		if mentions[i] != nil {
 			bytes += len(*mentions[i])
 		}
-		return bytes
+		return bytes + len(sealed[i])
 	}
 	queueRows(b, queries["events"], n, size, func(i, j int) []any {
 		return []any{
 			c.region, convs[i:j], ts[i:j], ns[i:j], origins[i:j], seqs[i:j], authors[i:j], keys[i:j], kinds[i:j], texts[i:j], raws[i:j], data[i:j],
-			refOrigins[i:j], refSeqs[i:j], members[i:j], mentions[i:j],
+			refOrigins[i:j], refSeqs[i:j], members[i:j], mentions[i:j], sealed[i:j],
 		}
 	})
 }

@@ -10,6 +10,8 @@
 //     the records beside them, such as revocations and blocks. No secret of an invitation or a bot is in the database.
 //   - Sending a message does not wait for the database. While it is unavailable, the log keeps the rows that it lacks, up
 //     to Config.MaxBacklogBytes.
+//   - With a keyring, content, names and records are encrypted for their row. A row that can't be decrypted is an error,
+//     and stays as it is. Without the primary key nothing is written, so nothing is trimmed from the log either.
 //   - Nothing of a shard is written while it has pinned rooms that the database may not hold. Its rows wait in the same way.
 //
 // # Left to others
@@ -19,5 +21,6 @@
 // # Ownership
 //
 // A Store owns its connection pool. For each shard that this node leads, one goroutine writes rows, and others copy
-// and expire older events, trim the log, and watch the backlog. Close ends them all.
+// and expire older events, trim the log, and watch the backlog. The leader of shard 0 also rotates keys. Close ends
+// them all.
 package store

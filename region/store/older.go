@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -65,7 +66,7 @@ func (w *writer) copyOlderPage(ctx context.Context, conv event.Conv, done event.
 			return err
 		}
 	}
-	if err := w.checkPlace(ctx); err != nil {
+	if err := cmp.Or(w.checkPlace(ctx), w.checkEncryption(ctx)); err != nil {
 		return err
 	}
 	c := newChanges(w.s.cfg.Region)
@@ -77,6 +78,9 @@ func (w *writer) copyOlderPage(ctx context.Context, conv event.Conv, done event.
 	}
 	if !page.More {
 		c.withDeletions = append(c.withDeletions, conv) // applies deletions that were written during the copy
+	}
+	if err := w.s.encrypt(c); err != nil {
+		return err
 	}
 	return w.s.transact(ctx, func(b *pgx.Batch, queries map[string]string) {
 		if page.More {

@@ -42,6 +42,8 @@ func TestQueriesUseOnePartitionAndAnIndex(t *testing.T) {
 		"delete_events":   {"us-east", []event.Conv{conv}},
 		"erased":          {"us-east", []event.Conv{conv}, rowsAtOnce},
 		"expired":         {"us-east", conv, []string{"us-east.1"}, []int64{5}, 10, rowsAtOnce},
+		"scan_events":     {"us-east", conv, 0, 0, "", scanRows},
+		"lock_events":     {"us-east", conv, 0, 0, "", conv, 100, 0, "", scanRows},
 		"records_expired": {"us-east", 0, 10, restoreRows},
 		"homes":           {"us-east", []string{"user1"}, []string{"eu-west"}, rowsAtOnce},
 	} {

@@ -33,8 +33,13 @@ func (w *writer) startRecords(ctx context.Context, at position, restored uint32)
 	}
 	origin := []byte(bootstrap.GetOrigin())
 	complete, err := w.readRecords(ctx, completeKey, completeKey)
-	if err != nil || len(complete) > 0 && bytes.Equal(complete[0].item, origin) {
-		return err == nil, err
+	if err != nil {
+		return false, err
+	}
+	if len(complete) > 0 {
+		if stored, err := w.s.decryptRecord(complete[0]); err != nil || bytes.Equal(stored, origin) {
+			return err == nil, err
+		}
 	}
 	if restored < state.VersionRecords {
 		early, late := state.RecordPrefixes(bootstrap.GetInUse())
@@ -51,16 +56,19 @@ func (w *writer) startRecords(ctx context.Context, at position, restored uint32)
 		if err != nil {
 			return false, err
 		}
-		columns, err := newRecordColumns(records)
-		if err != nil {
+		c := newChanges(w.s.cfg.Region)
+		if c.records, err = newRecordColumns(records); err != nil {
 			return false, err
 		}
 		if start == nil {
-			columns.add(completeKey, origin, 0)
+			c.records.add(completeKey, origin, 0)
+		}
+		if err := w.s.encrypt(c); err != nil {
+			return false, err
 		}
 		err = w.s.transact(ctx, func(b *pgx.Batch, queries map[string]string) {
 			w.queuePosition(b, queries, at, at)
-			w.queueRecords(b, queries, columns)
+			w.queueRecords(b, queries, c.records)
 		})
 		if err != nil {
 			return false, err
@@ -103,6 +111,7 @@ type recordColumns struct {
 	keys, items [][]byte
 	expires     []int64
 	removed     [][]byte
+	sealed      [][]byte // the items, if Store.encrypt has encrypted them
 }
 
 func newRecordColumns(records []state.Record) (c recordColumns, err error) {
@@ -131,16 +140,25 @@ func (w *writer) queueRecords(b *pgx.Batch, queries map[string]string, c recordC
 	if len(c.removed) > 0 {
 		b.Queue(queries["delete_records"], region, w.number, c.removed)
 	}
-	size := func(i int) int { return columnBytes + len(c.keys[i]) + len(c.items[i]) }
-	queueRows(b, queries["records"], len(c.keys), size, func(i, j int) []any {
-		return []any{region, w.number, c.keys[i:j], c.items[i:j], c.expires[i:j]}
-	})
+	c.queueUpsert(b, queries, region, w.number)
 	if slices.ContainsFunc(c.expires, func(at int64) bool { return at > 0 }) {
 		b.Queue(queries["records_expired"], region, w.number, time.Now().UnixMilli(), len(c.keys)+restoreRows)
 	}
 }
 
-// storedRecord is a row of the table.
+// queueUpsert adds the statements that insert or replace the records.
+func (c *recordColumns) queueUpsert(b *pgx.Batch, queries map[string]string, region string, shard int) {
+	items := c.items
+	if c.sealed != nil {
+		items = c.sealed
+	}
+	size := func(i int) int { return columnBytes + len(c.keys[i]) + len(items[i]) }
+	queueRows(b, queries["records"], len(c.keys), size, func(i, j int) []any {
+		return []any{region, shard, c.keys[i:j], items[i:j], c.expires[i:j]}
+	})
+}
+
+// storedRecord is a row of the table. Its item may be encrypted.
 type storedRecord struct{ key, item []byte }
 
 // readRecords returns a page of the records whose keys begin with a prefix, from a key on.
@@ -175,12 +193,18 @@ func (w *writer) appendRecords(ctx context.Context, records []storedRecord) erro
 	var items []*logpb.ReplicationItem
 	size := 0
 	for i, r := range records {
-		item := &logpb.ReplicationItem{}
-		if err := item.UnmarshalVT(r.item); err != nil {
-			return fmt.Errorf("record %q in the database: %w", r.key, err)
+		plain, err := w.s.decryptRecord(r)
+		if err != nil {
+			return err
 		}
-		items = append(items, item)
-		if size += len(r.item); size < restoreBytes && i+1 < len(records) {
+		if plain != nil {
+			item := &logpb.ReplicationItem{}
+			if err := item.UnmarshalVT(plain); err != nil {
+				return fmt.Errorf("record %q in the database: %w", r.key, err)
+			}
+			items = append(items, item)
+		}
+		if size += len(plain); len(items) == 0 || size < restoreBytes && i+1 < len(records) {
 			continue
 		}
 		if err := w.appendToLog(ctx, items...); err != nil {

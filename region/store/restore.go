@@ -38,13 +38,7 @@ func (w *writer) restoreLog(ctx context.Context, version uint32) error {
 	}
 	events := 0
 	for after := (event.Conv{}); ; {
-		all, err := queryPage(ctx, w.s, "restore_conversations", func(row pgx.CollectableRow) (c storedConversation, err error) {
-			var zone, regions string
-			if err = row.Scan(&c.id, &c.kind, &c.name, &zone, &regions); zone != "" {
-				c.zone = &logpb.Zone{Name: zone, Regions: strings.Split(regions, ",")}
-			}
-			return c, err
-		}, after, restoreRows)
+		all, err := queryPage(ctx, w.s, "restore_conversations", scanConversation, after, restoreRows)
 		if err != nil {
 			return err
 		}
@@ -58,6 +52,9 @@ func (w *writer) restoreLog(ctx context.Context, version uint32) error {
 			return err
 		}
 		for _, c := range all {
+			if err := w.s.decryptName(&c); err != nil {
+				return err
+			}
 			n, err := w.restoreConversation(ctx, c, heads[c.id])
 			if err != nil {
 				return err
@@ -114,6 +111,15 @@ type storedConversation struct {
 	id         event.Conv
 	kind, name string
 	zone       *logpb.Zone // nil unless the room is pinned
+	sealed     []byte      // the name, if it is encrypted
+}
+
+func scanConversation(row pgx.CollectableRow) (c storedConversation, err error) {
+	var zone, regions string
+	if err = row.Scan(&c.id, &c.kind, &c.name, &zone, &regions, &c.sealed); zone != "" {
+		c.zone = &logpb.Zone{Name: zone, Regions: strings.Split(regions, ",")}
+	}
+	return c, err
 }
 
 // heads returns the cursors up to which the database has the events of conversations.
@@ -240,8 +246,11 @@ func (w *writer) restoreEvents(ctx context.Context, conv event.Conv, own *logpb.
 		last = page[len(page)-1].Place()
 		var items []*logpb.ReplicationItem
 		size := 0
-		for i, e := range page {
-			e.Conv = conv
+		for i, stored := range page {
+			e := stored.Event
+			if err := w.s.decryptEvent(e, stored.sealed); err != nil {
+				return events, err
+			}
 			if e.Kind == event.KindJoin || e.ChangesRoom() && e.Key == e.ID().String() { // created by a server
 				e.Before = slices.Clone(seen)
 			}
@@ -262,9 +271,15 @@ func (w *writer) restoreEvents(ctx context.Context, conv event.Conv, own *logpb.
 	}
 }
 
-func scanEvent(row pgx.CollectableRow) (*event.Event, error) {
+// storedEvent is an event in the database.
+type storedEvent struct {
+	*event.Event
+	sealed []byte // its content, if that is encrypted
+}
+
+func scanEvent(row pgx.CollectableRow) (storedEvent, error) {
 	var (
-		e            = &event.Event{}
+		e            = storedEvent{Event: &event.Event{}}
 		ts           int64
 		n            int32
 		raw, details []byte
@@ -272,9 +287,10 @@ func scanEvent(row pgx.CollectableRow) (*event.Event, error) {
 		refOrigin    *string
 		refSeq       *int64
 	)
-	err := row.Scan(&ts, &n, &e.Origin, &e.Seq, &e.From, &e.Key, &e.Kind, &e.Text, &raw, &e.Data, &refOrigin, &refSeq, &details, &mentions)
+	err := row.Scan(&e.Conv, &ts, &n, &e.Origin, &e.Seq, &e.From, &e.Key, &e.Kind, &e.Text, &raw, &e.Data,
+		&refOrigin, &refSeq, &details, &mentions, &e.sealed)
 	if err != nil {
-		return nil, err
+		return e, err
 	}
 	e.Stamp = logpb.ToStamp(ts, uint32(n)) //nolint:gosec // as it was written
 	if raw != nil {

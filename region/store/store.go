@@ -14,7 +14,9 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/sony/gobreaker/v2"
+	"golang.org/x/time/rate"
 
+	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/storage"
 )
@@ -32,8 +34,10 @@ type Config struct {
 	OnUnavailable func() (restored func())
 	// Place returns where the database is declared to be. While a shard has pinned rooms that it may not hold, the shard is
 	// not written. Nil means that nothing is declared.
-	Place  func() storage.Place
-	Logger *slog.Logger
+	Place func() storage.Place
+	// Keyring encrypts content. Nil means that nothing is encrypted.
+	Keyring *keyring.Keyring
+	Logger  *slog.Logger
 }
 
 const (
@@ -56,6 +60,8 @@ type Store struct {
 	breaker *gobreaker.CircuitBreaker[struct{}]
 	// lastFailure is the text of the latest error that the breaker has counted; nil before the first.
 	lastFailure atomic.Pointer[string]
+	// unreadableLog limits the log messages about rows that can't be decrypted.
+	unreadableLog rate.Sometimes
 
 	mu      sync.Mutex
 	queries map[string]string // SQL statements by the names of their files; nil until the type of the server is known; guarded by mu
@@ -76,7 +82,7 @@ func Open(cfg Config) (*Store, error) {
 	if cfg.Place == nil {
 		cfg.Place = func() storage.Place { return storage.Place{Kind: storage.Database, Setting: "store.zone"} }
 	}
-	s := &Store{cfg: cfg}
+	s := &Store{cfg: cfg, unreadableLog: rate.Sometimes{Interval: time.Minute}}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	if s.pool, err = pgxpool.NewWithConfig(s.ctx, c); err != nil {
 		return nil, fmt.Errorf("store: %w", err)

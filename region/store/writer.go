@@ -48,6 +48,7 @@ type writer struct {
 // Follow writes the shards of the region's log that this node leads, until Close. It must be called only once.
 func (s *Store) Follow(r *region.Region, leadership shard.LeadershipFunc) {
 	var writers []*writer
+	rotation := s.cfg.Keyring.Track("database", 1)
 	for i, shard := range r.Shards() {
 		w := &writer{s: s, region: r, number: i, shard: shard, log: s.cfg.Logger.With("shard", i), olderEventsAdded: make(chan struct{}, 1)}
 		writers = append(writers, w)
@@ -65,6 +66,9 @@ func (s *Store) Follow(r *region.Region, leadership shard.LeadershipFunc) {
 					w.retry(ctx, "cannot delete expired messages from the database: retrying", w.expireOlderEvents)
 				})
 				background.Go(func() { w.checkBacklog(ctx) })
+				if i == 0 {
+					background.Go(func() { rotation.Run(ctx, 0, s.rotate) })
+				}
 				if s.cfg.KeepContent > 0 {
 					background.Go(func() { w.retry(ctx, "cannot trim the commit log: retrying", w.trimContent) })
 				}
@@ -159,6 +163,9 @@ func (w *writer) follow(ctx context.Context) error {
 			}
 		}
 	}
+	if err := w.checkEncryption(ctx); err != nil {
+		return err
+	}
 	feed, err := w.shard.Feed(ctx, after, "")
 	if errors.Is(err, shard.ErrCompacted) {
 		if at, err = w.copyState(ctx, at, bootstrap.GetOrigin()); err != nil {
@@ -226,7 +233,13 @@ func (w *writer) writeChanges(ctx context.Context, c *changes, at, next position
 	if err := w.checkPlace(ctx); err != nil {
 		return err
 	}
+	if err := w.s.encrypt(c); err != nil {
+		return err
+	}
 	if err := w.applyInBatches(ctx, c, at); err != nil {
+		return err
+	}
+	if err := w.s.encrypt(c); err != nil { // the batches may have outlasted the key
 		return err
 	}
 	err := w.s.transact(ctx, func(b *pgx.Batch, queries map[string]string) {

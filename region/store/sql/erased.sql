@@ -9,11 +9,12 @@ WITH targets AS (
   SELECT conv, origin, seq FROM originals
   UNION SELECT conv, origin, seq FROM dups WHERE (conv, ref_origin, ref_seq) IN (SELECT conv, origin, seq FROM originals)
 )
-UPDATE events SET text = '', raw = NULL, data = NULL, mentions = NULL, members = NULL
+UPDATE events SET text = '', raw = NULL, data = NULL, mentions = NULL, members = NULL, sealed = NULL
 WHERE region = $1::region_type AND (conv, ts, n, origin, seq) IN (
   SELECT conv, ts, n, origin, seq FROM events
   WHERE region = $1::region_type AND conv = ANY ($2::uuid[]) AND kind NOT IN ('join', 'leave')
-    AND (text <> '' OR raw IS NOT NULL OR data IS NOT NULL OR mentions IS NOT NULL OR members IS NOT NULL)
+    AND (text <> '' OR raw IS NOT NULL OR data IS NOT NULL OR mentions IS NOT NULL OR members IS NOT NULL
+      OR sealed IS NOT NULL)
     AND ((conv, origin, seq) IN (SELECT conv, origin, seq FROM deleted)
       OR kind = 'edit' AND (conv, ref_origin, ref_seq) IN (SELECT conv, origin, seq FROM deleted))
   LIMIT $3)
