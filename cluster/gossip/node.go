@@ -26,6 +26,8 @@ type Node struct {
 	// Files identifies the node's store for files: nodes that share a store have the same ID. It is empty without a
 	// store, and while the store cannot be reached.
 	Files string `json:"files,omitempty"`
+	// Key is the ID of the first key in the node's encryption.key_file. It is empty for plaintext.
+	Key string `json:"key,omitempty"`
 	// AvailabilityZone and Replicas are the node's settings for the placement of shards.
 	AvailabilityZone string `json:"az,omitempty"`
 	Replicas         int    `json:"replicas,omitempty"`

@@ -16,6 +16,8 @@ type Region struct {
 	Exports []ExportBacklog `json:"exports,omitempty"` // by target
 	// Placement is missing if every voter stores every shard.
 	Placement *Placement `json:"placement,omitempty"`
+	// Encryption is missing if no node has a key, and the region has never encrypted.
+	Encryption *Encryption `json:"encryption,omitempty"`
 	// Misrouted is missing if there are no such clients.
 	Misrouted *Misrouted `json:"misrouted,omitempty"`
 }

@@ -59,6 +59,8 @@ type Sources struct {
 	Search func() (s search.Status, ok bool)
 	// Purge returns how long deleted content has been on this node's disk. It may be nil.
 	Purge func() purge.Status
+	// Encryption returns the node's keys, and the rotations that it runs. It may be nil.
+	Encryption func() NodeEncryption
 	// Backups returns the status of the region's backups if this node makes them. It is nil for a node without a
 	// schedule.
 	Backups func() (b backup.Status, ok bool)
@@ -167,6 +169,9 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 	if sources.Purge != nil {
 		n.Purge = encodePurge(sources.Purge())
 	}
+	if sources.Encryption != nil {
+		n.Encryption = encodeEncryption(sources.Encryption())
+	}
 	if sources.Search != nil {
 		if s, ok := sources.Search(); ok {
 			n.Search = encodeSearch(s)
@@ -264,6 +269,8 @@ func (r *Reporter) Region(ctx context.Context) Region {
 		Backup:    backupOf(reports),
 		Exports:   sumExports(reports),
 		Misrouted: sumMisrouted(reports),
+
+		Encryption: encryptionOf(reports),
 	}
 }
 

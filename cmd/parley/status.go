@@ -46,6 +46,8 @@ Tables:
   REPLICAS           how many voters store each shard, and the replica that is being moved
   LATEST BACKUP      the latest complete scheduled backup; LATE if older than two intervals.
                      SCHEDULER is the node that will make the next one
+  ENCRYPTION KEY     how many rows, files and backups each key encrypts, as last counted. A key that
+                     is "unused" can be retired
   SEARCH INDEX       messages in each voter's index; one that is "40% built" lacks older messages
   STANDBY            the region that takes over if this one is lost, and the number of users whose
                      conversations it has or is copying

@@ -19,6 +19,7 @@ import (
 	"github.com/parley-chat/parley/region/backup"
 	"github.com/parley-chat/parley/region/export"
 	"github.com/parley-chat/parley/region/files"
+	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/notify"
 	"github.com/parley-chat/parley/region/transport"
 )
@@ -40,6 +41,9 @@ type configFiles struct {
 	objectives    *config.Objectives
 	probeRoots    *x509.CertPool // nil for the system's
 
+	encryptionKeys keyring.Keys
+	lostKeys       []keyring.ID
+
 	edgeCertificate atomic.Pointer[tls.Certificate] // nil without TLS
 	digests         map[string][sha256.Size]byte    // of the files, by the setting that names them
 }
@@ -54,7 +58,7 @@ func CheckFiles(c *config.Config) error {
 // used. The result is never nil.
 func readConfigFiles(c *config.Config, network transport.Network, log *slog.Logger) (*configFiles, error) {
 	f := &configFiles{peerNetwork: network, digests: c.FileDigests()}
-	errs := []error{f.readAuth(c.Auth, log), f.readCertificates(c, log)}
+	errs := []error{f.readAuth(c.Auth, log), f.readCertificates(c, log), f.readEncryptionKeys(c.Encryption)}
 	var err error
 	f.gossipKeys, err = readGossipKeys(c.Gossip.KeyFile)
 	errs = append(errs, settingError("gossip.key_file", err))

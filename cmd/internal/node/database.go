@@ -22,6 +22,7 @@ func databasePart(n *Node) part {
 				MaxBacklogBytes: uint64(n.cfg.Store.UnflushedBytes), //nolint:gosec // not negative
 				Place:           n.placeOf(storage.Database),
 				OnUnavailable:   n.beginDatabaseOutage,
+				Keyring:         n.keyring,
 				Logger:          n.log,
 			})
 			if err == nil {

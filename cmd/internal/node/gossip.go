@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/parley-chat/parley/cluster"
+	"github.com/parley-chat/parley/cluster/encryption"
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/config/textfile"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -26,6 +27,7 @@ func (n *Node) startGossip() (*gossip.Members, error) {
 		Version:          Version(),
 		AvailabilityZone: c.AvailabilityZone,
 		Replicas:         c.Log.Replicas,
+		Key:              encryption.Announcement(n.keyring.Keys()),
 		// Set before the commit log is open, or the node would count as one that runs an earlier version.
 		MaxEntryVersion: state.Version,
 	}

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/parley-chat/parley/cluster"
+	"github.com/parley-chat/parley/cluster/encryption"
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/cluster/inventory"
 	"github.com/parley-chat/parley/cluster/latency"
@@ -26,6 +27,7 @@ import (
 	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/files"
+	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/link"
 	"github.com/parley-chat/parley/region/notify"
 	"github.com/parley-chat/parley/region/search"
@@ -81,6 +83,7 @@ type Node struct {
 	inventory  *inventory.Inventory
 	commitLog  commitlog.Config
 	recovery   recovery
+	keyring    *keyring.Keyring                // also without keys
 	storage    atomic.Pointer[declaredStorage] // changes with a reload
 
 	parts      []*part
@@ -90,6 +93,7 @@ type Node struct {
 	cluster    *cluster.Cluster
 	links      *link.Links
 	region     *region.Region
+	encryption *encryption.Manager
 	files      *files.Files     // nil without file storage
 	database   *store.Store     // nil without a database
 	notifier   *notify.Notifier // nil without notifications
@@ -127,6 +131,7 @@ func New(ctx context.Context, cfg *config.Config, opts Options) (_ *Node, err er
 	if n.loaded, err = readConfigFiles(cfg, network, n.log); err != nil {
 		return nil, err
 	}
+	n.keyring = keyring.New(n.loaded.encryptionKeys, n.loaded.lostKeys...)
 	if n.dev.FileStorage != nil {
 		n.loaded.fileStorage = n.dev.FileStorage
 	}

@@ -17,6 +17,7 @@ var parts = []func(*Node) part{
 	regionPart,
 
 	// Storage is attached to the region before anything reads from the region.
+	encryptionPart,
 	filesPart,
 	databasePart,
 

@@ -72,6 +72,9 @@ func (r *reloader) reload() {
 	delete(next.Links, next.Region) // in case the file now belongs to another region
 	loaded, err := readConfigFiles(next, transport.TCP(), n.log)
 	if err == nil && r.isStarted {
+		err = n.encryption.CheckKeys(loaded.encryptionKeys, loaded.lostKeys)
+	}
+	if err == nil && r.isStarted {
 		err = n.links.SetAddresses(next.Links) // the only change that can reject a configuration, so it comes first
 	}
 	if err != nil {

@@ -49,6 +49,7 @@ func Problems(s *admin.Status) []Problem {
 		l.addVoters(s)
 	}
 	l.addStorage(s)
+	l.addEncryption(s.Encryption)
 	l.addLinks(s)
 	l.addHomes(s)
 	l.addUpgrade(s)

@@ -35,6 +35,7 @@ func Print(out io.Writer, s *admin.Status) error {
 	printShards(w, s)
 	PrintPlacement(w, s.Placement)
 	printBackup(w, s)
+	printEncryption(w, s.Encryption)
 	printExports(w, s)
 	printSearch(w, s)
 	printLinks(w, s)

@@ -76,6 +76,7 @@ type Node struct {
 	Search              *Search                `protobuf:"bytes,480,opt,name=search,proto3" json:"search,omitempty"`
 	SignInProblem       string                 `protobuf:"bytes,880,opt,name=sign_in_problem,json=signInProblem,proto3" json:"sign_in_problem,omitempty"` // why nobody can sign in at the node; empty if users can
 	Purge               *Purge                 `protobuf:"bytes,850,opt,name=purge,proto3" json:"purge,omitempty"`
+	Encryption          *Encryption            `protobuf:"bytes,1900,opt,name=encryption,proto3" json:"encryption,omitempty"` // unset if the node has no keys and the region has never encrypted
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -208,6 +209,251 @@ func (x *Node) GetPurge() *Purge {
 	return nil
 }
 
+func (x *Node) GetEncryption() *Encryption {
+	if x != nil {
+		return x.Encryption
+	}
+	return nil
+}
+
+// Encryption has the IDs of the node's keys, and of the region's keys in use as the node last read them.
+type Encryption struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Keys          []uint32               `protobuf:"fixed32,1,rep,packed,name=keys,proto3" json:"keys,omitempty"`
+	Lost          []uint32               `protobuf:"fixed32,2,rep,packed,name=lost,proto3" json:"lost,omitempty"`
+	Revision      uint64                 `protobuf:"varint,3,opt,name=revision,proto3" json:"revision,omitempty"` // 0 if the region has never encrypted
+	Primary       uint32                 `protobuf:"fixed32,4,opt,name=primary,proto3" json:"primary,omitempty"`
+	Previous      []uint32               `protobuf:"fixed32,5,rep,packed,name=previous,proto3" json:"previous,omitempty"`
+	Waiting       string                 `protobuf:"bytes,6,opt,name=waiting,proto3" json:"waiting,omitempty"` // why the first of keys isn't primary
+	Stores        []*Rotation            `protobuf:"bytes,7,rep,name=stores,proto3" json:"stores,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Encryption) Reset() {
+	*x = Encryption{}
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Encryption) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Encryption) ProtoMessage() {}
+
+func (x *Encryption) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Encryption.ProtoReflect.Descriptor instead.
+func (*Encryption) Descriptor() ([]byte, []int) {
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *Encryption) GetKeys() []uint32 {
+	if x != nil {
+		return x.Keys
+	}
+	return nil
+}
+
+func (x *Encryption) GetLost() []uint32 {
+	if x != nil {
+		return x.Lost
+	}
+	return nil
+}
+
+func (x *Encryption) GetRevision() uint64 {
+	if x != nil {
+		return x.Revision
+	}
+	return 0
+}
+
+func (x *Encryption) GetPrimary() uint32 {
+	if x != nil {
+		return x.Primary
+	}
+	return 0
+}
+
+func (x *Encryption) GetPrevious() []uint32 {
+	if x != nil {
+		return x.Previous
+	}
+	return nil
+}
+
+func (x *Encryption) GetWaiting() string {
+	if x != nil {
+		return x.Waiting
+	}
+	return ""
+}
+
+func (x *Encryption) GetStores() []*Rotation {
+	if x != nil {
+		return x.Stores
+	}
+	return nil
+}
+
+// Rotation is the progress of a store toward the primary key.
+type Rotation struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Store         string                 `protobuf:"bytes,1,opt,name=store,proto3" json:"store,omitempty"`
+	Parts         int64                  `protobuf:"varint,2,opt,name=parts,proto3" json:"parts,omitempty"`
+	Led           []*RotationPart        `protobuf:"bytes,3,rep,name=led,proto3" json:"led,omitempty"` // the parts that this node rotates
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Rotation) Reset() {
+	*x = Rotation{}
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Rotation) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Rotation) ProtoMessage() {}
+
+func (x *Rotation) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Rotation.ProtoReflect.Descriptor instead.
+func (*Rotation) Descriptor() ([]byte, []int) {
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Rotation) GetStore() string {
+	if x != nil {
+		return x.Store
+	}
+	return ""
+}
+
+func (x *Rotation) GetParts() int64 {
+	if x != nil {
+		return x.Parts
+	}
+	return 0
+}
+
+func (x *Rotation) GetLed() []*RotationPart {
+	if x != nil {
+		return x.Led
+	}
+	return nil
+}
+
+type RotationPart struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Number        int64                  `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
+	Primary       uint32                 `protobuf:"fixed32,2,opt,name=primary,proto3" json:"primary,omitempty"`
+	Counted       bool                   `protobuf:"varint,3,opt,name=counted,proto3" json:"counted,omitempty"`
+	Settled       bool                   `protobuf:"varint,4,opt,name=settled,proto3" json:"settled,omitempty"`                                                                           // no object was written with another key since the count began
+	Counts        map[uint32]int64       `protobuf:"bytes,5,rep,name=counts,proto3" json:"counts,omitempty" protobuf_key:"fixed32,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"` // objects by key
+	Error         string                 `protobuf:"bytes,6,opt,name=error,proto3" json:"error,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RotationPart) Reset() {
+	*x = RotationPart{}
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RotationPart) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RotationPart) ProtoMessage() {}
+
+func (x *RotationPart) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RotationPart.ProtoReflect.Descriptor instead.
+func (*RotationPart) Descriptor() ([]byte, []int) {
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *RotationPart) GetNumber() int64 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
+func (x *RotationPart) GetPrimary() uint32 {
+	if x != nil {
+		return x.Primary
+	}
+	return 0
+}
+
+func (x *RotationPart) GetCounted() bool {
+	if x != nil {
+		return x.Counted
+	}
+	return false
+}
+
+func (x *RotationPart) GetSettled() bool {
+	if x != nil {
+		return x.Settled
+	}
+	return false
+}
+
+func (x *RotationPart) GetCounts() map[uint32]int64 {
+	if x != nil {
+		return x.Counts
+	}
+	return nil
+}
+
+func (x *RotationPart) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
 // Purge says how long deleted content has been on the node's disk.
 type Purge struct {
 	state          protoimpl.MessageState `protogen:"open.v1"`
@@ -220,7 +466,7 @@ type Purge struct {
 
 func (x *Purge) Reset() {
 	*x = Purge{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[2]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -232,7 +478,7 @@ func (x *Purge) String() string {
 func (*Purge) ProtoMessage() {}
 
 func (x *Purge) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[2]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -245,7 +491,7 @@ func (x *Purge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Purge.ProtoReflect.Descriptor instead.
 func (*Purge) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{2}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Purge) GetPendingSeconds() int64 {
@@ -283,7 +529,7 @@ type Search struct {
 
 func (x *Search) Reset() {
 	*x = Search{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[3]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -295,7 +541,7 @@ func (x *Search) String() string {
 func (*Search) ProtoMessage() {}
 
 func (x *Search) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[3]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -308,7 +554,7 @@ func (x *Search) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Search.ProtoReflect.Descriptor instead.
 func (*Search) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{3}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Search) GetMessages() uint64 {
@@ -357,7 +603,7 @@ type FailedNotifications struct {
 
 func (x *FailedNotifications) Reset() {
 	*x = FailedNotifications{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[4]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -369,7 +615,7 @@ func (x *FailedNotifications) String() string {
 func (*FailedNotifications) ProtoMessage() {}
 
 func (x *FailedNotifications) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[4]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -382,7 +628,7 @@ func (x *FailedNotifications) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FailedNotifications.ProtoReflect.Descriptor instead.
 func (*FailedNotifications) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{4}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *FailedNotifications) GetWay() string {
@@ -410,7 +656,7 @@ type Misrouted struct {
 
 func (x *Misrouted) Reset() {
 	*x = Misrouted{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[5]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -422,7 +668,7 @@ func (x *Misrouted) String() string {
 func (*Misrouted) ProtoMessage() {}
 
 func (x *Misrouted) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[5]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -435,7 +681,7 @@ func (x *Misrouted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Misrouted.ProtoReflect.Descriptor instead.
 func (*Misrouted) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{5}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Misrouted) GetClients() uint64 {
@@ -464,7 +710,7 @@ type MisroutedNetwork struct {
 
 func (x *MisroutedNetwork) Reset() {
 	*x = MisroutedNetwork{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[6]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -476,7 +722,7 @@ func (x *MisroutedNetwork) String() string {
 func (*MisroutedNetwork) ProtoMessage() {}
 
 func (x *MisroutedNetwork) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[6]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -489,7 +735,7 @@ func (x *MisroutedNetwork) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MisroutedNetwork.ProtoReflect.Descriptor instead.
 func (*MisroutedNetwork) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{6}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *MisroutedNetwork) GetNetwork() string {
@@ -527,7 +773,7 @@ type Backup struct {
 
 func (x *Backup) Reset() {
 	*x = Backup{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[7]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -539,7 +785,7 @@ func (x *Backup) String() string {
 func (*Backup) ProtoMessage() {}
 
 func (x *Backup) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[7]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -552,7 +798,7 @@ func (x *Backup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backup.ProtoReflect.Descriptor instead.
 func (*Backup) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{7}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Backup) GetName() string {
@@ -602,7 +848,7 @@ type Certificate struct {
 
 func (x *Certificate) Reset() {
 	*x = Certificate{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[8]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -614,7 +860,7 @@ func (x *Certificate) String() string {
 func (*Certificate) ProtoMessage() {}
 
 func (x *Certificate) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[8]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -627,7 +873,7 @@ func (x *Certificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Certificate.ProtoReflect.Descriptor instead.
 func (*Certificate) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{8}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Certificate) GetSetting() string {
@@ -662,7 +908,7 @@ type Disk struct {
 
 func (x *Disk) Reset() {
 	*x = Disk{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[9]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -674,7 +920,7 @@ func (x *Disk) String() string {
 func (*Disk) ProtoMessage() {}
 
 func (x *Disk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[9]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -687,7 +933,7 @@ func (x *Disk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disk.ProtoReflect.Descriptor instead.
 func (*Disk) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{9}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Disk) GetFree() uint64 {
@@ -732,7 +978,7 @@ type Shard struct {
 
 func (x *Shard) Reset() {
 	*x = Shard{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[10]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -744,7 +990,7 @@ func (x *Shard) String() string {
 func (*Shard) ProtoMessage() {}
 
 func (x *Shard) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[10]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -757,7 +1003,7 @@ func (x *Shard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Shard.ProtoReflect.Descriptor instead.
 func (*Shard) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{10}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Shard) GetLeader() string {
@@ -841,7 +1087,7 @@ type Export struct {
 
 func (x *Export) Reset() {
 	*x = Export{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[11]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -853,7 +1099,7 @@ func (x *Export) String() string {
 func (*Export) ProtoMessage() {}
 
 func (x *Export) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[11]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -866,7 +1112,7 @@ func (x *Export) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Export.ProtoReflect.Descriptor instead.
 func (*Export) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{11}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Export) GetTarget() string {
@@ -894,7 +1140,7 @@ type Format struct {
 
 func (x *Format) Reset() {
 	*x = Format{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[12]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -906,7 +1152,7 @@ func (x *Format) String() string {
 func (*Format) ProtoMessage() {}
 
 func (x *Format) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[12]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -919,7 +1165,7 @@ func (x *Format) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Format.ProtoReflect.Descriptor instead.
 func (*Format) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{12}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Format) GetInUse() uint32 {
@@ -949,7 +1195,7 @@ type Backlog struct {
 
 func (x *Backlog) Reset() {
 	*x = Backlog{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[13]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -961,7 +1207,7 @@ func (x *Backlog) String() string {
 func (*Backlog) ProtoMessage() {}
 
 func (x *Backlog) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[13]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -974,7 +1220,7 @@ func (x *Backlog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backlog.ProtoReflect.Descriptor instead.
 func (*Backlog) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{13}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Backlog) GetRows() uint64 {
@@ -1010,7 +1256,7 @@ var File_cluster_report_internal_reportpb_report_proto protoreflect.FileDescript
 const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\n" +
 	"-cluster/report/internal/reportpb/report.proto\x12\x10parley.report.v1\"\r\n" +
-	"\vTellRequest\"\x84\x05\n" +
+	"\vTellRequest\"\xc3\x05\n" +
 	"\x04Node\x12\x1b\n" +
 	"\tnot_ready\x18\x01 \x01(\tR\bnotReady\x12\x1a\n" +
 	"\bsessions\x18\x02 \x01(\rR\bsessions\x12/\n" +
@@ -1025,7 +1271,33 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\x14failed_notifications\x18\x88\x04 \x03(\v2%.parley.report.v1.FailedNotificationsR\x13failedNotifications\x121\n" +
 	"\x06search\x18\xe0\x03 \x01(\v2\x18.parley.report.v1.SearchR\x06search\x12'\n" +
 	"\x0fsign_in_problem\x18\xf0\x06 \x01(\tR\rsignInProblem\x12.\n" +
-	"\x05purge\x18\xd2\x06 \x01(\v2\x17.parley.report.v1.PurgeR\x05purge\"m\n" +
+	"\x05purge\x18\xd2\x06 \x01(\v2\x17.parley.report.v1.PurgeR\x05purge\x12=\n" +
+	"\n" +
+	"encryption\x18\xec\x0e \x01(\v2\x1c.parley.report.v1.EncryptionR\n" +
+	"encryption\"\xd4\x01\n" +
+	"\n" +
+	"Encryption\x12\x12\n" +
+	"\x04keys\x18\x01 \x03(\aR\x04keys\x12\x12\n" +
+	"\x04lost\x18\x02 \x03(\aR\x04lost\x12\x1a\n" +
+	"\brevision\x18\x03 \x01(\x04R\brevision\x12\x18\n" +
+	"\aprimary\x18\x04 \x01(\aR\aprimary\x12\x1a\n" +
+	"\bprevious\x18\x05 \x03(\aR\bprevious\x12\x18\n" +
+	"\awaiting\x18\x06 \x01(\tR\awaiting\x122\n" +
+	"\x06stores\x18\a \x03(\v2\x1a.parley.report.v1.RotationR\x06stores\"h\n" +
+	"\bRotation\x12\x14\n" +
+	"\x05store\x18\x01 \x01(\tR\x05store\x12\x14\n" +
+	"\x05parts\x18\x02 \x01(\x03R\x05parts\x120\n" +
+	"\x03led\x18\x03 \x03(\v2\x1e.parley.report.v1.RotationPartR\x03led\"\x89\x02\n" +
+	"\fRotationPart\x12\x16\n" +
+	"\x06number\x18\x01 \x01(\x03R\x06number\x12\x18\n" +
+	"\aprimary\x18\x02 \x01(\aR\aprimary\x12\x18\n" +
+	"\acounted\x18\x03 \x01(\bR\acounted\x12\x18\n" +
+	"\asettled\x18\x04 \x01(\bR\asettled\x12B\n" +
+	"\x06counts\x18\x05 \x03(\v2*.parley.report.v1.RotationPart.CountsEntryR\x06counts\x12\x14\n" +
+	"\x05error\x18\x06 \x01(\tR\x05error\x1a9\n" +
+	"\vCountsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\aR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\"m\n" +
 	"\x05Purge\x12'\n" +
 	"\x0fpending_seconds\x18\x01 \x01(\x03R\x0ependingSeconds\x12%\n" +
 	"\x0ewithin_seconds\x18\x02 \x01(\x03R\rwithinSeconds\x12\x14\n" +
@@ -1099,44 +1371,52 @@ func file_cluster_report_internal_reportpb_report_proto_rawDescGZIP() []byte {
 	return file_cluster_report_internal_reportpb_report_proto_rawDescData
 }
 
-var file_cluster_report_internal_reportpb_report_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
+var file_cluster_report_internal_reportpb_report_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
 var file_cluster_report_internal_reportpb_report_proto_goTypes = []any{
 	(*TellRequest)(nil),         // 0: parley.report.v1.TellRequest
 	(*Node)(nil),                // 1: parley.report.v1.Node
-	(*Purge)(nil),               // 2: parley.report.v1.Purge
-	(*Search)(nil),              // 3: parley.report.v1.Search
-	(*FailedNotifications)(nil), // 4: parley.report.v1.FailedNotifications
-	(*Misrouted)(nil),           // 5: parley.report.v1.Misrouted
-	(*MisroutedNetwork)(nil),    // 6: parley.report.v1.MisroutedNetwork
-	(*Backup)(nil),              // 7: parley.report.v1.Backup
-	(*Certificate)(nil),         // 8: parley.report.v1.Certificate
-	(*Disk)(nil),                // 9: parley.report.v1.Disk
-	(*Shard)(nil),               // 10: parley.report.v1.Shard
-	(*Export)(nil),              // 11: parley.report.v1.Export
-	(*Format)(nil),              // 12: parley.report.v1.Format
-	(*Backlog)(nil),             // 13: parley.report.v1.Backlog
+	(*Encryption)(nil),          // 2: parley.report.v1.Encryption
+	(*Rotation)(nil),            // 3: parley.report.v1.Rotation
+	(*RotationPart)(nil),        // 4: parley.report.v1.RotationPart
+	(*Purge)(nil),               // 5: parley.report.v1.Purge
+	(*Search)(nil),              // 6: parley.report.v1.Search
+	(*FailedNotifications)(nil), // 7: parley.report.v1.FailedNotifications
+	(*Misrouted)(nil),           // 8: parley.report.v1.Misrouted
+	(*MisroutedNetwork)(nil),    // 9: parley.report.v1.MisroutedNetwork
+	(*Backup)(nil),              // 10: parley.report.v1.Backup
+	(*Certificate)(nil),         // 11: parley.report.v1.Certificate
+	(*Disk)(nil),                // 12: parley.report.v1.Disk
+	(*Shard)(nil),               // 13: parley.report.v1.Shard
+	(*Export)(nil),              // 14: parley.report.v1.Export
+	(*Format)(nil),              // 15: parley.report.v1.Format
+	(*Backlog)(nil),             // 16: parley.report.v1.Backlog
+	nil,                         // 17: parley.report.v1.RotationPart.CountsEntry
 }
 var file_cluster_report_internal_reportpb_report_proto_depIdxs = []int32{
-	10, // 0: parley.report.v1.Node.shards:type_name -> parley.report.v1.Shard
-	9,  // 1: parley.report.v1.Node.disk:type_name -> parley.report.v1.Disk
-	8,  // 2: parley.report.v1.Node.certificates:type_name -> parley.report.v1.Certificate
-	7,  // 3: parley.report.v1.Node.backup:type_name -> parley.report.v1.Backup
-	5,  // 4: parley.report.v1.Node.misrouted:type_name -> parley.report.v1.Misrouted
-	4,  // 5: parley.report.v1.Node.failed_notifications:type_name -> parley.report.v1.FailedNotifications
-	3,  // 6: parley.report.v1.Node.search:type_name -> parley.report.v1.Search
-	2,  // 7: parley.report.v1.Node.purge:type_name -> parley.report.v1.Purge
-	6,  // 8: parley.report.v1.Misrouted.networks:type_name -> parley.report.v1.MisroutedNetwork
-	12, // 9: parley.report.v1.Shard.format:type_name -> parley.report.v1.Format
-	13, // 10: parley.report.v1.Shard.backlog:type_name -> parley.report.v1.Backlog
-	11, // 11: parley.report.v1.Shard.exports:type_name -> parley.report.v1.Export
-	13, // 12: parley.report.v1.Export.backlog:type_name -> parley.report.v1.Backlog
-	0,  // 13: parley.report.v1.Report.Tell:input_type -> parley.report.v1.TellRequest
-	1,  // 14: parley.report.v1.Report.Tell:output_type -> parley.report.v1.Node
-	14, // [14:15] is the sub-list for method output_type
-	13, // [13:14] is the sub-list for method input_type
-	13, // [13:13] is the sub-list for extension type_name
-	13, // [13:13] is the sub-list for extension extendee
-	0,  // [0:13] is the sub-list for field type_name
+	13, // 0: parley.report.v1.Node.shards:type_name -> parley.report.v1.Shard
+	12, // 1: parley.report.v1.Node.disk:type_name -> parley.report.v1.Disk
+	11, // 2: parley.report.v1.Node.certificates:type_name -> parley.report.v1.Certificate
+	10, // 3: parley.report.v1.Node.backup:type_name -> parley.report.v1.Backup
+	8,  // 4: parley.report.v1.Node.misrouted:type_name -> parley.report.v1.Misrouted
+	7,  // 5: parley.report.v1.Node.failed_notifications:type_name -> parley.report.v1.FailedNotifications
+	6,  // 6: parley.report.v1.Node.search:type_name -> parley.report.v1.Search
+	5,  // 7: parley.report.v1.Node.purge:type_name -> parley.report.v1.Purge
+	2,  // 8: parley.report.v1.Node.encryption:type_name -> parley.report.v1.Encryption
+	3,  // 9: parley.report.v1.Encryption.stores:type_name -> parley.report.v1.Rotation
+	4,  // 10: parley.report.v1.Rotation.led:type_name -> parley.report.v1.RotationPart
+	17, // 11: parley.report.v1.RotationPart.counts:type_name -> parley.report.v1.RotationPart.CountsEntry
+	9,  // 12: parley.report.v1.Misrouted.networks:type_name -> parley.report.v1.MisroutedNetwork
+	15, // 13: parley.report.v1.Shard.format:type_name -> parley.report.v1.Format
+	16, // 14: parley.report.v1.Shard.backlog:type_name -> parley.report.v1.Backlog
+	14, // 15: parley.report.v1.Shard.exports:type_name -> parley.report.v1.Export
+	16, // 16: parley.report.v1.Export.backlog:type_name -> parley.report.v1.Backlog
+	0,  // 17: parley.report.v1.Report.Tell:input_type -> parley.report.v1.TellRequest
+	1,  // 18: parley.report.v1.Report.Tell:output_type -> parley.report.v1.Node
+	18, // [18:19] is the sub-list for method output_type
+	17, // [17:18] is the sub-list for method input_type
+	17, // [17:17] is the sub-list for extension type_name
+	17, // [17:17] is the sub-list for extension extendee
+	0,  // [0:17] is the sub-list for field type_name
 }
 
 func init() { file_cluster_report_internal_reportpb_report_proto_init() }
@@ -1150,7 +1430,7 @@ func file_cluster_report_internal_reportpb_report_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_cluster_report_internal_reportpb_report_proto_rawDesc), len(file_cluster_report_internal_reportpb_report_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   14,
+			NumMessages:   18,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -1,0 +1,20 @@
+// Package encryption decides which key a region encrypts its storage with, and when an earlier key is no longer needed.
+//
+// Shard 0 stores the IDs of the keys in use, never the keys. Each node reads them every few seconds, and announces the
+// first key of its key file by gossip.
+//
+// # Guarantees
+//
+//   - Nothing is encrypted until every linked region has confirmed that its upgrade is finalized.
+//   - A key becomes primary only while all running nodes list it first, so nodes can get a new file in any order.
+//   - A node that lacks a key in use doesn't start, and changes nothing. A running node doesn't give one up.
+//   - A key stays in use until every store has a settled count without it.
+//
+// # Left to others
+//
+// The stores count and rewrite their objects through keyring.Rotation.
+//
+// # Ownership
+//
+// Run is the only goroutine. Changes to the keys in use are compare-and-set, so any node may make them.
+package encryption

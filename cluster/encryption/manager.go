@@ -1,0 +1,275 @@
+package encryption
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/parley-chat/parley/cluster/gossip"
+	"github.com/parley-chat/parley/cluster/report"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/keyring"
+	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/region/shard"
+)
+
+const (
+	// pollInterval is how often a node reads the keys in use. While a change is pending, it uses pendingInterval.
+	pollInterval, pendingInterval = 5 * time.Second, 500 * time.Millisecond
+	// stepTimeout limits the wait for shard 0, for other regions and for the counts of other nodes.
+	stepTimeout = 2 * time.Second
+)
+
+// Members is the region's gossip.
+type Members interface {
+	Nodes() []gossip.Node
+	UpdateSelf(change func(*gossip.Node)) error
+}
+
+// Config configures a Manager.
+type Config struct {
+	Node    string
+	Keyring *keyring.Keyring
+	Shards  shard.Set
+	Members Members
+	// VersionErrors returns the other regions that don't confirm an entry version, with the reasons.
+	VersionErrors func(ctx context.Context, version uint32) map[string]error
+	// Report collects the status of the region.
+	Report func(context.Context) report.Region
+	Logger *slog.Logger
+}
+
+// Manager keeps a node's keyring in step with its region.
+type Manager struct {
+	cfg         Config
+	inUse       atomic.Pointer[logpb.KeysInUse] // nil if the region has never encrypted, or before the first read
+	waiting     atomic.Pointer[string]          // why this node's first key isn't primary
+	keysChanged chan struct{}
+}
+
+// Start sets the keyring's primary key, unless shard 0 is unavailable. It fails if the node lacks a key in use.
+func Start(ctx context.Context, cfg Config) (*Manager, error) {
+	m := &Manager{cfg: cfg, keysChanged: make(chan struct{}, 1)}
+	m.waiting.Store(new(string))
+	err := m.sync(ctx)
+	if errors.Is(err, keyring.ErrMissingKey) {
+		return nil, err
+	}
+	isAnnounced := func(n gossip.Node) bool { return n.Key != "" }
+	if err != nil && len(cfg.Keyring.Keys()) == 0 && !slices.ContainsFunc(cfg.Members.Nodes(), isAnnounced) {
+		cfg.Keyring.SetDisabled() // a region without keys must not depend on shard 0 to write
+	}
+	return m, nil
+}
+
+// Announcement returns the value of gossip.Node.Key for a node with these keys.
+func Announcement(keys keyring.Keys) string {
+	if keys.First() == keyring.Plaintext {
+		return ""
+	}
+	return keys.First().String()
+}
+
+// Run follows and changes the region's keys in use until ctx ends. The leader of shard 0 releases drained keys.
+func (m *Manager) Run(ctx context.Context, leadership shard.LeadershipFunc) {
+	released := make(chan struct{})
+	go func() {
+		defer close(released)
+		leadership.RunWhileLeader(ctx, 0, func(ctx context.Context) {
+			failures := retry.NewFailureLog(m.cfg.Logger, "cannot release unused encryption keys")
+			for retry.Sleep(ctx, pollInterval) {
+				failures.Record(m.releaseDrained(ctx))
+			}
+		})
+	}()
+	defer func() { <-released }()
+	failures := retry.NewFailureLog(m.cfg.Logger, "cannot follow the region's encryption keys")
+	for delays := retry.New(pendingInterval, pollInterval); ; {
+		wait := pollInterval
+		if _, err := m.cfg.Keyring.Primary(); err != nil || *m.waiting.Load() != "" {
+			wait = delays.NextBackOff()
+		}
+		select {
+		case <-time.After(wait):
+		case <-m.keysChanged:
+			delays.Reset()
+		case <-ctx.Done():
+			return
+		}
+		if err := m.sync(ctx); ctx.Err() == nil {
+			failures.Record(err)
+		}
+	}
+}
+
+// CheckKeys returns an error if SetKeys would take away a key that the region still uses.
+func (m *Manager) CheckKeys(keys keyring.Keys, lost []keyring.ID) error {
+	for _, id := range idsOf(m.inUse.Load()) {
+		if m.cfg.Keyring.Keys().Has(id) && !keys.Has(id) && !slices.Contains(lost, id) {
+			return fmt.Errorf("encryption.key_file: key %s is still in use: "+
+				"keep it until parley status shows it as unused", id)
+		}
+	}
+	return nil
+}
+
+// SetKeys replaces the node's keys, and announces the first one.
+func (m *Manager) SetKeys(keys keyring.Keys, lost []keyring.ID) error {
+	m.cfg.Keyring.SetKeys(keys, lost...)
+	err := m.cfg.Members.UpdateSelf(func(self *gossip.Node) { self.Key = Announcement(keys) })
+	select {
+	case m.keysChanged <- struct{}{}:
+	default: // a signal is pending
+	}
+	return err
+}
+
+// Status returns the node's part of the region's status.
+func (m *Manager) Status() report.NodeEncryption {
+	s := report.NodeEncryption{
+		Lost:    m.cfg.Keyring.Lost(),
+		InUse:   m.inUse.Load(),
+		Waiting: *m.waiting.Load(),
+		Stores:  m.cfg.Keyring.Progress(),
+	}
+	for _, key := range m.cfg.Keyring.Keys() {
+		s.Keys = append(s.Keys, key.ID())
+	}
+	return s
+}
+
+// sync reads the keys in use, and makes this node's first key primary if nothing stands in the way.
+func (m *Manager) sync(ctx context.Context) error {
+	read, cancel := context.WithTimeout(ctx, stepTimeout)
+	defer cancel()
+	inUse, err := m.cfg.Shards[0].KeysInUse(read)
+	if err != nil {
+		return err
+	}
+	m.apply(inUse)
+	keys := m.cfg.Keyring.Keys()
+	for _, id := range idsOf(inUse) {
+		if !keys.Has(id) && !slices.Contains(m.cfg.Keyring.Lost(), id) {
+			return fmt.Errorf("the region's storage is encrypted, and %w", &keyring.MissingKeyError{ID: id})
+		}
+	}
+	waiting := ""
+	if first := keys.First(); uint32(first) != inUse.GetPrimary() {
+		if obstacle := m.findObstacle(ctx, inUse == nil); obstacle != "" {
+			waiting = fmt.Sprintf("the primary key isn't %s yet: %s", first, obstacle)
+		} else if err := m.promote(ctx, inUse, first); err != nil {
+			return err
+		}
+	}
+	m.cfg.Keyring.SetDisabled() // unless apply has set a primary key
+	m.waiting.Store(&waiting)
+	return nil
+}
+
+// apply passes the keys in use, which may be nil, to the keyring.
+func (m *Manager) apply(inUse *logpb.KeysInUse) {
+	if inUse == nil {
+		return
+	}
+	primary := keyring.ID(inUse.GetPrimary())
+	if old := m.inUse.Swap(inUse); old == nil || old.GetPrimary() != inUse.GetPrimary() {
+		m.cfg.Logger.Info("using the region's primary encryption key", "key", primary)
+	}
+	m.cfg.Keyring.SetPrimary(primary)
+}
+
+// findObstacle returns why this node's first key can't become primary, or "".
+func (m *Manager) findObstacle(ctx context.Context, isFirstKey bool) string {
+	var others []string
+	for _, n := range m.cfg.Members.Nodes() {
+		if n.Name != m.cfg.Node && n.Key != Announcement(m.cfg.Keyring.Keys()) {
+			others = append(others, n.Name)
+		}
+	}
+	if len(others) > 0 {
+		slices.Sort(others)
+		return fmt.Sprintf("encryption.key_file differs between %s and %s. "+
+			"Give all nodes in the region the same file, and send them SIGHUP", m.cfg.Node, strings.Join(others, ", "))
+	}
+	if !isFirstKey {
+		return ""
+	}
+	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
+	defer cancel()
+	for i, sh := range m.cfg.Shards {
+		switch b, err := sh.Bootstrap(ctx); {
+		case err != nil:
+			return fmt.Sprintf("shard %d is unavailable", i)
+		case b.GetInUse() < state.VersionEncryption:
+			return "the upgrade of this region is not finalized"
+		}
+	}
+	if errs := m.cfg.VersionErrors(ctx, state.VersionEncryption); len(errs) > 0 {
+		name := slices.Min(slices.Collect(maps.Keys(errs)))
+		return fmt.Sprintf("all regions must confirm that their upgrade is finalized, but %s hasn't: %v", name, errs[name])
+	}
+	return ""
+}
+
+// promote makes a key primary. The one that was, which is plaintext at first, stays in use.
+func (m *Manager) promote(ctx context.Context, inUse *logpb.KeysInUse, id keyring.ID) error {
+	previous := append(slices.Clone(inUse.GetPrevious()), inUse.GetPrimary())
+	next := &logpb.KeysInUse{
+		Revision: inUse.GetRevision() + 1,
+		Primary:  uint32(id),
+		Previous: slices.DeleteFunc(previous, func(other uint32) bool { return other == uint32(id) }),
+	}
+	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
+	defer cancel()
+	if err := m.replace(ctx, next); err != nil {
+		return err
+	}
+	inUse, err := m.cfg.Shards[0].KeysInUse(ctx)
+	m.apply(inUse)
+	return err
+}
+
+// releaseDrained removes the previous keys that no store needs anymore from those in use.
+func (m *Manager) releaseDrained(ctx context.Context) error {
+	inUse := m.inUse.Load()
+	if len(inUse.GetPrevious()) == 0 {
+		return nil
+	}
+	collect, cancel := context.WithTimeout(ctx, stepTimeout)
+	defer cancel()
+	e := m.cfg.Report(collect).Encryption
+	if e == nil || uint32(e.Primary) != inUse.GetPrimary() {
+		return nil
+	}
+	isDrained := func(id uint32) bool { return e.IsDrained(keyring.ID(id)) }
+	previous := slices.DeleteFunc(slices.Clone(inUse.GetPrevious()), isDrained)
+	if len(previous) == len(inUse.GetPrevious()) {
+		return nil
+	}
+	return m.replace(ctx, &logpb.KeysInUse{Revision: inUse.GetRevision() + 1, Primary: inUse.GetPrimary(), Previous: previous})
+}
+
+// replace stores the keys in use. It is no error if another node has changed them first.
+func (m *Manager) replace(ctx context.Context, next *logpb.KeysInUse) error {
+	_, err := m.cfg.Shards[0].Execute(ctx, &logpb.Command{SetKeysInUse: next})
+	if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) && refusal.Code == state.Conflict {
+		return nil
+	}
+	return err
+}
+
+// idsOf returns the primary key and the previous ones.
+func idsOf(inUse *logpb.KeysInUse) []keyring.ID {
+	ids := []keyring.ID{keyring.ID(inUse.GetPrimary())}
+	for _, id := range inUse.GetPrevious() {
+		ids = append(ids, keyring.ID(id))
+	}
+	return ids
+}
