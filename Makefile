@@ -286,6 +286,7 @@ check-backup check-files: export PATH := $(dir $(VERSITY)):$(PATH)
 .PHONY: check-backup
 check-backup: $(VERSITY) ## back up to a real S3-compatible server, and restore from it
 	go test -race -count=1 -v ./region/backup
+	go test -count=1 -run TestFilesAndBackupsAreMigratedRotatedAndRecovered -v ./cmd/internal/node
 
 .PHONY: check-files
 check-files: $(VERSITY) ## store files in a real S3-compatible server, and delete those of a room in two regions

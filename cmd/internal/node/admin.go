@@ -56,6 +56,7 @@ func (n *Node) adminBackend() *admin.Backend {
 		Storage:          zonedStorage{n},
 		Database:         n.database,
 		Files:            n.files,
+		Keys:             n.keyring,
 		WAN:              n.dev.WAN,
 		Logger:           n.log,
 		Problems:         problemsOf,

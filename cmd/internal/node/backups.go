@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"sync"
 
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/region/backup"
 	"github.com/parley-chat/parley/region/files"
+	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/storage"
 )
 
@@ -19,12 +21,14 @@ func backupsPart(n *Node) part {
 		return part{}
 	}
 	var schedule *backup.Schedule
+	var rotation *keyring.Rotation
 	return part{
 		start: func(context.Context) error {
 			place := n.placeOf(storage.Backup)
 			cfg := backup.Config{
 				Region: n.cfg.Region,
 				Shards: len(n.region.Shards()),
+				Keys:   n.keyring,
 				Target: n.loaded.backupTarget,
 				Every:  n.cfg.Backup.Every,
 				Keep:   n.cfg.Backup.Keep,
@@ -40,12 +44,17 @@ func backupsPart(n *Node) part {
 					return n.files.BackUp(ctx, to, place().MayHold)
 				}
 			}
-			schedule = backup.New(cfg)
+			schedule, rotation = backup.New(cfg), n.keyring.Track("backups", 1)
 			n.metrics.register(schedule)
 			return nil
 		},
 		status: func(s *report.Sources) { s.Backups = schedule.Status },
-		run:    func(ctx context.Context) { schedule.Run(ctx) },
+		run: func(ctx context.Context) {
+			var rotating sync.WaitGroup
+			rotating.Go(func() { n.rotate(ctx, rotation, schedule.Reencrypt) })
+			schedule.Run(ctx)
+			rotating.Wait()
+		},
 	}
 }
 

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -12,8 +13,10 @@ import (
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/region/files"
+	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/s3"
+	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/storage"
 )
 
@@ -30,11 +33,13 @@ func filesPart(n *Node) part {
 	if n.loaded.fileStorage == nil {
 		return part{run: n.watchFileStorage}
 	}
+	var rotation *keyring.Rotation
 	return part{
 		open: func(context.Context) error {
 			n.files = files.New(n.peerServer, files.Config{
 				Region:    n.cfg.Region,
 				Bucket:    n.loaded.fileStorage,
+				Keys:      n.keyring,
 				MaxBytes:  int64(n.cfg.Files.FileBytes),
 				UserBytes: int64(n.cfg.Files.UserBytes),
 				CopyBytes: int64(n.cfg.Files.CopyBytes),
@@ -50,15 +55,24 @@ func filesPart(n *Node) part {
 		},
 		start: func(ctx context.Context) error {
 			n.region.Eraser.SetUploads(n.files)
+			rotation = n.keyring.Track("files", 1)
 			return n.checkFileStorage(ctx)
 		},
 		run: func(ctx context.Context) {
 			var watching sync.WaitGroup
 			watching.Go(func() { n.watchFileStorage(ctx) })
+			watching.Go(func() { n.rotate(ctx, rotation, n.files.Reencrypt) })
 			n.files.Run(ctx, n.region, n.cluster.WaitLeadership)
 			watching.Wait()
 		},
 	}
+}
+
+// rotate runs the rotation of a store with one part while this node leads shard 0, until ctx ends.
+func (n *Node) rotate(ctx context.Context, rotation *keyring.Rotation, pass keyring.Pass) {
+	shard.LeadershipFunc(n.cluster.WaitLeadership).RunWhileLeader(ctx, 0, func(ctx context.Context) {
+		rotation.Run(ctx, 0, pass)
+	})
 }
 
 // openFileStorage returns the storage in files.to, or nil if the region accepts no files.
@@ -85,7 +99,8 @@ func openFileStorage(c *config.Config) (files.Bucket, error) {
 }
 
 // checkFileStorage announces this node's file storage to the others in the region, and fails if one of them uses
-// another. While the storage is unavailable, the check passes, and watchFileStorage repeats it.
+// another, or if this node lacks its key. While the storage is unavailable, the check passes, and watchFileStorage
+// repeats it.
 func (n *Node) checkFileStorage(ctx context.Context) error {
 	if n.files == nil {
 		for _, other := range n.members.Nodes() {
@@ -99,6 +114,9 @@ func (n *Node) checkFileStorage(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, filesTimeout)
 	defer cancel()
 	id, err := n.files.BucketID(ctx)
+	if errors.Is(err, keyring.ErrMissingKey) {
+		return settingError("files.to", err)
+	}
 	if err != nil {
 		return nil //nolint:nilerr // it was logged
 	}

@@ -151,6 +151,7 @@ func (n *Node) findOtherNode() *gossip.Node {
 }
 
 // openBackup returns the content of a backup, or nil if address is "", and a function that restores the users' files.
+// It fails if any of that can't be decrypted.
 func (n *Node) openBackup(ctx context.Context, address string) (content fs.FS, restoreFiles func() error, err error) {
 	if address == "" {
 		return nil, func() error { return nil }, nil
@@ -164,13 +165,21 @@ func (n *Node) openBackup(ctx context.Context, address string) (content fs.FS, r
 		return nil, nil, err
 	}
 	n.log.Info("restoring the commit log from a backup", "backup", name)
+	if content, err = backup.Decrypt(content, n.keyring); err != nil {
+		return nil, nil, err
+	}
+	bucket := n.loaded.fileStorage
+	if bucket != nil {
+		if err := backup.CheckFiles(ctx, target, n.cfg.Region, name, bucket, n.keyring); err != nil {
+			return nil, nil, err
+		}
+	}
 	return content, func() error {
-		bucket := n.loaded.fileStorage
 		if bucket == nil {
 			return nil
 		}
 		n.log.Info("restoring the files that are missing from file storage", "to", bucket.String())
-		restored, err := backup.RestoreFiles(ctx, target, n.cfg.Region, name, bucket, nil)
+		restored, err := backup.RestoreFiles(ctx, target, n.cfg.Region, name, bucket, n.keyring)
 		if err == nil {
 			n.log.Info("restored files", "files", restored)
 		}
