@@ -145,6 +145,10 @@ func (w *writer) disks() []nodeAlert {
 		{"ParleyPurgeOverdue", ticket, "parley_purge_pending_seconds > parley_purge_within_seconds", 5 * time.Minute,
 			"Deleted content has remained on the disk of {{ $labels.node }} for {{ $value | humanizeDuration }}",
 			"This exceeds log.purge_within. Run parley status to see why."},
+		{"ParleyCannotDecrypt", ticket, "sum by (region, node) (increase(parley_decryption_failures_total[15m])) > 0 " +
+			"or max by (region, node) (parley_encryption_key_info) == 0", 5 * time.Minute,
+			"{{ $labels.node }} cannot decrypt stored data",
+			"An encryption key is missing, or data is damaged. Run parley status to see which."},
 		{"ParleyBackupLate", ticket, late, time.Hour, // time for the first backup
 			"{{ $labels.region }} has no recent backup",
 			"The latest successful backup is more than two intervals old. Run parley status to see why."},

@@ -391,6 +391,15 @@ groups:
           description: This exceeds log.purge_within. Run parley status to see why.
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleypurgeoverdue"
           summary: Deleted content has remained on the disk of {{ $labels.node }} for {{ $value | humanizeDuration }}
+      - alert: ParleyCannotDecrypt
+        expr: sum by (region, node) (increase(parley_decryption_failures_total[15m])) > 0 or max by (region, node) (parley_encryption_key_info) == 0
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          description: An encryption key is missing, or data is damaged. Run parley status to see which.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleycannotdecrypt"
+          summary: "{{ $labels.node }} cannot decrypt stored data"
       - alert: ParleyBackupLate
         expr: "time() - max by (region) (parley_backup_timestamp_seconds) > 2 * max by (region) (parley_backup_interval_seconds)"
         for: 1h

@@ -181,6 +181,18 @@ tests:
         eval_time: 68m
         exp_samples: [ { labels: 'ALERTS{alertname="ParleyPurgeOverdue", alertstate="firing", severity="ticket", region="us-east", node="us-east-2"}', value: 1 } ]
 
+  - name: one node lacks the primary key, and another one reads damaged data
+    interval: 1m
+    input_series:
+      - { series: 'parley_encryption_key_info{region="us-east", node="us-east-1", key="3fa85f64"}', values: '0x10' }
+      - { series: 'parley_encryption_key_info{region="us-east", node="us-east-2", key="3fa85f64"}', values: '1x10' }
+      - { series: 'parley_decryption_failures_total{region="us-east", node="us-east-2", reason="corrupt"}', values: '3x10' }
+      - { series: 'parley_decryption_failures_total{region="us-east", node="us-east-3", reason="corrupt"}', values: '0 1x9' }
+    promql_expr_test:
+      - expr: count by (node) (ALERTS{alertname="ParleyCannotDecrypt", alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [ { labels: '{node="us-east-1"}', value: 1 }, { labels: '{node="us-east-3"}', value: 1 } ]
+
   - name: a voter has stopped applying entries
     interval: 30s
     input_series:
