@@ -70,6 +70,7 @@ files: { to: files, file_bytes: 1000, user_bytes: 3000000, types: ["image/*", ap
 backup: { to: "s3://backups/us-east", every: 6h, keep: 48h, endpoint: "https://s3.example.net", credentials_file: s3 }
 export: [ { name: data, url: "kafkas://parley@a.example.net:9093,b.example.net:9093", topic: chat, sasl: plain, secret_file: kafka, ca_file: kafka.pem } ]
 links:  { eu-west: ["203.0.113.7:7946"], ap-south: ["198.51.100.9:7946", "[2001:db8::9]:7946"] }
+encryption: { key_file: encryption.keys, lost_keys: [3fa85f64] }
 search: false
 standby: eu-west
 standby_after: 20s
@@ -115,6 +116,7 @@ func TestEveryKey(t *testing.T) {
 			SMTP:    SMTP{URL: "smtps://parley@mail.example.net", SecretFile: at("mail"), From: "chat@example.net", After: time.Hour},
 			Webhook: Webhook{URL: "https://example.net/notify", SecretFile: at("hook")},
 		},
+		Encryption: Encryption{KeyFile: at("encryption.keys"), LostKeys: []string{"3fa85f64"}},
 		Recover: Recover{
 			Node: "us-east-2", Backup: at("old"), AllowEmptyShards: true, LostVoters: []string{"us-east-3"},
 		},

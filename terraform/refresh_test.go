@@ -104,6 +104,16 @@ func TestNodeRefreshesItsFiles(t *testing.T) {
 
 	parameters["parley.yaml"] = good + "\n"
 	require.Equal(t, reload, refresh(""))
+
+	must("parley", "keyring", "create", at("keys"))
+	keys, err := os.ReadFile(at("keys"))
+	require.NoError(t, err)
+	parameters["parley.yaml"] = good + "\nencryption: { key_file: encryption.keys }\n"
+	require.Empty(t, refresh("encryption.key_file"))
+	parameters["encryption.keys"] = string(keys)
+	require.Equal(t, reload, refresh(""))
+	require.Equal(t, must("parley", "keyring", "list", at("keys")), must("parley", "keyring", "list", at("etc/encryption.keys")))
+
 	left, err := filepath.Glob(at("tmp.*"))
 	require.NoError(t, err)
 	require.Empty(t, left)

@@ -213,7 +213,8 @@ func (m *Manager) findObstacle(ctx context.Context, isFirstKey bool) string {
 	}
 	if errs := m.cfg.VersionErrors(ctx, state.VersionEncryption); len(errs) > 0 {
 		name := slices.Min(slices.Collect(maps.Keys(errs)))
-		return fmt.Sprintf("all regions must confirm that their upgrade is finalized, but %s hasn't: %v", name, errs[name])
+		return fmt.Sprintf("all regions must confirm that their upgrade is finalized, but %s hasn't: %v",
+			name, errs[name])
 	}
 	return ""
 }
@@ -253,7 +254,8 @@ func (m *Manager) releaseDrained(ctx context.Context) error {
 	if len(previous) == len(inUse.GetPrevious()) {
 		return nil
 	}
-	return m.replace(ctx, &logpb.KeysInUse{Revision: inUse.GetRevision() + 1, Primary: inUse.GetPrimary(), Previous: previous})
+	next := &logpb.KeysInUse{Revision: inUse.GetRevision() + 1, Primary: inUse.GetPrimary(), Previous: previous}
+	return m.replace(ctx, next)
 }
 
 // replace stores the keys in use. It is no error if another node has changed them first.

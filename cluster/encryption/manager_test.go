@@ -151,7 +151,8 @@ func TestKeyInUseIsRequiredUntilAllStoresAreDrainedOfIt(t *testing.T) {
 		r.requirePrimary(2, a)
 		return a.CheckKeys(keyringtest.Keys(2), nil)
 	}
-	require.ErrorContains(t, check(two, report.EncryptedStore{Settled: true, Objects: keyring.Counts{one: 1}}), "still in use")
+	err := check(two, report.EncryptedStore{Settled: true, Objects: keyring.Counts{one: 1}})
+	require.ErrorContains(t, err, "still in use")
 	require.Error(t, check(two, report.EncryptedStore{Objects: keyring.Counts{two: 1}}), "the count isn't settled")
 	require.Error(t, check(one, report.EncryptedStore{Settled: true}), "the count is for another primary key")
 	require.NoError(t, check(two, report.EncryptedStore{Settled: true, Objects: keyring.Counts{two: 1}}))

@@ -180,7 +180,8 @@ func sumRotations(answers []*reportpb.Encryption, primary uint32) []EncryptedSto
 		s, isCounted := EncryptedStore{Name: name, Objects: keyring.Counts{}, Settled: true}, true
 		for number := range want[name] {
 			p := parts[name][number]
-			isCounted, s.Settled, s.Why = isCounted && p.GetCounted(), s.Settled && p.GetSettled(), cmp.Or(s.Why, p.GetError())
+			isCounted, s.Settled = isCounted && p.GetCounted(), s.Settled && p.GetSettled()
+			s.Why = cmp.Or(s.Why, p.GetError())
 			for id, n := range p.GetCounts() {
 				if n > 0 {
 					s.Objects[keyring.ID(id)] += n

@@ -53,5 +53,6 @@ func TestEncryptionCombinesTheCountsForTheLatestPrimaryKey(t *testing.T) {
 			{"id": "00000003", "state": "unused"}],
 		"stores": [
 			{"store": "backups", "objects": null, "settled": false},
-			{"store": "files", "objects": {"00000002": 6, "plaintext": 7}, "settled": true, "why": "timeout"}]}`, string(text))
+			{"store": "files", "objects": {"00000002": 6, "plaintext": 7}, "settled": true, "why": "timeout"}]}`,
+		string(text))
 }

@@ -37,7 +37,8 @@ func TestValueDecryptsOnlyWithItsKeyAndName(t *testing.T) {
 
 	keyringtest.Use(t, k, 2)
 	_, err = k.Decrypt(ciphertext, "a")
-	require.EqualError(t, err, fmt.Sprintf("encryption key %s is missing: add it to encryption.key_file", keyringtest.ID(1)))
+	require.EqualError(t, err,
+		fmt.Sprintf("encryption key %s is missing: add it to encryption.key_file", keyringtest.ID(1)))
 	require.NoError(t, testutil.CollectAndCompare(k, strings.NewReader(`
 # HELP parley_decryption_failures_total Stored data that could not be decrypted.
 # TYPE parley_decryption_failures_total counter

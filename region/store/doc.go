@@ -10,8 +10,8 @@
 //     the records beside them, such as revocations and blocks. No secret of an invitation or a bot is in the database.
 //   - Sending a message does not wait for the database. While it is unavailable, the log keeps the rows that it lacks, up
 //     to Config.MaxBacklogBytes.
-//   - With a keyring, content, names and records are encrypted for their row. A row that can't be decrypted is an error,
-//     and stays as it is. Without the primary key nothing is written, so nothing is trimmed from the log either.
+//   - With a keyring, content, names and records are encrypted for their row. A row that can't be decrypted is an
+//     error, and stays as it is. Without the primary key nothing is written, so the log isn't trimmed either.
 //   - Nothing of a shard is written while it has pinned rooms that the database may not hold. Its rows wait in the same way.
 //
 // # Left to others

@@ -21,15 +21,19 @@ import (
 )
 
 // secrets are the kinds of content that writeSecrets writes.
-var secrets = []string{"a room", "the text", "the data", "plan.png", "mentioned", "forwarder", "the topic", "Evelyn", "eve@"}
+var secrets = []string{
+	"a room", "the text", "the data", "plan.png", "mentioned", "forwarder", "the topic", "Evelyn", "eve@",
+}
 
 // writeSecrets writes each kind of content, and returns the room and its first message.
 func (s *testRegion) writeSecrets() (event.Conv, event.ID) {
 	s.t.Helper()
 	room, ctx := s.room("ann", "ben"), s.t.Context()
 	id := s.do(room, &logpb.Command{PostEvent: &logpb.Event{
-		Conv: room[:], From: "ann", Key: "first", Kind: event.KindMessage, Text: "the text \x00", Data: []byte("the data"),
-		Files: []*logpb.File{{Id: "us-east.1", Name: "plan.png", Type: "image/png", Size: 5}}, Mentions: []string{"mentioned"},
+		Conv: room[:], From: "ann", Key: "first", Kind: event.KindMessage,
+		Text: "the text \x00", Data: []byte("the data"),
+		Files:    []*logpb.File{{Id: "us-east.1", Name: "plan.png", Type: "image/png", Size: 5}},
+		Mentions: []string{"mentioned"},
 	}})
 	s.do(room, &logpb.Command{PostEvent: &logpb.Event{
 		Conv: room[:], From: "ann", Key: "second", Kind: event.KindMessage, Text: "second", Forwarded: "forwarder",
@@ -37,8 +41,10 @@ func (s *testRegion) writeSecrets() (event.Conv, event.ID) {
 	s.do(room, &logpb.Command{ChangeRoom: &logpb.ConversationChange{
 		Conv: room[:], By: "ann", Kind: event.KindTopic, Topic: "the topic",
 	}})
-	require.NoError(s.t, s.Directory.SetProfile(ctx, &logpb.Profile{User: "eve", Name: "Evelyn", Words: []string{"evelyn"}}))
-	require.NoError(s.t, s.Accounts.ChangeNotifications(ctx, &logpb.NotificationChange{User: "eve", Email: new("eve@example.net")}))
+	require.NoError(s.t, s.Directory.SetProfile(ctx,
+		&logpb.Profile{User: "eve", Name: "Evelyn", Words: []string{"evelyn"}}))
+	require.NoError(s.t, s.Accounts.ChangeNotifications(ctx,
+		&logpb.NotificationChange{User: "eve", Email: new("eve@example.net")}))
 	return room, id
 }
 
@@ -79,7 +85,8 @@ func (s *testRegion) flush() {
 	st := s.open()
 	s.written(st)
 	require.Eventually(s.t, func() bool {
-		return len(rows(s.t, s.cfg.URL, "SELECT '' FROM records WHERE region::text = $1 AND key = $2", s.Name(), completeKey)) == 2
+		const query = "SELECT '' FROM records WHERE region::text = $1 AND key = $2"
+		return len(rows(s.t, s.cfg.URL, query, s.Name(), completeKey)) == 2
 	}, time.Minute, 5*time.Millisecond)
 	require.NoError(s.t, st.Close())
 }
@@ -153,7 +160,8 @@ func TestRotationEncryptsRotatesAndDecryptsOneRegion(t *testing.T) {
 		lookalike, err := keyringtest.New(t, 9).Encrypt(keyringtest.ID(9), []byte("x"), "")
 		require.NoError(t, err)
 		crafted := us.do(room, &logpb.Command{PostEvent: &logpb.Event{
-			Conv: room[:], From: "ben", Key: "crafted", Kind: event.KindMessage, Text: "\x01abcd" + strings.Repeat("x", 50), Data: lookalike,
+			Conv: room[:], From: "ben", Key: "crafted", Kind: event.KindMessage,
+			Text: "\x01abcd" + strings.Repeat("x", 50), Data: lookalike,
 		}})
 		eu.say(eu.room("dora"), "dora", "the text")
 		us.flush()
@@ -214,7 +222,8 @@ func TestUnreadableRowsAreErrorsAndStayAsTheyAre(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, stored, dump(t, url, "us-east"))
 
-	rows(t, url, "UPDATE events SET sealed = (SELECT sealed FROM events WHERE key = 'second') WHERE key = 'first' RETURNING ''")
+	rows(t, url,
+		"UPDATE events SET sealed = (SELECT sealed FROM events WHERE key = 'second') WHERE key = 'first' RETURNING ''")
 	right := us.idleStore(keyringtest.New(t, 2, 1))
 	_, err = contentOf(t, right, room, id)
 	require.ErrorIs(t, err, keyring.ErrCorrupt, "it has the ciphertext of another row")
@@ -260,14 +269,16 @@ func TestDeletionsAndRetentionRemoveCiphertext(t *testing.T) {
 	us.copied(st, url)
 	sealed := func() []string {
 		us.written(st)
-		return rows(t, url, "SELECT seq::text FROM events WHERE sealed IS NOT NULL AND kind = 'message' ORDER BY origin, seq")
+		return rows(t, url,
+			"SELECT seq::text FROM events WHERE sealed IS NOT NULL AND kind = 'message' ORDER BY origin, seq")
 	}
 	require.Len(t, sealed(), 4)
 	require.Empty(t, readableSecrets(t, url, "us-east"))
 
 	for _, id := range []event.ID{own, {Origin: origin, Seq: 1}} {
 		us.do(room, &logpb.Command{PostEvent: &logpb.Event{
-			Conv: room[:], From: "ann", Key: fmt.Sprint("delete", id.Seq, id.Origin), Kind: event.KindDelete, RefOrigin: id.Origin, RefSeq: id.Seq,
+			Conv: room[:], From: "ann", Key: fmt.Sprint("delete", id.Seq, id.Origin),
+			Kind: event.KindDelete, RefOrigin: id.Origin, RefSeq: id.Seq,
 		}})
 	}
 	require.Equal(t, []string{"2", "3"}, sealed())
@@ -281,7 +292,8 @@ func TestDeletionsAndRetentionRemoveCiphertext(t *testing.T) {
 func insertMessages(t testing.TB, url string, n int) {
 	t.Helper()
 	rows(t, url, `INSERT INTO events (region, conv, ts, n, origin, seq, author, key, kind, text)
-		SELECT 'us-east', md5((s / 100)::text)::uuid, s, 0, 'us-east.1', s, 'ann', s::text, 'message', repeat('the text ', 10)
+		SELECT 'us-east', md5((s / 100)::text)::uuid, s, 0, 'us-east.1', s, 'ann', s::text, 'message',
+			repeat('the text ', 10)
 		FROM generate_series(1, $1::int) AS s RETURNING ''`, n)
 }
 

@@ -59,7 +59,8 @@ func (l *problemList) addEncryption(e *report.Encryption) {
 	}
 	for _, key := range e.Keys {
 		for _, node := range key.MissingOn {
-			l.add(node, "encryption key %s is missing: add it to encryption.key_file and send SIGHUP to the node", key.ID)
+			l.add(node, "encryption key %s is missing: add it to encryption.key_file and send SIGHUP to the node",
+				key.ID)
 		}
 	}
 	for _, s := range e.Stores {
