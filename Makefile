@@ -277,6 +277,10 @@ check-residency: ## check that cuts, failovers and moves leave no pinned data ou
 	go test -count=1 -timeout 10m -run TestPinnedRoomStaysInItsZone -v ./cmd/parley
 	go test -count=1 -run TestRoomsOfAllRegionsAreListedJoinedAndDeleted -v ./region/link
 
+.PHONY: check-encryption
+check-encryption: ## encrypt a running region, and rotate and retire its key (1 minute)
+	go test -count=1 -timeout 10m -run TestRunbookEncrypts -v ./cmd/parley
+
 .PHONY: check-archive
 check-archive: ## export users and rooms with a database, zones and an unreachable region (1 minute)
 	go test -count=1 -timeout 10m -run 'TestExport(Has|Keeps|Reports)' -v ./cmd/parley ./cmd/internal/node

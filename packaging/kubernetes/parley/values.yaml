@@ -21,6 +21,7 @@ links: {}
 # Additional parley.yaml settings, such as { limits: { send_burst: 400 } }. Maps are merged with the chart's settings,
 # and lists replace them.
 # Zones for pinned rooms go here too: { zones: { eu: [eu-west, eu-central] }, store: { url: "postgres://...", zone: eu } }.
+# For encryption at rest, add the key file to the Secret, and set { encryption: { key_file: encryption.keys } }.
 config: {}
 env: []                    # environment variables, such as PGPASSWORD from a Secret
 
