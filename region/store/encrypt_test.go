@@ -125,6 +125,9 @@ func TestEncryptedDatabaseRestoresALogOnlyWithItsKey(t *testing.T) {
 		us := newTestRegion(t, "us-east", url)
 		us.cfg.Keyring = keyringtest.New(t, 1)
 		room, _ := us.writeSecrets()
+		for us.room("ann").Shard(2) == room.Shard(2) { // restored waits for a row in each shard
+			continue
+		}
 		us.flush()
 		require.Empty(t, readableSecrets(t, url, "us-east"))
 		events, stored := us.eventTexts(room), dump(t, url, "us-east")
