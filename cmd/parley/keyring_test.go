@@ -47,7 +47,7 @@ func TestRunbookEncryptsARegionAndRotatesItsKey(t *testing.T) {
 	t.Parallel()
 	b, url := openRunbook(t), migratedDatabase(t)
 	b.run("init-region")
-	b.output(fmt.Sprintf(`echo 'store: { url: "%s" }' | tee -a trial/us-east-*/parley.yaml`, url))
+	b.output(fmt.Sprintf(`echo 'store: { url: %q }' | tee -a trial/us-east-*/parley.yaml`, url))
 	b.run("start-region")
 	ann := b.connect("ann")
 	room, err := ann.Create(t.Context(), wire.Create{Kind: event.ConvRoom, Name: "secret plans"})
