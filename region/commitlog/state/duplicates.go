@@ -117,7 +117,7 @@ func (t *txn) rewriteEvent(c *conversation, id event.ID, change func(*event.Even
 	if err := t.endThread(c, e); err != nil {
 		return err
 	}
-	if id == c.lastListed && !isListed(e) {
+	if id == c.lastListed && !isListed(e, t.version) {
 		if err := t.updateLastListed(c); err != nil {
 			return err
 		}
@@ -137,7 +137,7 @@ func (t *txn) updateLastListed(c *conversation) error {
 			return err
 		}
 		for i := len(events) - 1; i >= 0; i-- {
-			if before = events[i].Place(); isListed(events[i]) {
+			if before = events[i].Place(); isListed(events[i], t.version) {
 				c.lastListed, c.lastListedAt = events[i].ID(), before
 				return nil
 			}

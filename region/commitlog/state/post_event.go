@@ -29,6 +29,9 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 	}
 	dbKey := idempotencyKeyOf(e)
 	k, err := t.key(dbKey)
+	if err == nil && k == nil && t.isCall(e) {
+		k, err = t.earlierReport(e)
+	}
 	if err != nil {
 		return Result{}, err
 	}
@@ -36,7 +39,7 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 		if k.GetDeleted() {
 			t.recordDeletion() // the entry has the content again
 		}
-		if k.GetContentHash() != e.ContentHash() {
+		if k.GetContentHash() != e.ContentHash() && !t.isCall(e) {
 			return refuse(Conflict, "key %q was already used for a different message in this conversation: "+
 				"want a unique key for each message", e.Key), nil
 		}
@@ -139,6 +142,8 @@ func (t *txn) checkReference(c *conversation, e *event.Event, member *logpb.Memb
 	switch {
 	case e.Kind == event.KindEdit && !isAuthor:
 		return refuse(Forbidden, "You can only edit your own messages.").Refusal, nil
+	case e.Kind == event.KindEdit && t.isCall(target):
+		return refuse(Forbidden, "Calls can't be edited.").Refusal, nil
 	case e.Kind == event.KindEdit && target.Forwarded != "":
 		return refuse(Forbidden, "This message was forwarded from %s, so you can't edit it.",
 			target.Forwarded).Refusal, nil

@@ -82,7 +82,7 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 	if err := t.indexActivity(e); err != nil {
 		return err
 	}
-	if isListed(e) && c.lastListedAt.Before(e.Place()) {
+	if isListed(e, t.version) && c.lastListedAt.Before(e.Place()) {
 		c.lastListed, c.lastListedAt = e.ID(), e.Place()
 	}
 	if row.Event = e; source.region == "" && !source.isBackfilled && t.receivedAt != 0 {
@@ -127,8 +127,10 @@ func union(a, b []string) []string {
 	return out
 }
 
-// isListed reports whether a conversation list may show e as the latest event.
-func isListed(e *event.Event) bool { return e.Kind == event.KindMessage || e.ServerMade() }
+// isListed reports whether a conversation list may show e as the latest event, by the rules of a version.
+func isListed(e *event.Event, version uint32) bool {
+	return e.Kind == event.KindMessage || e.ServerMade() || e.IsCall() && version >= VersionCalls
+}
 
 // writeServerEvent writes an event that the server creates.
 func (t *txn) writeServerEvent(c *conversation, e *event.Event) (Result, error) {

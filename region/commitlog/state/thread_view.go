@@ -364,7 +364,7 @@ func (r Reader) lastInRoom(c *conversation) (*event.Event, error) {
 	var last *event.Event
 	examined := 0
 	err := r.eachEvent(c, Query{}, func(e *event.Event) bool {
-		if examined++; isListed(e) && !e.InThread {
+		if examined++; isListed(e, VersionCalls) && !e.InThread {
 			last = e
 		}
 		return last == nil && examined < maxHiddenLast

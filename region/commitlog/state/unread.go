@@ -20,7 +20,7 @@ type countLimit struct{ events, bytes int }
 
 func newCountLimit() *countLimit { return &countLimit{events: 10 * maxCounted, bytes: 4 << 20} }
 
-// Unread counts the messages of other users that a user has not read.
+// Unread counts the messages and missed calls of other users that a user has not read.
 type Unread struct {
 	Messages int
 	Mentions int  // those that mention the user, or the room
@@ -102,7 +102,7 @@ func (u *Unread) add(encoded []byte, user string) error {
 		case fieldFrom:
 			isOwn = string(value) == user
 		case fieldKind:
-			isMessage = string(value) == event.KindMessage
+			isMessage = string(value) == event.KindMessage || string(value) == event.KindCallMissed
 		case fieldContentHash:
 			isEmptied = true
 		case fieldStored:
