@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -28,7 +29,9 @@ type content struct {
 	Event  string `json:"event,omitempty"`  // the latest message; devices recognise a repeated notification by it
 	Thread string `json:"thread,omitempty"` // the root, if Event stays in its thread
 	Count  int    `json:"count,omitempty"`
-	Read   bool   `json:"read,omitempty"` // the user has read the conversation elsewhere
+	Read   bool   `json:"read,omitempty"`  // the user has read the conversation elsewhere
+	Call   string `json:"call,omitempty"`  // callRinging or callMissed, if Event is a call
+	Video  bool   `json:"video,omitempty"` // of a call that rings
 
 	subject string // the latest message, or what was read
 }
@@ -40,6 +43,9 @@ func (w *worker) contentOf(n *notification, names map[string]string) content {
 	c := content{Conv: n.chat.ID.String(), Event: id, Count: min(len(n.unread), MaxCount), subject: id}
 	if latest.InThread {
 		c.Thread = latest.Root().String()
+	}
+	if latest.IsCall() {
+		c.Call = callMissed
 	}
 	if w.hidesContentOf(n.chat) {
 		return c
@@ -56,8 +62,11 @@ func (w *worker) hidesContentOf(chat *state.View) bool {
 	return w.cfg.HidesContent || chat.ID.IsPinned()
 }
 
-// textOf returns the text of a message without its formatting, or the names of its files.
+// textOf returns the text of a message without its formatting, or the names of its files. It describes a call.
 func textOf(e *event.Event) string {
+	if call, ok := e.Call(); ok {
+		return call.Summary()
+	}
 	if e.Text != "" {
 		return shorten(markdown.Plain(e.Text, cmp.Or(e.Forwarded, e.From)), maxPreview)
 	}
@@ -66,6 +75,14 @@ func textOf(e *event.Event) string {
 		files = append(files, e.Files[i].Name)
 	}
 	return shorten(strings.Join(files, ", "), maxPreview)
+}
+
+// ttl returns how long a push service keeps the notification for a device that is offline.
+func (c content) ttl() time.Duration {
+	if c.Call == callRinging {
+		return ringTime
+	}
+	return maxAge
 }
 
 // shorten cuts a text to a number of bytes, between two characters.

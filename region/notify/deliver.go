@@ -159,7 +159,7 @@ func (w *worker) eachDevice(ctx context.Context, x *logpb.NotificationSettings, 
 		conv, _ := event.ParseConv(c.Conv)
 		for _, to := range x.GetSubscriptions() {
 			try(deviceOf(to), byPush, func() error {
-				err := w.cfg.Push.send(sendCtx, to, conv, text, isUrgent)
+				err := w.cfg.Push.send(sendCtx, to, conv, text, isUrgent, c.ttl())
 				if errors.Is(err, errGone) {
 					w.unsubscribe(sendCtx, x.GetUser(), to)
 				}

@@ -85,7 +85,9 @@ func (e *retryError) Unwrap() error { return e.error }
 
 // send sends the content of a notification to a browser. The push service replaces a notification that still
 // waits for the browser by the next one of the same conversation.
-func (p *Push) send(ctx context.Context, to *logpb.PushSubscription, conv event.Conv, content []byte, isUrgent bool) error {
+func (p *Push) send(
+	ctx context.Context, to *logpb.PushSubscription, conv event.Conv, content []byte, isUrgent bool, ttl time.Duration,
+) error {
 	if err := p.hosts.check(to.GetEndpoint()); err != nil {
 		return fmt.Errorf("%w: %w", errRefused, err)
 	}
@@ -99,7 +101,7 @@ func (p *Push) send(ctx context.Context, to *logpb.PushSubscription, conv event.
 		Endpoint: to.GetEndpoint(), Keys: webpush.Keys{Auth: to.GetAuth(), P256dh: to.GetP256Dh()},
 	}, &webpush.Options{
 		HTTPClient: p.client, Subscriber: p.contact, VAPIDPublicKey: p.publicKey, VAPIDPrivateKey: p.privateKey,
-		TTL: int(maxAge.Seconds()), Topic: base64.RawURLEncoding.EncodeToString(conv[:]), Urgency: urgency,
+		TTL: int(ttl.Seconds()), Topic: base64.RawURLEncoding.EncodeToString(conv[:]), Urgency: urgency,
 		RecordSize: uint32(size), //nolint:gosec // a few thousand
 	})
 	if errors.Is(err, errNotPublic) {

@@ -27,7 +27,7 @@ func pushTo(t *testing.T, push *Push, b *pushtest.Browser, c content) pushtest.P
 	text, err := c.encode()
 	require.NoError(t, err)
 	to := &logpb.PushSubscription{Endpoint: b.Endpoint, P256Dh: b.P256DH, Auth: b.Auth}
-	require.NoError(t, push.send(t.Context(), to, event.NewRoom(), text, false))
+	require.NoError(t, push.send(t.Context(), to, event.NewRoom(), text, false, maxAge))
 	return b.Next()
 }
 

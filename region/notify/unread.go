@@ -100,7 +100,7 @@ func notifyingMessages(events []*event.Event, now time.Time) (messages []*event.
 		}
 	}
 	for _, e := range events {
-		if e.Kind != event.KindMessage || e.IsDeleted() || now.Sub(time.UnixMilli(e.Stamp.TS)) > maxAge {
+		if !e.CountsAsUnread() || e.IsDeleted() || now.Sub(time.UnixMilli(e.Stamp.TS)) > maxAge {
 			continue
 		}
 		if edit := edits[e.ID()]; edit != nil {
@@ -125,7 +125,7 @@ func unreadBy(
 			continue
 		}
 		isForRoom := !e.InThread && (level == state.NotifyAll || slices.Contains(e.Mentions, event.MentionRoom))
-		if isForRoom || threads.Follows(e) || slices.Contains(e.Mentions, x.GetUser()) {
+		if isForRoom || e.IsCall() || threads.Follows(e) || slices.Contains(e.Mentions, x.GetUser()) {
 			unread = append(unread, e)
 		}
 	}

@@ -44,6 +44,7 @@ type worker struct {
 	readTo          uint64 // last row of the log that was read
 	convs           map[event.Conv]*waitingConversation
 	reads           map[readKey]*readMark // to compare with notices
+	rings           map[readKey]ring      // by caller
 	endedOutcomes   []*outcome            // whose requests have ended
 	noticesToPut    []*logpb.Notice       // to be stored
 	noticesToRemove []*logpb.Notice       // to be removed
@@ -138,7 +139,7 @@ func (w *worker) follow(ctx context.Context, onBatch func()) error {
 	defer feed.Close()
 	w.mu.Lock()
 	w.readTo, w.convs, w.reads, w.endedOutcomes = after, make(map[event.Conv]*waitingConversation), make(map[readKey]*readMark), nil
-	w.noticesToPut, w.noticesToRemove = nil, nil
+	w.noticesToPut, w.noticesToRemove, w.rings = nil, nil, make(map[readKey]ring)
 	w.mu.Unlock()
 	w.storedRow, w.storedAt, w.digestAskedUntil, w.inProgress = position.GetRow(), time.Time{}, make(map[string]time.Time), make(map[readKey]struct{})
 	w.duties = make(map[string]duty)
@@ -198,10 +199,12 @@ func (w *worker) onRows(batch commitlog.Batch) {
 	for _, row := range batch.Rows {
 		switch c := row.Change.(type) {
 		case *state.EventAdded:
-			if c.Event.Kind != event.KindMessage {
-				continue
+			if c.Event.CountsAsUnread() {
+				w.onMessageLocked(c.Event.Conv, arrival{row.N, now, c.Event.Stamp.TS})
 			}
-			w.onMessageLocked(c.Event.Conv, arrival{row.N, now, c.Event.Stamp.TS})
+			if c.Event.IsCall() {
+				w.onCallLocked(c.Event, now)
+			}
 		case *state.ReadMarksRaised:
 			for _, m := range c.Marks {
 				key := readKey{m.GetUser(), event.Conv(m.GetConv())}
@@ -259,6 +262,9 @@ func (w *worker) step(ctx context.Context) error {
 		return err
 	}
 	w.updateDuties()
+	if err := w.checkRings(ctx); err != nil {
+		return err
+	}
 	for _, check := range []func(context.Context) error{w.checkReads, w.checkMessages, w.checkDue} {
 		if w.tasks.areWaiting() { // what is decided later is more up to date
 			break

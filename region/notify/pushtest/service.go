@@ -60,6 +60,8 @@ type Push struct {
 	Content map[string]any
 	Token   string // the Authorization header
 	Size    int    // of the encrypted body
+	Urgency string
+	TTL     time.Duration
 }
 
 // Answer replaces the answer of the service to one request.
@@ -154,6 +156,7 @@ func (b *Browser) receive(r *http.Request) (Push, error) {
 	if err != nil || ttl <= 0 || r.Method != http.MethodPost || r.Header.Get("Content-Encoding") != "aes128gcm" || len(p.Topic) > 32 {
 		return p, fmt.Errorf("method %s, headers %v", r.Method, r.Header)
 	}
+	p.Urgency, p.TTL = r.Header.Get("Urgency"), time.Duration(ttl)*time.Second
 	if err := b.checkSignature(r.Header.Get("Authorization")); err != nil {
 		return p, fmt.Errorf("signature: %w", err)
 	}

@@ -1,0 +1,171 @@
+package notify
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/homes"
+)
+
+// The start of a call rings a callee without an active client, in the next step. A late ring is useless, so it has no
+// notice: it is neither retried nor kept for after quiet hours. A missed call notifies like a message, which replaces
+// the ring.
+
+// ringTime is how long a call rings. Push services discard a ring that they haven't delivered by then.
+const ringTime = 45 * time.Second
+
+// Values of content.Call.
+const (
+	callRinging = "ringing"
+	callMissed  = "missed"
+)
+
+// ring is the latest call that a user has started in a conversation.
+type ring struct {
+	start   *event.Event // nil once it has rung or ended
+	nextAt  time.Time    // no earlier, so that a caller can't ring more often than once per Delay
+	expires time.Time
+}
+
+// onCallLocked notes the start or the end of a call.
+func (w *worker) onCallLocked(e *event.Event, now time.Time) {
+	waiting := w.convs[e.Conv]
+	if e.Kind != event.KindCallStarted {
+		if waiting != nil {
+			waiting.plan(now.Add(w.cfg.Delay))
+		}
+		return
+	}
+	left := ringTime - max(0, w.cfg.Now().Sub(time.UnixMilli(e.Stamp.TS)))
+	if left <= 0 { // it was held up, for example by a cut link
+		return
+	}
+	key := readKey{e.From, e.Conv}
+	w.rings[key] = ring{start: e, nextAt: w.rings[key].nextAt, expires: now.Add(left)}
+	if waiting != nil && !waiting.checkAt.IsZero() {
+		waiting.checkAt = now.Add(left) // otherwise the previous missed call would replace the ring
+	}
+}
+
+// checkRings rings the callees of new calls. After an error, the next step tries again.
+func (w *worker) checkRings(ctx context.Context) error {
+	now := time.Now()
+	var starts []*event.Event
+	w.mu.Lock()
+	maps.DeleteFunc(w.rings, func(_ readKey, r ring) bool { return now.After(r.expires) })
+	for _, r := range w.rings {
+		if r.start != nil && !now.Before(r.nextAt) && len(starts) < maxStep {
+			starts = append(starts, r.start)
+		}
+	}
+	w.mu.Unlock()
+	if len(starts) == 0 {
+		return nil
+	}
+	questions, err := w.findCallees(ctx, starts)
+	if err != nil {
+		return err
+	}
+	names, err := w.namesFor(ctx, questions)
+	if err != nil {
+		return err
+	}
+	w.mu.Lock()
+	for _, e := range starts {
+		key := readKey{e.From, e.Conv}
+		r := w.rings[key]
+		if r.nextAt = now.Add(w.cfg.Delay); r.start == e {
+			r.start = nil
+		}
+		w.rings[key] = r
+	}
+	w.mu.Unlock()
+	for _, q := range questions {
+		for _, n := range q.found {
+			w.sendRing(ctx, n, names)
+		}
+	}
+	return nil
+}
+
+// findCallees returns an answered question for each start of a call. It has a notification if the callee is to be rung.
+func (w *worker) findCallees(ctx context.Context, starts []*event.Event) ([]*question, error) {
+	questions, chats := make([]*question, len(starts)), make([]*state.View, len(starts))
+	err := w.shard.ReadAsLeader(ctx, func(l commitlog.LeaderView) (err error) {
+		for i, e := range starts {
+			questions[i] = &question{conv: e.Conv}
+			if chats[i], err = l.Conversation(e.Conv); err != nil {
+				return err
+			}
+			if chats[i] == nil {
+				continue
+			}
+			if questions[i].members, err = w.calleesOf(l, e); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	settings, err := w.settingsOf(ctx, questions)
+	if err != nil {
+		return nil, err
+	}
+	for i, q := range questions {
+		for _, user := range q.members {
+			x := settings[user]
+			isMuted := x == nil || state.NotificationLevel(x, q.conv, chats[i].Kind) == state.NotifyNone
+			if !isMuted && quietUntil(x.GetQuiet(), w.cfg.Now()).IsZero() {
+				q.found = append(q.found, &notification{settings: x, chat: chats[i], unread: starts[i : i+1]})
+			}
+		}
+	}
+	return questions, w.removeActive(ctx, questions)
+}
+
+// calleesOf returns the callee of a call if this region notifies them, and the call has not ended.
+func (w *worker) calleesOf(l commitlog.LeaderView, start *event.Event) (callees []string, err error) {
+	latest, _, err := pageReader(l, start.Conv)(nil)
+	isEnd := func(e *event.Event) bool { return e.Kind != event.KindCallStarted && e.CallID() == start.CallID() }
+	if err != nil || slices.ContainsFunc(latest, isEnd) {
+		return nil, err
+	}
+	members, err := l.LocalMembers(start.Conv)
+	for _, m := range members {
+		duty := w.dutyFor(m)
+		isHere := duty == homes.Responsible ||
+			duty == homes.MaybeResponsible && w.region.Failovers.IsOnlyHere(start, m.GetMember().GetHome())
+		if user := m.GetMember().GetUser(); isHere && user != start.From {
+			callees = append(callees, user)
+		}
+	}
+	return callees, err
+}
+
+// sendRing rings the devices of a user, unless the user's share of the requests is taken.
+func (w *worker) sendRing(ctx context.Context, n *notification, names map[string]string) {
+	start, user := n.latest(), n.settings.GetUser()
+	call, ok := start.Call()
+	if !ok || w.userTasks.TryAcquire(user) != nil {
+		return
+	}
+	id := start.ID().String()
+	c := content{Conv: n.chat.ID.String(), Event: id, Call: callRinging, subject: id}
+	if !w.hidesContentOf(n.chat) {
+		c.From = cmp.Or(names[start.From], start.From)
+		c.Title, c.Text, c.Video = c.From, "Incoming "+call.Media()+" call", call.Video
+	}
+	w.tasks.start(func() { // ends with its requests, which have a timeout
+		defer w.userTasks.Release(user)
+		w.eachDevice(ctx, n.settings, &logpb.Notice{}, nil, c, true)
+	})
+}
