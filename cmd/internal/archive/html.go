@@ -115,6 +115,9 @@ var actions = map[string]string{
 
 // describe returns what the sender of an event other than a message did, and the text that follows.
 func describe(e Event) (action, text string) {
+	if call, ok := (&event.Event{Kind: e.Kind, Text: e.Text}).Call(); ok {
+		return call.Action(), ""
+	}
 	switch {
 	case e.Kind == event.KindJoin && e.Text == e.From:
 		return "joined", ""

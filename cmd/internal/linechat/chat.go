@@ -247,6 +247,10 @@ func (c *Chat) printEvent(e *event.Event) {
 		if change := client.RoomChange(e); change != "" {
 			c.print("%s  %s\n", at, escape.Line(change))
 		}
+	default:
+		if call, ok := e.Call(); ok {
+			c.print("%s  %s %s\n", at, e.From, call.Action())
+		}
 	}
 }
 

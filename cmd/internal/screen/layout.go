@@ -126,6 +126,9 @@ func (m *model) look(r *row) rowLook {
 	case r.Kind == event.KindLeave:
 		v.text = m.memberChangeText(r, "left", "removed")
 		return v
+	case r.IsCall():
+		v.text = m.callText(r.Event)
+		return v
 	case r.ChangesRoom():
 		v.text = m.roomChangeText(r.Event)
 		return v

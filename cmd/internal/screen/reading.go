@@ -97,7 +97,7 @@ func (t *thread) listUnread(e *event.Event) {
 	isCopy := func(x *event.Event) bool { // two regions have accepted the message
 		return x.Key == e.Key && x.From == e.From && x.Origin != e.Origin && x.Seq <= r.listed.Get(x.Origin)
 	}
-	isNews := e.Kind == event.KindMessage && e.From != t.me && e.HasContent() && !t.hasExpired(e)
+	isNews := e.CountsAsUnread() && e.From != t.me && e.HasContent() && !t.hasExpired(e)
 	u := unreadEvent{Place: e.Place(), seq: e.Seq, isUnseen: isNews && !slices.ContainsFunc(t.events, isCopy)}
 	u.isMention = slices.Contains(e.Mentions, t.me) || slices.Contains(e.Mentions, event.MentionRoom)
 	at := len(r.unread)

@@ -82,6 +82,7 @@ func rowsOf(events []*event.Event) []*row {
 	s := withoutDuplicates(events)
 	var rows []*row
 	messages := make(map[event.ID]*row)
+	calls := make(map[string]bool) // by key
 	times := timesOf(s.events)
 	for i, e := range s.events {
 		switch e.Kind {
@@ -91,6 +92,11 @@ func rowsOf(events []*event.Event) []*row {
 			rows = append(rows, r)
 		case event.KindJoin, event.KindLeave, event.KindRename, event.KindTopic, event.KindRole, event.KindPin:
 			rows = append(rows, &row{Event: e, saidAt: times[i], text: e.Text})
+		case event.KindCallStarted, event.KindCallMissed, event.KindCallDeclined, event.KindCallEnded:
+			if _, ok := e.Call(); ok && !calls[e.Key] { // both users may have reported the end
+				calls[e.Key] = true
+				rows = append(rows, &row{Event: e, saidAt: times[i], text: e.Text})
+			}
 		case event.KindSetting:
 			if client.RoomChange(e) != "" {
 				rows = append(rows, &row{Event: e, saidAt: times[i], text: e.Text})
@@ -111,8 +117,10 @@ func rowsOf(events []*event.Event) []*row {
 			target.text, target.mentions, target.edited = e.Text, e.Mentions, true
 		case e.Kind == event.KindDelete && target != nil:
 			target.deleted = true
-		case e.Kind == event.KindDelete && reactionRows[ref] == nil: // of a topic whose author was erased
-			rows = slices.DeleteFunc(rows, func(r *row) bool { return r.Kind == event.KindTopic && r.ID() == ref })
+		case e.Kind == event.KindDelete && reactionRows[ref] == nil: // of a call, or a topic whose author was erased
+			rows = slices.DeleteFunc(rows, func(r *row) bool {
+				return (r.Kind == event.KindTopic || r.IsCall()) && r.ID() == ref
+			})
 		case e.Kind == event.KindDelete:
 			reactionRows[ref].removeReaction(ref)
 		case e.Kind == event.KindReaction && target != nil && e.Text != "":

@@ -201,7 +201,7 @@ func (t *thread) unread(me string) int {
 	} else { // all events that are not loaded count
 		n = int(min(t.read.Count(t.head), 1<<20))
 		for _, e := range t.events {
-			if e.Seq > t.read.Get(e.Origin) && (e.From == me || e.Kind != event.KindMessage) {
+			if e.Seq > t.read.Get(e.Origin) && (e.From == me || !e.CountsAsUnread()) {
 				n--
 			}
 		}
@@ -217,7 +217,7 @@ func (t *thread) unreadSinceInfo(me string) int {
 		upto = t.info.Head
 	}
 	for _, e := range t.events {
-		if e.Seq > upto.Get(e.Origin) && e.From != me && e.Kind == event.KindMessage {
+		if e.Seq > upto.Get(e.Origin) && e.From != me && e.CountsAsUnread() {
 			n++
 		}
 	}
