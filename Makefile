@@ -272,6 +272,10 @@ check-notifications: ## send digests to a real mail server (mailpit), and pushes
 	go test -race -count=1 -run 'RealMailServer' -v ./region/notify
 	go test -count=1 -timeout 10m -run TestPushArrivesOnce -v ./cmd/parley
 
+.PHONY: check-calls
+check-calls: ## pass the signals of calls between regions, across a cut link and a failover (1 minute)
+	go test -count=1 -timeout 10m -run 'TestCalls' -v ./cmd/parley
+
 .PHONY: check-residency
 check-residency: ## check that cuts, failovers and moves leave no pinned data outside its zone (1 minute)
 	go test -count=1 -timeout 10m -run TestPinnedRoomStaysInItsZone -v ./cmd/parley

@@ -75,6 +75,9 @@ channels:
       client.thread: { $ref: '#/components/messages/client.thread' }
       client.threads: { $ref: '#/components/messages/client.threads' }
       client.typing: { $ref: '#/components/messages/client.typing' }
+      client.signal: { $ref: '#/components/messages/client.signal' }
+      client.call: { $ref: '#/components/messages/client.call' }
+      client.ice: { $ref: '#/components/messages/client.ice' }
       client.watch: { $ref: '#/components/messages/client.watch' }
       client.unwatch: { $ref: '#/components/messages/client.unwatch' }
       client.ping: { $ref: '#/components/messages/client.ping' }
@@ -93,6 +96,8 @@ channels:
       server.threads: { $ref: '#/components/messages/server.threads' }
       server.thread_mark: { $ref: '#/components/messages/server.thread_mark' }
       server.typing: { $ref: '#/components/messages/server.typing' }
+      server.signal: { $ref: '#/components/messages/server.signal' }
+      server.ice: { $ref: '#/components/messages/server.ice' }
       server.presence: { $ref: '#/components/messages/server.presence' }
       server.bot: { $ref: '#/components/messages/server.bot' }
       server.bots: { $ref: '#/components/messages/server.bots' }
@@ -481,6 +486,30 @@ operations:
     summary: Reports that the user is typing.
     channel: { $ref: '#/channels/socket' }
     messages: [{ $ref: '#/channels/socket/messages/client.typing' }]
+  signal:
+    action: receive
+    summary: Passes a payload to other clients in a direct conversation, to set up a call. It may be lost.
+    channel: { $ref: '#/channels/socket' }
+    messages: [{ $ref: '#/channels/socket/messages/client.signal' }]
+    reply:
+      channel: { $ref: '#/channels/socket' }
+      messages: [{ $ref: '#/channels/socket/messages/server.ok' }, { $ref: '#/channels/socket/messages/server.error' }]
+  call:
+    action: receive
+    summary: Records the start or the end of a call.
+    channel: { $ref: '#/channels/socket' }
+    messages: [{ $ref: '#/channels/socket/messages/client.call' }]
+    reply:
+      channel: { $ref: '#/channels/socket' }
+      messages: [{ $ref: '#/channels/socket/messages/server.ok' }, { $ref: '#/channels/socket/messages/server.error' }]
+  ice:
+    action: receive
+    summary: Requests the servers for connecting to another client.
+    channel: { $ref: '#/channels/socket' }
+    messages: [{ $ref: '#/channels/socket/messages/client.ice' }]
+    reply:
+      channel: { $ref: '#/channels/socket' }
+      messages: [{ $ref: '#/channels/socket/messages/server.ice' }, { $ref: '#/channels/socket/messages/server.error' }]
   watch:
     action: receive
     summary: Subscribes to the presence of users. The server sends the current status and every change.
@@ -516,6 +545,7 @@ operations:
       - $ref: '#/channels/socket/messages/server.mark'
       - $ref: '#/channels/socket/messages/server.thread_mark'
       - $ref: '#/channels/socket/messages/server.typing'
+      - $ref: '#/channels/socket/messages/server.signal'
       - $ref: '#/channels/socket/messages/server.presence'
       - $ref: '#/channels/socket/messages/server.profile'
       - $ref: '#/channels/socket/messages/server.error'
@@ -708,6 +738,18 @@ components:
       name: threads
       summary: Lists the threads that the user follows.
       payload: { $ref: '#/components/schemas/client.threads' }
+    client.signal:
+      name: signal
+      summary: Passes a payload to other clients in a direct conversation, to set up a call. It may be lost.
+      payload: { $ref: '#/components/schemas/client.signal' }
+    client.call:
+      name: call
+      summary: Records the start or the end of a call.
+      payload: { $ref: '#/components/schemas/client.call' }
+    client.ice:
+      name: ice
+      summary: Requests the servers for connecting to another client.
+      payload: { $ref: '#/components/schemas/client.ice' }
     client.typing:
       name: typing
       summary: Reports that the user is typing.
@@ -780,6 +822,14 @@ components:
       name: thread_mark
       summary: The user has followed, unfollowed or read a thread.
       payload: { $ref: '#/components/schemas/server.thread_mark' }
+    server.signal:
+      name: signal
+      summary: A signal from another client.
+      payload: { $ref: '#/components/schemas/server.signal' }
+    server.ice:
+      name: ice
+      summary: The servers for connecting to another client.
+      payload: { $ref: '#/components/schemas/server.ice' }
     server.typing:
       name: typing
       summary: A member is typing.
@@ -955,6 +1005,7 @@ components:
         merge_marks: { type: boolean, description: The client supports `others` in `mark` frames. }
         requests_only: { type: boolean, description: 'The session only handles requests. It receives no events, read marks or typing indicators.' }
         partial: { type: boolean, description: The client supports `incomplete` in `welcome` and `outage` frames. }
+        calls: { type: boolean, description: The client wants `signal` frames. }
         listening_ms: { type: integer, minimum: 0, maximum: 9007199254740991, description: For how long the client has wanted to be connected without a break. }
     client.send:
       type: object
@@ -1353,6 +1404,32 @@ components:
         unread: { type: boolean, description: List only threads with unread replies. }
         after: { type: string, maxLength: 256, description: The `next` of the previous page. }
         limit: { $ref: '#/components/schemas/limit' }
+    client.signal:
+      type: object
+      required: [t, id, conv, payload]
+      properties:
+        t: { const: signal }
+        id: { $ref: '#/components/schemas/id' }
+        conv: { $ref: '#/components/schemas/conv' }
+        to: { type: string, maxLength: 64, description: 'The one session that receives it. By default, all other sessions of both users do.' }
+        payload: { type: string, minLength: 1, maxLength: 32768 }
+    client.call:
+      type: object
+      required: [t, id, conv, call, state]
+      properties:
+        t: { const: call }
+        id: { $ref: '#/components/schemas/id' }
+        conv: { $ref: '#/components/schemas/conv' }
+        call: { type: string, pattern: '^[A-Za-z0-9_-]{1,48}$', description: The ID that the caller has chosen. }
+        state: { type: string, enum: [started, missed, declined, ended] }
+        video: { type: boolean }
+        seconds: { type: integer, minimum: 0, maximum: 604800, description: 'The duration, with `ended`.' }
+    client.ice:
+      type: object
+      required: [t, id]
+      properties:
+        t: { const: ice }
+        id: { $ref: '#/components/schemas/id' }
     client.typing:
       type: object
       required: [t, conv]
@@ -1406,6 +1483,7 @@ components:
         conversations: { type: array, items: { $ref: '#/components/schemas/server.conversation' } }
         more: { type: boolean }
         limits: { $ref: '#/components/schemas/limits' }
+        calls: { type: boolean, description: This user can make calls. }
         better: { $ref: '#/components/schemas/place' }
         push_key: { type: string, description: 'The public key for `PushManager.subscribe`, in base64url. Omitted if notifications are disabled on the server.' }
         zones: { type: array, items: { type: string }, description: The zones that the user can pin a new room to. }
@@ -1626,6 +1704,32 @@ components:
         upto: { $ref: '#/components/schemas/cursor' }
         others: { type: array, description: The read marks of other members., items: { $ref: '#/components/schemas/memberMark' } }
         dm_settings: { $ref: '#/components/schemas/dmSettings' }
+    server.signal:
+      type: object
+      required: [t, conv, from, session, payload]
+      properties:
+        t: { const: signal }
+        conv: { $ref: '#/components/schemas/conv' }
+        from: { $ref: '#/components/schemas/user' }
+        session: { type: string, description: The sender's session. }
+        to: { type: string, description: 'This session, if the signal is for it alone.' }
+        payload: { type: string }
+    server.ice:
+      type: object
+      required: [t, re, servers]
+      properties:
+        t: { const: ice }
+        re: { $ref: '#/components/schemas/id' }
+        servers: { type: array, items: { $ref: '#/components/schemas/iceServer' }, description: Empty if the region has no relay. }
+        relay_only: { type: boolean, description: The operator wants all connections to use the relay. }
+        expires: { $ref: '#/components/schemas/ms' }
+    iceServer:
+      type: object
+      required: [urls, username, credential]
+      properties:
+        urls: { type: array, items: { type: string } }
+        username: { type: string }
+        credential: { type: string }
     server.typing:
       type: object
       required: [t, conv, from]

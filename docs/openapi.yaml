@@ -413,6 +413,68 @@ paths:
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
+  /v1/conversations/{conv}/signals:
+    parameters:
+      - { $ref: '#/components/parameters/conv' }
+    post:
+      operationId: sendSignal
+      summary: Pass a payload to other clients in a direct conversation, to set up a call
+      description: It may be lost. To receive replies, send it as a frame of an event stream instead.
+      tags: [conversations]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [payload], properties: { to: { type: string, maxLength: 64 }, payload: { type: string, minLength: 1, maxLength: 32768 } } }
+      responses:
+        '204': { description: Success }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/conversations/{conv}/calls:
+    parameters:
+      - { $ref: '#/components/parameters/conv' }
+    post:
+      operationId: reportCall
+      summary: Record the start or the end of a call
+      description: The first report of each counts.
+      tags: [conversations]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [call, state]
+              properties:
+                call: { type: string, pattern: '^[A-Za-z0-9_-]{1,48}$' }
+                state: { type: string, enum: [started, missed, declined, ended] }
+                video: { type: boolean }
+                seconds: { type: integer, minimum: 0, maximum: 604800 }
+      responses:
+        '204': { description: Success }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/ice:
+    get:
+      operationId: getICE
+      summary: Get the region's relay for calls, with credentials
+      tags: [conversations]
+      responses:
+        '200':
+          description: The servers. There are none if the region has no relay
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [servers]
+                properties:
+                  servers:
+                    type: array
+                    items:
+                      type: object
+                      required: [urls, username, credential]
+                      properties: { urls: { type: array, items: { type: string } }, username: { type: string }, credential: { type: string } }
+                  relay_only: { type: boolean }
+                  expires: { type: integer, minimum: 0 }
+        default: { $ref: '#/components/responses/problem' }
   /v1/conversations/{conv}/block:
     parameters:
       - { $ref: '#/components/parameters/conv' }
@@ -1756,6 +1818,7 @@ paths:
                 cursors: { type: object, propertyNames: { $ref: '#/components/schemas/conv' }, additionalProperties: { $ref: '#/components/schemas/cursor' } }
                 merge_marks: { type: boolean }
                 partial: { type: boolean }
+                calls: { type: boolean }
                 listening_ms: { type: integer, minimum: 0 }
       responses:
         '200': { description: 'The frames, beginning with `welcome`', content: { text/event-stream: { schema: { type: string } } } }

@@ -13,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/internal/api"
 	"github.com/parley-chat/parley/edge/internal/limits"
+	"github.com/parley-chat/parley/edge/internal/request"
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/edge/wire"
@@ -32,8 +33,8 @@ type Limits struct {
 	// many connections may come from one address. 0 means no limit.
 	ConnectionsPerUser    int
 	ConnectionsPerAddress int
-	// RequestsPerSecond is for reads, watches, read marks and typing. ChangesPerSecond is for changes and uploads.
-	// Some requests count more than once, see the records in package request. 0 means no limit.
+	// RequestsPerSecond is for reads, watches, read marks, typing and signals. ChangesPerSecond is for changes and
+	// uploads. Some requests count more than once, see the records in package request. 0 means no limit.
 	RequestsPerSecond int
 	RequestBurst      int
 	ChangesPerSecond  int
@@ -88,6 +89,9 @@ type Rules struct {
 	Directory string
 }
 
+// CallRelay is a TURN server that issues credentials.
+type CallRelay = request.CallRelay
+
 // Config configures a Server.
 type Config struct {
 	Region *region.Region
@@ -108,6 +112,8 @@ type Config struct {
 	Downloads int
 	// Notifier notifies users who have no active client; nil for none.
 	Notifier *notify.Notifier
+	// CallRelay carries calls between clients that can't reach each other; nil for none.
+	CallRelay CallRelay
 	// Admin serves the administration API; nil for none.
 	Admin api.AdminFunc
 	// Export lets people download their own data; nil for no such route.

@@ -22,6 +22,7 @@ type metrics struct {
 	closes             *prometheus.CounterVec // by code
 	refusedFrames      *prometheus.CounterVec // by type and reason
 	refusedConnections *prometheus.CounterVec // by reason
+	calls              *prometheus.CounterVec // by state
 	traffic            connection.Metrics
 }
 
@@ -53,6 +54,8 @@ func newMetrics(to prometheus.Registerer) *metrics {
 		closes: counters("parley_closes_total",
 			"Closed connections by close code; 0 if the client or the network closed them.", "code",
 			"0", "1007", "1009", "1012", "4000", "4001", "4002", "4003", "4004", "4005"),
+		calls: counters("parley_calls_total", "Starts and ends of calls that clients of this node have reported.",
+			"state", wire.CallStarted, wire.CallMissed, wire.CallDeclined, wire.CallEnded),
 		refusedConnections: counters("parley_connections_refused_total",
 			"Refused connections.", "reason", "origin", "address"),
 	}
@@ -106,6 +109,10 @@ func (s *Server) registerGauges(to prometheus.Registerer) {
 		func() float64 { return float64(s.Sessions()) })
 	gauge("parley_send_queue_bytes", "Bytes waiting to be written to clients, beyond 16 KiB per client.", nil,
 		func() float64 { return float64(s.queues.Charged()) })
+	with.NewCounterFunc(prometheus.CounterOpts{
+		Name: "parley_signals_dropped_total",
+		Help: "Call signals and typing notices that this node dropped, because a queue was full or a link was down.",
+	}, func() float64 { return float64(s.cfg.Presence.Dropped()) })
 	gauge("parley_ready", "1 if the node can serve clients, else 0.", nil, func() float64 {
 		if s.Ready() != nil {
 			return 0

@@ -50,7 +50,13 @@ func (s *Server) announceProfile(x *logpb.Profile) {
 }
 
 // Signal implements presence.SessionHost.
-func (s *Server) Signal(signal *presencepb.Signal) { s.requests.DeliverTyping(signal) }
+func (s *Server) Signal(signal *presencepb.Signal) {
+	if signal.GetKind() == wire.TypeSignal {
+		s.requests.DeliverSignal(signal)
+	} else {
+		s.requests.DeliverTyping(signal)
+	}
+}
 
 // Disconnect implements presence.SessionHost.
 func (s *Server) Disconnect(user string) int {

@@ -52,8 +52,11 @@ func (s *Server) openSession(c sendqueue.Client, entry entryPoint, h clientHello
 	ctx, cancel := context.WithCancel(s.ctx)
 	sess := &session{
 		Session: request.Session{
-			Node:      s.requests,
-			Recipient: sendqueue.Recipient{Context: ctx, User: h.identity.User, Scope: h.scope, Log: log},
+			Node: s.requests,
+			Recipient: sendqueue.Recipient{
+				Context: ctx, User: h.identity.User, Scope: h.scope, Log: log,
+				ID: welcome.Session, WantsCalls: h.hello.Calls,
+			},
 			Token:     h.validity,
 			Distances: entry.distances,
 		},
@@ -149,6 +152,7 @@ func (s *Server) welcomeFrame(entry entryPoint, h clientHello) *wire.Welcome {
 			SendBurst:      configured.SendBurst,
 			FileBytes:      s.cfg.Files.MaxBytes(),
 		},
+		Calls:   s.requests.OffersCalls(s.ctx, h.identity.User),
 		Better:  s.place(entry.nearest),
 		PushKey: s.cfg.Notifier.PushKey(),
 		Zones:   s.region.Zones.Names(),

@@ -1,5 +1,5 @@
 // Package presence tracks which users are online and on which nodes they have sessions. It also delivers signals,
-// such as typing, to those sessions.
+// such as typing and those that set up calls, to those sessions.
 //
 // Consistent hashing gives each user an owner among the nodes of their home region. Each node registers with the owners,
 // over a stream, the users who have sessions on it and the users whom its clients watch. The owner combines the

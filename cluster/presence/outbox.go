@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/parley-chat/parley/cluster/presence/presencepb"
@@ -16,12 +17,17 @@ const (
 	maxSignalAge = 3 * time.Second
 	// maxBatch bounds the updates and the signals in one message.
 	maxBatch = 512
+	// maxBatchBytes bounds the payloads in one message, apart from the last one.
+	maxBatchBytes = 256 << 10
+	// maxPayloads bounds one sender's signals with a payload on one stream, so that they leave room for others.
+	maxPayloads = 32
 )
 
 // outbox queues what one stream has to send: the latest update for each user, and signals. So it never has more
 // updates than there are users.
 type outbox[U any] struct {
-	wake chan struct{} // has a signal if there is something to take
+	wake    chan struct{}  // has a signal if there is something to take
+	dropped *atomic.Uint64 // counts signals that are not sent
 
 	mu      sync.Mutex
 	updates map[string]U
@@ -33,8 +39,8 @@ type queuedSignal struct {
 	at     time.Time
 }
 
-func newOutbox[U any]() *outbox[U] {
-	return &outbox[U]{wake: make(chan struct{}, 1), updates: make(map[string]U)}
+func newOutbox[U any](dropped *atomic.Uint64) *outbox[U] {
+	return &outbox[U]{wake: make(chan struct{}, 1), dropped: dropped, updates: make(map[string]U)}
 }
 
 // set replaces the queued update for a user.
@@ -48,13 +54,33 @@ func (o *outbox[U]) set(user string, update U) {
 // signal queues a signal. It returns false if too many are waiting.
 func (o *outbox[U]) signal(s *presencepb.Signal) bool {
 	o.mu.Lock()
-	full := len(o.signals) >= maxSignals
-	if !full {
+	full := len(o.signals) >= maxSignals || s.GetPayload() != "" && o.payloadsLocked(s.GetFrom()) >= maxPayloads
+	if full {
+		o.dropped.Add(1)
+	} else {
 		o.signals = append(o.signals, queuedSignal{s, time.Now()})
 	}
 	o.mu.Unlock()
 	o.wakeUp()
 	return !full
+}
+
+// payloadsLocked returns how many signals with a payload from a user are waiting.
+func (o *outbox[U]) payloadsLocked(from string) (n int) {
+	for _, q := range o.signals {
+		if q.signal.GetPayload() != "" && q.signal.GetFrom() == from {
+			n++
+		}
+	}
+	return n
+}
+
+// addressedTo returns a copy of a signal for some of its users.
+func addressedTo(users []string, s *presencepb.Signal) *presencepb.Signal {
+	return &presencepb.Signal{
+		Users: users, Kind: s.GetKind(), From: s.GetFrom(), Conv: s.GetConv(),
+		FromSession: s.GetFromSession(), ToSession: s.GetToSession(), Payload: s.GetPayload(),
+	}
 }
 
 func (o *outbox[U]) wakeUp() {
@@ -76,12 +102,13 @@ func (o *outbox[U]) take(ctx context.Context, log *slog.Logger) (updates []U, si
 			updates = append(updates, update)
 			delete(o.updates, user)
 		}
-		n := min(len(o.signals), maxBatch)
-		for _, q := range o.signals[:n] {
-			if time.Since(q.at) > maxSignalAge {
+		n := 0
+		for size := 0; n < min(len(o.signals), maxBatch) && size < maxBatchBytes; n++ {
+			if q := o.signals[n]; time.Since(q.at) > maxSignalAge {
 				stale++
+				o.dropped.Add(1)
 			} else {
-				signals = append(signals, q.signal)
+				signals, size = append(signals, q.signal), size+len(q.signal.GetPayload())
 			}
 		}
 		if o.signals = o.signals[n:]; len(o.signals) == 0 {

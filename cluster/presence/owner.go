@@ -267,7 +267,7 @@ func (o *owner) signal(s *presencepb.Signal) {
 		}
 	}
 	for r, users := range to {
-		if !r.outbox.signal(&presencepb.Signal{Users: users, Kind: s.GetKind(), From: s.GetFrom(), Conv: s.GetConv()}) {
+		if !r.outbox.signal(addressedTo(users, s)) {
 			o.log.Debug("signal dropped: the queue is full", "node", r.node, "kind", s.GetKind())
 		}
 	}

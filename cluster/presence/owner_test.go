@@ -2,6 +2,7 @@ package presence
 
 import (
 	"log/slog"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -18,7 +19,7 @@ func TestNewOwnerAnswersEveryWatcher(t *testing.T) {
 		o := newOwner(slog.New(slog.DiscardHandler))
 		o.setNodes([]string{"us-east-1", "us-east-2", "us-east-3"})
 		call := func(node string) *registrant {
-			return o.addRegistrant(node, newOutbox[*presencepb.Presence](), func() {})
+			return o.addRegistrant(node, newOutbox[*presencepb.Presence](new(atomic.Uint64)), func() {})
 		}
 		told := func(r *registrant) Status { return fromProto("ben", r.outbox.updates["ben"]) }
 		online := Status{"ben", Online, now()}

@@ -32,7 +32,7 @@ type publisher struct {
 }
 
 func newPublisher(tr *Tracker, to target) *publisher {
-	p := &publisher{tracker: tr, target: to, log: tr.log.With("to", to.String()), outbox: newOutbox[*presencepb.Registration](), disconnectedAt: time.Now()}
+	p := &publisher{tracker: tr, target: to, log: tr.log.With("to", to.String()), outbox: newOutbox[*presencepb.Registration](&tr.dropped), disconnectedAt: time.Now()}
 	p.ctx, p.cancel = context.WithCancel(tr.ctx)
 	return p
 }

@@ -81,7 +81,7 @@ type acceptedStream struct {
 // accept starts a stream from the node or region that hello names. Its registrations end with ctx.
 func (tr *Tracker) accept(ctx context.Context, hello *presencepb.TellRequest) *acceptedStream {
 	ctx, cancel := context.WithCancel(ctx)
-	s := &acceptedStream{ctx: ctx, log: tr.log, outbox: newOutbox[*presencepb.Presence]()}
+	s := &acceptedStream{ctx: ctx, log: tr.log, outbox: newOutbox[*presencepb.Presence](&tr.dropped)}
 	if hello.GetRegion() == tr.cfg.Region {
 		s.from = &nodePeer{tr.owner, tr.owner.addRegistrant(hello.GetNode(), s.outbox, cancel)}
 	} else {

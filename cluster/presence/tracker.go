@@ -5,6 +5,7 @@ import (
 	"context"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -47,6 +48,7 @@ type Tracker struct {
 	owner   *owner
 	started chan struct{}
 	running sync.WaitGroup
+	dropped atomic.Uint64 // signals
 
 	// Set by Start.
 	ctx     context.Context //nolint:containedctx // ends with Close
@@ -204,8 +206,14 @@ func (tr *Tracker) Signal(users map[string][]string, s *presencepb.Signal) {
 		}
 	}
 	for p, names := range to {
-		if !p.outbox.signal(&presencepb.Signal{Users: names, Kind: s.GetKind(), From: s.GetFrom(), Conv: s.GetConv()}) {
+		if !p.outbox.signal(addressedTo(names, s)) {
 			p.log.Debug("signal dropped: the queue is full", "kind", s.GetKind())
 		}
 	}
 }
+
+// CountDropped counts signals that the host has dropped.
+func (tr *Tracker) CountDropped(n int) { tr.dropped.Add(uint64(n)) } //nolint:gosec // a count
+
+// Dropped returns how many signals this node has dropped, because a queue was full or they had waited too long.
+func (tr *Tracker) Dropped() uint64 { return tr.dropped.Load() }

@@ -29,6 +29,8 @@ type Config struct {
 	Token func(context.Context) (string, error)
 	// Device is the name of this device for the server.
 	Device string
+	// Calls asks for the signals of other clients: see Client.Signal.
+	Calls bool
 	// Cursors are the events that the application has, from an earlier call of Client.Cursors.
 	Cursors map[event.Conv]event.Cursor
 	// Handlers receive events and other notifications.
@@ -70,8 +72,8 @@ type Handlers struct {
 	State func(State)
 	// Violation receives defects of the server.
 	Violation func(Violation)
-	// Notice receives marks, typing, presence, outage, goaway, and errors that answer no request, such as not_found
-	// for a conversation that the user has left.
+	// Notice receives marks, typing, signals, presence, outage, goaway, and errors that answer no request, such as
+	// not_found for a conversation that the user has left.
 	Notice func(wire.ServerFrame)
 	// Frame receives the bytes of every message, before they are decoded. They are valid during the call.
 	Frame func(msg []byte)

@@ -257,6 +257,7 @@ func (l *connection) handshake(token string) (*wire.Welcome, error) {
 		Cursors:     c.resume(c.cfg.helloBytes),
 		MergeMarks:  true,
 		Partial:     true,
+		Calls:       c.cfg.Calls,
 		ListeningMS: c.listeningMS(),
 	}
 	if err := l.send(wire.AppendClient(nil, hello)); err != nil {

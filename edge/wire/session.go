@@ -45,6 +45,8 @@ type Hello struct {
 	// Partial means that the client supports Welcome.Incomplete and Outage. Other clients cannot sign in while a part
 	// of the region is unavailable.
 	Partial bool
+	// Calls means that the client wants SignalNotice.
+	Calls bool
 	// ListeningMS is for how long the client has wanted to be connected without a break, while its device was awake
 	// and online. The messages that it has missed in that time appear as late in SLO reports.
 	ListeningMS int64
@@ -81,6 +83,7 @@ func (f *Hello) appendTo(dst []byte) []byte {
 	dst = optBoolField(dst, "merge_marks", f.MergeMarks)
 	dst = optBoolField(dst, "requests_only", f.RequestsOnly)
 	dst = optBoolField(dst, "partial", f.Partial)
+	dst = optBoolField(dst, "calls", f.Calls)
 	dst = optIntField(dst, "listening_ms", f.ListeningMS)
 	return append(dst, '}')
 }
@@ -92,6 +95,7 @@ func (f *Hello) decode(r reader) *Error {
 	f.MergeMarks = r.boolean("merge_marks")
 	f.RequestsOnly = r.boolean("requests_only")
 	f.Partial = r.boolean("partial")
+	f.Calls = r.boolean("calls")
 	f.ListeningMS = r.number("listening_ms")
 	if f.Token == "" {
 		r.fail("token", CodeBadRequest, "empty: want a token")
@@ -136,6 +140,7 @@ type Welcome struct {
 	Conversations []*Conversation // the 200 latest active ones
 	More          bool
 	Limits        Limits
+	Calls         bool     // this user can make calls
 	Better        *Place   // a region that is closer to the client, or nil
 	PushKey       string   // the server's public key for Web Push, in base64url; "" without notifications
 	Zones         []string // those to which this user can pin a new room
@@ -167,6 +172,7 @@ func (f *Welcome) appendTo(dst []byte) []byte {
 	if len(f.Zones) > 0 {
 		dst = listField(dst, "zones", f.Zones, appendString)
 	}
+	dst = optBoolField(dst, "calls", f.Calls)
 	if f.Better != nil {
 		dst = appendPlace(appendName(dst, "better"), *f.Better)
 	}
@@ -188,6 +194,7 @@ func (f *Welcome) decode(r reader) *Error {
 	f.Limits = object(&r, "limits", r.opt("limits"), (*reader).limits)
 	f.PushKey = r.optStr("push_key", anySize)
 	f.Zones = r.strings("zones")
+	f.Calls = r.boolean("calls")
 	f.Better = optObject(&r, "better", (*reader).place)
 	f.Incomplete = r.boolean("incomplete")
 	f.Now = r.number("now")

@@ -274,11 +274,15 @@ func (x *TellReply) GetSignals() []*Signal {
 
 // Signal is a message that is sent once and may be lost, such as a typing notice.
 type Signal struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Users         []string               `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"` // the recipients
-	Kind          string                 `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
-	From          string                 `protobuf:"bytes,3,opt,name=from,proto3" json:"from,omitempty"`
-	Conv          []byte                 `protobuf:"bytes,4,opt,name=conv,proto3" json:"conv,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Users []string               `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"` // the recipients
+	Kind  string                 `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
+	From  string                 `protobuf:"bytes,3,opt,name=from,proto3" json:"from,omitempty"`
+	Conv  []byte                 `protobuf:"bytes,4,opt,name=conv,proto3" json:"conv,omitempty"`
+	// These are for calls. Nodes of earlier versions forward a signal without them.
+	FromSession   string `protobuf:"bytes,1930,opt,name=from_session,json=fromSession,proto3" json:"from_session,omitempty"`
+	ToSession     string `protobuf:"bytes,1931,opt,name=to_session,json=toSession,proto3" json:"to_session,omitempty"` // empty for all
+	Payload       string `protobuf:"bytes,1932,opt,name=payload,proto3" json:"payload,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -339,6 +343,27 @@ func (x *Signal) GetConv() []byte {
 		return x.Conv
 	}
 	return nil
+}
+
+func (x *Signal) GetFromSession() string {
+	if x != nil {
+		return x.FromSession
+	}
+	return ""
+}
+
+func (x *Signal) GetToSession() string {
+	if x != nil {
+		return x.ToSession
+	}
+	return ""
+}
+
+func (x *Signal) GetPayload() string {
+	if x != nil {
+		return x.Payload
+	}
+	return ""
 }
 
 type LocateRequest struct {
@@ -579,12 +604,16 @@ const file_cluster_presence_presencepb_presence_proto_rawDesc = "" +
 	"\x05since\x18\x03 \x01(\x03R\x05since\"y\n" +
 	"\tTellReply\x128\n" +
 	"\tpresences\x18\x01 \x03(\v2\x1a.parley.people.v1.PresenceR\tpresences\x122\n" +
-	"\asignals\x18\x02 \x03(\v2\x18.parley.people.v1.SignalR\asignals\"Z\n" +
+	"\asignals\x18\x02 \x03(\v2\x18.parley.people.v1.SignalR\asignals\"\xb9\x01\n" +
 	"\x06Signal\x12\x14\n" +
 	"\x05users\x18\x01 \x03(\tR\x05users\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04from\x18\x03 \x01(\tR\x04from\x12\x12\n" +
-	"\x04conv\x18\x04 \x01(\fR\x04conv\"P\n" +
+	"\x04conv\x18\x04 \x01(\fR\x04conv\x12\"\n" +
+	"\ffrom_session\x18\x8a\x0f \x01(\tR\vfromSession\x12\x1e\n" +
+	"\n" +
+	"to_session\x18\x8b\x0f \x01(\tR\ttoSession\x12\x19\n" +
+	"\apayload\x18\x8c\x0f \x01(\tR\apayload\"P\n" +
 	"\rLocateRequest\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
 	"\x05owner\x18\x02 \x01(\bR\x05owner\x12\x15\n" +

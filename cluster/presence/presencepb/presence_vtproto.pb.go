@@ -298,6 +298,33 @@ func (m *Signal) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if len(m.Payload) > 0 {
+		i -= len(m.Payload)
+		copy(dAtA[i:], m.Payload)
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.Payload)))
+		i--
+		dAtA[i] = 0x78
+		i--
+		dAtA[i] = 0xe2
+	}
+	if len(m.ToSession) > 0 {
+		i -= len(m.ToSession)
+		copy(dAtA[i:], m.ToSession)
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.ToSession)))
+		i--
+		dAtA[i] = 0x78
+		i--
+		dAtA[i] = 0xda
+	}
+	if len(m.FromSession) > 0 {
+		i -= len(m.FromSession)
+		copy(dAtA[i:], m.FromSession)
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.FromSession)))
+		i--
+		dAtA[i] = 0x78
+		i--
+		dAtA[i] = 0xd2
+	}
 	if len(m.Conv) > 0 {
 		i -= len(m.Conv)
 		copy(dAtA[i:], m.Conv)
@@ -667,6 +694,18 @@ func (m *Signal) SizeVT() (n int) {
 	l = len(m.Conv)
 	if l > 0 {
 		n += 1 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	l = len(m.FromSession)
+	if l > 0 {
+		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	l = len(m.ToSession)
+	if l > 0 {
+		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	l = len(m.Payload)
+	if l > 0 {
+		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -1520,6 +1559,102 @@ func (m *Signal) UnmarshalVT(dAtA []byte) error {
 			if m.Conv == nil {
 				m.Conv = []byte{}
 			}
+			iNdEx = postIndex
+		case 1930:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field FromSession", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.FromSession = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 1931:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field ToSession", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.ToSession = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 1932:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Payload", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Payload = string(dAtA[iNdEx:postIndex])
 			iNdEx = postIndex
 		default:
 			iNdEx = preIndex

@@ -29,13 +29,14 @@ export class Client {
   #hasResumed = false; // there was a welcome
   #startedAt = 0; // the server's time of the first welcome, while no welcome has been complete
 
-  constructor({ url, token, device = '', cursors = {}, env = system }) {
+  constructor({ url, token, device = '', calls = false, cursors = {}, env = system }) {
     this.env = env;
     for (const [id, cursor] of Object.entries(cursors)) this.#begin(id, Cursor.parse(cursor));
     this.connection = new Connection({
       url,
       token,
       device,
+      calls,
       env,
       cursors: () => this.#hello(),
       on: {

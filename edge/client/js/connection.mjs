@@ -54,8 +54,8 @@ export class RequestError extends Error {
 export class Connection {
   // on: { state(), welcome(frame), frame(frame), signedOut(message) }. cursors() returns the cursors of hello, and away() whether
   // the user is inactive.
-  constructor({ url, token, device = '', cursors, away = () => false, on, env }) {
-    Object.assign(this, { token, device, cursors, away, on, env });
+  constructor({ url, token, device = '', calls = false, cursors, away = () => false, on, env }) {
+    Object.assign(this, { token, device, calls, cursors, away, on, env });
     this.places = new Places(url);
     this.clock = new ServerClock();
     this.waits = new Waits(() => env.now());
@@ -208,7 +208,7 @@ export class Connection {
     this.greeted = true;
     this.waits.noteActive(this.away());
     try {
-      this.#online(await this.#request({ t: 'hello', token: this.token, device: this.device, cursors: this.cursors(), merge_marks: true, partial: true, listening_ms: this.waits.listening() }));
+      this.#online(await this.#request({ t: 'hello', token: this.token, device: this.device, cursors: this.cursors(), merge_marks: true, partial: true, ...(this.calls && { calls: true }), listening_ms: this.waits.listening() }));
     } catch (error) {
       if (SIGN_IN_CODES.has(error.code) && this.places.away && isCookie(this.token)) this.#wait(`this browser is not signed in to ${this.places.at.name}`);
       else if (SIGN_IN_CODES.has(error.code)) this.#signOut(error.message);

@@ -179,6 +179,44 @@ export interface Room {
   joined?: true;
 }
 
+/** Passes a payload to other clients in a direct conversation. It may be lost: repeat it until it is acknowledged. */
+export interface Signal {
+  t: 'signal';
+  conv: string;
+  /** The one session that receives it. By default, all other sessions of both users do. */
+  to?: string;
+  /** Up to 32 KiB. The server doesn't read it. */
+  payload: string;
+}
+
+/** A signal from another client. */
+export interface SignalNotice extends Signal {
+  from: string;
+  /** The sender's session. It changes when they reconnect. */
+  session: string;
+}
+
+/** Records the start or the end of a call. The first report of each counts. */
+export interface ReportCall {
+  t: 'call';
+  conv: string;
+  /** The call's ID: up to 48 letters, digits, hyphens or underscores. */
+  call: string;
+  state: 'started' | 'missed' | 'declined' | 'ended';
+  video?: boolean;
+  /** The duration, with `ended`. */
+  seconds?: number;
+}
+
+export interface ICE {
+  /** For `iceServers` of an RTCPeerConnection. Empty if the region has no relay. */
+  servers: { urls: string[]; username: string; credential: string }[];
+  /** Set `iceTransportPolicy` to `relay`. */
+  relay_only?: true;
+  /** When the credentials expire, in Unix milliseconds. */
+  expires?: number;
+}
+
 export interface Conversation extends Frame, Settings {
   id: string;
   kind: string;
@@ -188,6 +226,8 @@ export interface Conversation extends Frame, Settings {
 }
 
 export interface Welcome extends Frame {
+  /** This user can make calls. */
+  calls?: true;
   /** The zones to which this user can pin a new room. */
   zones?: string[];
   /** Conversations may be missing, because a part of the region is unavailable. */
@@ -208,6 +248,8 @@ export interface Options {
   token: string;
   /** The device name to report to the server. */
   device?: string;
+  /** Receive `signal` frames. */
+  calls?: boolean;
   /** Where to resume: the result of `client.cursors()` from a previous client. */
   cursors?: Record<string, string>;
 }
@@ -223,6 +265,7 @@ export class Client {
   constructor(options: Options);
   on(name: 'event', f: (event: Event) => void): this;
   on(name: 'thread_mark', f: (mark: ThreadMark) => void): this;
+  on(name: 'signal', f: (signal: SignalNotice) => void): this;
   on(name: 'state', f: (state: State) => void): this;
   /** The client will not reconnect: it was closed, or the server rejected its token. */
   on(name: 'ended', f: (reason: RequestError) => void): this;
@@ -248,6 +291,10 @@ export class Client {
   request(frame: { t: 'thread'; conv: string; root: string; follow?: boolean; upto?: string }): Promise<Thread>;
   /** Lists the threads that this user follows, by their latest reply. */
   request(frame: { t: 'threads'; unread?: boolean; after?: string; limit?: number }): Promise<Threads>;
+  /** Sends a signal, or records a call. */
+  request(frame: Signal | ReportCall): Promise<Frame>;
+  /** Returns the region's relay, with credentials. */
+  request(frame: { t: 'ice' }): Promise<ICE>;
   /** Asks the administrators to review a message. */
   request(frame: { t: 'report'; conv: string; ref: string; reason: 'spam' | 'harassment' | 'inappropriate' | 'other' }): Promise<Frame>;
   /** Bans a user from a room that this user owns, or lifts the ban. */

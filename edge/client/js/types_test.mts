@@ -17,6 +17,10 @@ const joined = await client.request({ t: 'join_room', conv: rooms[0].id });
 await client.request({ t: 'configure', conv: joined.id, archived: !joined.archived });
 // @ts-expect-error A room may have no topic.
 console.log(rooms[0].topic.length);
+client.on('signal', ({ conv, session }) => client.request({ t: 'signal', conv, to: session, payload: 'accept' }));
+const ice = await client.request({ t: 'ice' });
+// @ts-expect-error Without a relay, nothing expires.
+console.log(ice.servers[0].urls, ice.expires.toFixed());
 // @ts-expect-error A message needs a conversation.
 await client.send({ text: 'hello' });
 // @ts-expect-error A frame needs a type.

@@ -115,8 +115,8 @@ func Describe(views []*state.View) []*wire.Conversation {
 			MemberCount: v.MemberCount,
 			Head:        v.Head,
 			Read:        v.Read,
-			Last:        v.Last,
-			LastInRoom:  v.LastInRoom,
+			Last:        listed(v.Last),
+			LastInRoom:  listed(v.LastInRoom),
 			Role:        v.Role,
 			Blocked:     v.HasBlocked,
 			Zone:        v.Zone.GetName(),
@@ -129,6 +129,20 @@ func Describe(views []*state.View) []*wire.Conversation {
 		}
 	}
 	return out
+}
+
+// listed returns an event as a list of conversations shows it. A call becomes a message that describes it, because
+// released clients take any other kind there for a change of members.
+func listed(e *event.Event) *event.Event {
+	if e == nil || !e.IsCall() {
+		return e
+	}
+	message := *e
+	message.Kind, message.Text = event.KindMessage, ""
+	if call, ok := e.Call(); ok {
+		message.Text = call.Summary()
+	}
+	return &message
 }
 
 func addSettings(c *wire.Conversation, x *logpb.RoomSettings) {

@@ -17,9 +17,11 @@ func (h *Hub) Users() []string {
 	return slices.Collect(maps.Keys(h.users))
 }
 
-// SendToMembers sends a frame to the sessions of users who are members of a conversation. It returns the number of
-// sessions whose queue was full.
-func (h *Hub) SendToMembers(users []string, conv event.Conv, m *sendqueue.Message) (lost int) {
+// SendToMembers sends a frame to the sessions of users who are members of a conversation: to those that isFor
+// accepts, or to all if it is nil. It returns the number of sessions whose queue was full.
+func (h *Hub) SendToMembers(
+	users []string, conv event.Conv, m *sendqueue.Message, isFor func(*sendqueue.Recipient) bool,
+) (lost int) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, name := range users {
@@ -28,7 +30,7 @@ func (h *Hub) SendToMembers(users []string, conv event.Conv, m *sendqueue.Messag
 			continue
 		}
 		for _, s := range u.sessions {
-			if s.welcomed && !s.queue.Offer(m) {
+			if s.welcomed && (isFor == nil || isFor(s.Recipient)) && !s.queue.Offer(m) {
 				lost++
 			}
 		}

@@ -17,6 +17,7 @@ var records = newTable(
 	activityRecords,
 	blockRecords,
 	botRecords,
+	callRecords,
 	conversationRecords,
 	fileRecords,
 	historyRecords,

@@ -3,6 +3,7 @@ package request
 import (
 	"context"
 	"log/slog"
+	"sync/atomic"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -35,15 +36,21 @@ type Node struct {
 	Latency  *latency.Recorder // nil for none
 	Files    *files.Files      // nil if the region has no file storage
 	Notifier *notify.Notifier  // nil for none
+	// CallRelay is nil if the region has none.
+	CallRelay CallRelay
 	// NoSearch means that the region does not index messages.
 	NoSearch bool
 	// RegionURLs returns the current regions with their public URLs.
 	RegionURLs func() []wire.Place
 	// Directory returns DirectoryAll, DirectoryContacts or DirectoryNone.
 	Directory func() string
+	// Calls counts the recorded starts and ends of calls, by state.
+	Calls *prometheus.CounterVec
 	// Received counts frames by type. Refused counts those that were not admitted, by type and reason.
 	Received, Refused *prometheus.CounterVec
 	Logger            *slog.Logger
+
+	knowsCalls atomic.Bool // the region has finalized the version with calls
 }
 
 // Session is the sender of a request: who they are, and the parts of their session.

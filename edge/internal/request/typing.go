@@ -73,7 +73,8 @@ func (n *Node) DeliverTyping(signal *presencepb.Signal) {
 		return
 	}
 	m := &sendqueue.Message{Frame: &wire.TypingNotice{Conv: conv, From: signal.GetFrom()}}
-	if lost := n.Hub.SendToMembers(signal.GetUsers(), conv, m); lost > 0 {
+	if lost := n.Hub.SendToMembers(signal.GetUsers(), conv, m, nil); lost > 0 {
+		n.Presence.CountDropped(lost)
 		n.Logger.Debug("typing notice dropped: the clients' queues are full", "sessions", lost)
 	}
 }

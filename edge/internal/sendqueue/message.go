@@ -128,6 +128,9 @@ func (m *Message) size() int {
 		}
 		return size
 	}
+	if s, ok := m.Frame.(*wire.SignalNotice); ok {
+		return 256 + 2*len(s.Payload) // the frame and its text
+	}
 	return max(m.responseSize, 256)
 }
 

@@ -43,6 +43,10 @@ type Recipient struct {
 	User    string
 	Scope   *policy.Scope // nil for a person
 	Log     *slog.Logger
+	// ID is that of the session, as in its welcome.
+	ID string
+	// WantsCalls means that the client has asked for signals.
+	WantsCalls bool
 }
 
 // Queue has the messages that wait to be written to one client. At most one goroutine writes them, and an idle queue

@@ -44,6 +44,9 @@ type FromClient struct {
 	//	*FromClient_Thread
 	//	*FromClient_Threads
 	//	*FromClient_Typing
+	//	*FromClient_Signal
+	//	*FromClient_Call
+	//	*FromClient_Ice
 	//	*FromClient_Watch
 	//	*FromClient_Unwatch
 	//	*FromClient_Ping
@@ -235,6 +238,33 @@ func (x *FromClient) GetTyping() *Typing {
 	if x != nil {
 		if x, ok := x.Frame.(*FromClient_Typing); ok {
 			return x.Typing
+		}
+	}
+	return nil
+}
+
+func (x *FromClient) GetSignal() *Signal {
+	if x != nil {
+		if x, ok := x.Frame.(*FromClient_Signal); ok {
+			return x.Signal
+		}
+	}
+	return nil
+}
+
+func (x *FromClient) GetCall() *ReportCall {
+	if x != nil {
+		if x, ok := x.Frame.(*FromClient_Call); ok {
+			return x.Call
+		}
+	}
+	return nil
+}
+
+func (x *FromClient) GetIce() *GetICE {
+	if x != nil {
+		if x, ok := x.Frame.(*FromClient_Ice); ok {
+			return x.Ice
 		}
 	}
 	return nil
@@ -629,6 +659,18 @@ type FromClient_Typing struct {
 	Typing *Typing `protobuf:"bytes,11,opt,name=typing,proto3,oneof"`
 }
 
+type FromClient_Signal struct {
+	Signal *Signal `protobuf:"bytes,1930,opt,name=signal,proto3,oneof"`
+}
+
+type FromClient_Call struct {
+	Call *ReportCall `protobuf:"bytes,1931,opt,name=call,proto3,oneof"`
+}
+
+type FromClient_Ice struct {
+	Ice *GetICE `protobuf:"bytes,1932,opt,name=ice,proto3,oneof"`
+}
+
 type FromClient_Watch struct {
 	Watch *Watch `protobuf:"bytes,12,opt,name=watch,proto3,oneof"`
 }
@@ -803,6 +845,12 @@ func (*FromClient_Threads) isFromClient_Frame() {}
 
 func (*FromClient_Typing) isFromClient_Frame() {}
 
+func (*FromClient_Signal) isFromClient_Frame() {}
+
+func (*FromClient_Call) isFromClient_Frame() {}
+
+func (*FromClient_Ice) isFromClient_Frame() {}
+
 func (*FromClient_Watch) isFromClient_Frame() {}
 
 func (*FromClient_Unwatch) isFromClient_Frame() {}
@@ -896,6 +944,8 @@ type FromServer struct {
 	//	*FromServer_Threads
 	//	*FromServer_ThreadMark
 	//	*FromServer_Typing
+	//	*FromServer_Signal
+	//	*FromServer_Ice
 	//	*FromServer_Presence
 	//	*FromServer_Pong
 	//	*FromServer_Ok
@@ -1083,6 +1133,24 @@ func (x *FromServer) GetTyping() *TypingNotice {
 	if x != nil {
 		if x, ok := x.Frame.(*FromServer_Typing); ok {
 			return x.Typing
+		}
+	}
+	return nil
+}
+
+func (x *FromServer) GetSignal() *SignalNotice {
+	if x != nil {
+		if x, ok := x.Frame.(*FromServer_Signal); ok {
+			return x.Signal
+		}
+	}
+	return nil
+}
+
+func (x *FromServer) GetIce() *ICE {
+	if x != nil {
+		if x, ok := x.Frame.(*FromServer_Ice); ok {
+			return x.Ice
 		}
 	}
 	return nil
@@ -1287,6 +1355,14 @@ type FromServer_Typing struct {
 	Typing *TypingNotice `protobuf:"bytes,10,opt,name=typing,proto3,oneof"`
 }
 
+type FromServer_Signal struct {
+	Signal *SignalNotice `protobuf:"bytes,1930,opt,name=signal,proto3,oneof"`
+}
+
+type FromServer_Ice struct {
+	Ice *ICE `protobuf:"bytes,1932,opt,name=ice,proto3,oneof"`
+}
+
 type FromServer_Presence struct {
 	Presence *Presence `protobuf:"bytes,11,opt,name=presence,proto3,oneof"`
 }
@@ -1377,6 +1453,10 @@ func (*FromServer_ThreadMark) isFromServer_Frame() {}
 
 func (*FromServer_Typing) isFromServer_Frame() {}
 
+func (*FromServer_Signal) isFromServer_Frame() {}
+
+func (*FromServer_Ice) isFromServer_Frame() {}
+
 func (*FromServer_Presence) isFromServer_Frame() {}
 
 func (*FromServer_Pong) isFromServer_Frame() {}
@@ -1416,6 +1496,7 @@ type Hello struct {
 	MergeMarks    *bool                  `protobuf:"varint,50,opt,name=merge_marks,json=mergeMarks,proto3,oneof" json:"merge_marks,omitempty"`
 	RequestsOnly  *bool                  `protobuf:"varint,330,opt,name=requests_only,json=requestsOnly,proto3,oneof" json:"requests_only,omitempty"`
 	Partial       *bool                  `protobuf:"varint,1100,opt,name=partial,proto3,oneof" json:"partial,omitempty"`
+	Calls         *bool                  `protobuf:"varint,1930,opt,name=calls,proto3,oneof" json:"calls,omitempty"`
 	ListeningMs   *uint64                `protobuf:"varint,5,opt,name=listening_ms,json=listeningMs,proto3,oneof" json:"listening_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1496,6 +1577,13 @@ func (x *Hello) GetRequestsOnly() bool {
 func (x *Hello) GetPartial() bool {
 	if x != nil && x.Partial != nil {
 		return *x.Partial
+	}
+	return false
+}
+
+func (x *Hello) GetCalls() bool {
+	if x != nil && x.Calls != nil {
+		return *x.Calls
 	}
 	return false
 }
@@ -3192,6 +3280,202 @@ func (x *Typing) GetConv() string {
 	return ""
 }
 
+type Signal struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Conv          string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
+	To            *string                `protobuf:"bytes,3,opt,name=to,proto3,oneof" json:"to,omitempty"`
+	Payload       string                 `protobuf:"bytes,4,opt,name=payload,proto3" json:"payload,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Signal) Reset() {
+	*x = Signal{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Signal) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Signal) ProtoMessage() {}
+
+func (x *Signal) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Signal.ProtoReflect.Descriptor instead.
+func (*Signal) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{28}
+}
+
+func (x *Signal) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *Signal) GetConv() string {
+	if x != nil {
+		return x.Conv
+	}
+	return ""
+}
+
+func (x *Signal) GetTo() string {
+	if x != nil && x.To != nil {
+		return *x.To
+	}
+	return ""
+}
+
+func (x *Signal) GetPayload() string {
+	if x != nil {
+		return x.Payload
+	}
+	return ""
+}
+
+type ReportCall struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Conv          string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
+	Call          string                 `protobuf:"bytes,3,opt,name=call,proto3" json:"call,omitempty"`
+	State         string                 `protobuf:"bytes,4,opt,name=state,proto3" json:"state,omitempty"`
+	Video         *bool                  `protobuf:"varint,5,opt,name=video,proto3,oneof" json:"video,omitempty"`
+	Seconds       *uint64                `protobuf:"varint,6,opt,name=seconds,proto3,oneof" json:"seconds,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReportCall) Reset() {
+	*x = ReportCall{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReportCall) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReportCall) ProtoMessage() {}
+
+func (x *ReportCall) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReportCall.ProtoReflect.Descriptor instead.
+func (*ReportCall) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{29}
+}
+
+func (x *ReportCall) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *ReportCall) GetConv() string {
+	if x != nil {
+		return x.Conv
+	}
+	return ""
+}
+
+func (x *ReportCall) GetCall() string {
+	if x != nil {
+		return x.Call
+	}
+	return ""
+}
+
+func (x *ReportCall) GetState() string {
+	if x != nil {
+		return x.State
+	}
+	return ""
+}
+
+func (x *ReportCall) GetVideo() bool {
+	if x != nil && x.Video != nil {
+		return *x.Video
+	}
+	return false
+}
+
+func (x *ReportCall) GetSeconds() uint64 {
+	if x != nil && x.Seconds != nil {
+		return *x.Seconds
+	}
+	return 0
+}
+
+type GetICE struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetICE) Reset() {
+	*x = GetICE{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetICE) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetICE) ProtoMessage() {}
+
+func (x *GetICE) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GetICE.ProtoReflect.Descriptor instead.
+func (*GetICE) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{30}
+}
+
+func (x *GetICE) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
 type Watch struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -3202,7 +3486,7 @@ type Watch struct {
 
 func (x *Watch) Reset() {
 	*x = Watch{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3214,7 +3498,7 @@ func (x *Watch) String() string {
 func (*Watch) ProtoMessage() {}
 
 func (x *Watch) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3227,7 +3511,7 @@ func (x *Watch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Watch.ProtoReflect.Descriptor instead.
 func (*Watch) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{28}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Watch) GetId() uint64 {
@@ -3256,7 +3540,7 @@ type Ping struct {
 
 func (x *Ping) Reset() {
 	*x = Ping{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3268,7 +3552,7 @@ func (x *Ping) String() string {
 func (*Ping) ProtoMessage() {}
 
 func (x *Ping) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3281,7 +3565,7 @@ func (x *Ping) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ping.ProtoReflect.Descriptor instead.
 func (*Ping) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{29}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Ping) GetId() uint64 {
@@ -3322,7 +3606,7 @@ type Wait struct {
 
 func (x *Wait) Reset() {
 	*x = Wait{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3334,7 +3618,7 @@ func (x *Wait) String() string {
 func (*Wait) ProtoMessage() {}
 
 func (x *Wait) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3347,7 +3631,7 @@ func (x *Wait) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Wait.ProtoReflect.Descriptor instead.
 func (*Wait) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{30}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Wait) GetMs() uint64 {
@@ -3375,7 +3659,7 @@ type RegionRTT struct {
 
 func (x *RegionRTT) Reset() {
 	*x = RegionRTT{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3387,7 +3671,7 @@ func (x *RegionRTT) String() string {
 func (*RegionRTT) ProtoMessage() {}
 
 func (x *RegionRTT) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3400,7 +3684,7 @@ func (x *RegionRTT) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionRTT.ProtoReflect.Descriptor instead.
 func (*RegionRTT) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{31}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *RegionRTT) GetRegion() string {
@@ -3430,7 +3714,7 @@ type AddBot struct {
 
 func (x *AddBot) Reset() {
 	*x = AddBot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3442,7 +3726,7 @@ func (x *AddBot) String() string {
 func (*AddBot) ProtoMessage() {}
 
 func (x *AddBot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3455,7 +3739,7 @@ func (x *AddBot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddBot.ProtoReflect.Descriptor instead.
 func (*AddBot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{32}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *AddBot) GetId() uint64 {
@@ -3502,7 +3786,7 @@ type ListBots struct {
 
 func (x *ListBots) Reset() {
 	*x = ListBots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3514,7 +3798,7 @@ func (x *ListBots) String() string {
 func (*ListBots) ProtoMessage() {}
 
 func (x *ListBots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3527,7 +3811,7 @@ func (x *ListBots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListBots.ProtoReflect.Descriptor instead.
 func (*ListBots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{33}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ListBots) GetId() uint64 {
@@ -3547,7 +3831,7 @@ type RemoveBot struct {
 
 func (x *RemoveBot) Reset() {
 	*x = RemoveBot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3559,7 +3843,7 @@ func (x *RemoveBot) String() string {
 func (*RemoveBot) ProtoMessage() {}
 
 func (x *RemoveBot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3572,7 +3856,7 @@ func (x *RemoveBot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveBot.ProtoReflect.Descriptor instead.
 func (*RemoveBot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{34}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *RemoveBot) GetId() uint64 {
@@ -3600,7 +3884,7 @@ type RoomBots struct {
 
 func (x *RoomBots) Reset() {
 	*x = RoomBots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3612,7 +3896,7 @@ func (x *RoomBots) String() string {
 func (*RoomBots) ProtoMessage() {}
 
 func (x *RoomBots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3625,7 +3909,7 @@ func (x *RoomBots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomBots.ProtoReflect.Descriptor instead.
 func (*RoomBots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{35}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *RoomBots) GetId() uint64 {
@@ -3660,7 +3944,7 @@ type RevokeBot struct {
 
 func (x *RevokeBot) Reset() {
 	*x = RevokeBot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3672,7 +3956,7 @@ func (x *RevokeBot) String() string {
 func (*RevokeBot) ProtoMessage() {}
 
 func (x *RevokeBot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3685,7 +3969,7 @@ func (x *RevokeBot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeBot.ProtoReflect.Descriptor instead.
 func (*RevokeBot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{36}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *RevokeBot) GetId() uint64 {
@@ -3724,7 +4008,7 @@ type SetProfile struct {
 
 func (x *SetProfile) Reset() {
 	*x = SetProfile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3736,7 +4020,7 @@ func (x *SetProfile) String() string {
 func (*SetProfile) ProtoMessage() {}
 
 func (x *SetProfile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3749,7 +4033,7 @@ func (x *SetProfile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetProfile.ProtoReflect.Descriptor instead.
 func (*SetProfile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{37}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *SetProfile) GetId() uint64 {
@@ -3812,7 +4096,7 @@ type Find struct {
 
 func (x *Find) Reset() {
 	*x = Find{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3824,7 +4108,7 @@ func (x *Find) String() string {
 func (*Find) ProtoMessage() {}
 
 func (x *Find) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3837,7 +4121,7 @@ func (x *Find) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Find.ProtoReflect.Descriptor instead.
 func (*Find) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{38}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Find) GetId() uint64 {
@@ -3873,7 +4157,7 @@ type Invite struct {
 
 func (x *Invite) Reset() {
 	*x = Invite{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3885,7 +4169,7 @@ func (x *Invite) String() string {
 func (*Invite) ProtoMessage() {}
 
 func (x *Invite) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3898,7 +4182,7 @@ func (x *Invite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invite.ProtoReflect.Descriptor instead.
 func (*Invite) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{39}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Invite) GetId() uint64 {
@@ -3940,7 +4224,7 @@ type Uninvite struct {
 
 func (x *Uninvite) Reset() {
 	*x = Uninvite{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3952,7 +4236,7 @@ func (x *Uninvite) String() string {
 func (*Uninvite) ProtoMessage() {}
 
 func (x *Uninvite) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3965,7 +4249,7 @@ func (x *Uninvite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Uninvite.ProtoReflect.Descriptor instead.
 func (*Uninvite) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{40}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Uninvite) GetId() uint64 {
@@ -3999,7 +4283,7 @@ type Join struct {
 
 func (x *Join) Reset() {
 	*x = Join{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4011,7 +4295,7 @@ func (x *Join) String() string {
 func (*Join) ProtoMessage() {}
 
 func (x *Join) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4024,7 +4308,7 @@ func (x *Join) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Join.ProtoReflect.Descriptor instead.
 func (*Join) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{41}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Join) GetId() uint64 {
@@ -4056,7 +4340,7 @@ type Search struct {
 
 func (x *Search) Reset() {
 	*x = Search{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4068,7 +4352,7 @@ func (x *Search) String() string {
 func (*Search) ProtoMessage() {}
 
 func (x *Search) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4081,7 +4365,7 @@ func (x *Search) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Search.ProtoReflect.Descriptor instead.
 func (*Search) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{42}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Search) GetId() uint64 {
@@ -4146,7 +4430,7 @@ type ListActivity struct {
 
 func (x *ListActivity) Reset() {
 	*x = ListActivity{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4158,7 +4442,7 @@ func (x *ListActivity) String() string {
 func (*ListActivity) ProtoMessage() {}
 
 func (x *ListActivity) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4171,7 +4455,7 @@ func (x *ListActivity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActivity.ProtoReflect.Descriptor instead.
 func (*ListActivity) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{43}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *ListActivity) GetId() uint64 {
@@ -4220,7 +4504,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4232,7 +4516,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4245,7 +4529,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{44}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Push) GetId() uint64 {
@@ -4279,7 +4563,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4291,7 +4575,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4304,7 +4588,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{45}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -4331,7 +4615,7 @@ type PushKeys struct {
 
 func (x *PushKeys) Reset() {
 	*x = PushKeys{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4343,7 +4627,7 @@ func (x *PushKeys) String() string {
 func (*PushKeys) ProtoMessage() {}
 
 func (x *PushKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4356,7 +4640,7 @@ func (x *PushKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushKeys.ProtoReflect.Descriptor instead.
 func (*PushKeys) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{46}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *PushKeys) GetP256Dh() string {
@@ -4383,7 +4667,7 @@ type Unpush struct {
 
 func (x *Unpush) Reset() {
 	*x = Unpush{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4395,7 +4679,7 @@ func (x *Unpush) String() string {
 func (*Unpush) ProtoMessage() {}
 
 func (x *Unpush) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4408,7 +4692,7 @@ func (x *Unpush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unpush.ProtoReflect.Descriptor instead.
 func (*Unpush) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Unpush) GetId() uint64 {
@@ -4441,7 +4725,7 @@ type Notify struct {
 
 func (x *Notify) Reset() {
 	*x = Notify{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4453,7 +4737,7 @@ func (x *Notify) String() string {
 func (*Notify) ProtoMessage() {}
 
 func (x *Notify) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4466,7 +4750,7 @@ func (x *Notify) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notify.ProtoReflect.Descriptor instead.
 func (*Notify) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Notify) GetId() uint64 {
@@ -4536,7 +4820,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4548,7 +4832,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4561,7 +4845,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *QuietHours) GetFrom() string {
@@ -4597,7 +4881,7 @@ type Activity struct {
 
 func (x *Activity) Reset() {
 	*x = Activity{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4609,7 +4893,7 @@ func (x *Activity) String() string {
 func (*Activity) ProtoMessage() {}
 
 func (x *Activity) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4622,7 +4906,7 @@ func (x *Activity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Activity.ProtoReflect.Descriptor instead.
 func (*Activity) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Activity) GetRe() uint64 {
@@ -4666,7 +4950,7 @@ type ActivityItem struct {
 
 func (x *ActivityItem) Reset() {
 	*x = ActivityItem{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4678,7 +4962,7 @@ func (x *ActivityItem) String() string {
 func (*ActivityItem) ProtoMessage() {}
 
 func (x *ActivityItem) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4691,7 +4975,7 @@ func (x *ActivityItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityItem.ProtoReflect.Descriptor instead.
 func (*ActivityItem) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *ActivityItem) GetKind() string {
@@ -4742,7 +5026,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4754,7 +5038,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4767,7 +5051,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Found) GetRe() uint64 {
@@ -4815,7 +5099,7 @@ type FoundMessage struct {
 
 func (x *FoundMessage) Reset() {
 	*x = FoundMessage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4827,7 +5111,7 @@ func (x *FoundMessage) String() string {
 func (*FoundMessage) ProtoMessage() {}
 
 func (x *FoundMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4840,7 +5124,7 @@ func (x *FoundMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundMessage.ProtoReflect.Descriptor instead.
 func (*FoundMessage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *FoundMessage) GetEvent() *Event {
@@ -4868,7 +5152,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4880,7 +5164,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4893,7 +5177,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Span) GetStart() uint64 {
@@ -4927,7 +5211,7 @@ type Notifications struct {
 
 func (x *Notifications) Reset() {
 	*x = Notifications{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4939,7 +5223,7 @@ func (x *Notifications) String() string {
 func (*Notifications) ProtoMessage() {}
 
 func (x *Notifications) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4952,7 +5236,7 @@ func (x *Notifications) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notifications.ProtoReflect.Descriptor instead.
 func (*Notifications) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Notifications) GetRe() uint64 {
@@ -5029,7 +5313,7 @@ type LevelOfConv struct {
 
 func (x *LevelOfConv) Reset() {
 	*x = LevelOfConv{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5041,7 +5325,7 @@ func (x *LevelOfConv) String() string {
 func (*LevelOfConv) ProtoMessage() {}
 
 func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5054,7 +5338,7 @@ func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LevelOfConv.ProtoReflect.Descriptor instead.
 func (*LevelOfConv) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *LevelOfConv) GetConv() string {
@@ -5087,7 +5371,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5099,7 +5383,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5112,7 +5396,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Profile) GetUser() string {
@@ -5182,7 +5466,7 @@ type Profiles struct {
 
 func (x *Profiles) Reset() {
 	*x = Profiles{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5194,7 +5478,7 @@ func (x *Profiles) String() string {
 func (*Profiles) ProtoMessage() {}
 
 func (x *Profiles) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5207,7 +5491,7 @@ func (x *Profiles) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profiles.ProtoReflect.Descriptor instead.
 func (*Profiles) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Profiles) GetRe() uint64 {
@@ -5247,7 +5531,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5259,7 +5543,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5272,7 +5556,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Invitation) GetRe() uint64 {
@@ -5342,7 +5626,7 @@ type Invitations struct {
 
 func (x *Invitations) Reset() {
 	*x = Invitations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5354,7 +5638,7 @@ func (x *Invitations) String() string {
 func (*Invitations) ProtoMessage() {}
 
 func (x *Invitations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5367,7 +5651,7 @@ func (x *Invitations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitations.ProtoReflect.Descriptor instead.
 func (*Invitations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Invitations) GetRe() uint64 {
@@ -5407,7 +5691,7 @@ type Bot struct {
 
 func (x *Bot) Reset() {
 	*x = Bot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5419,7 +5703,7 @@ func (x *Bot) String() string {
 func (*Bot) ProtoMessage() {}
 
 func (x *Bot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5432,7 +5716,7 @@ func (x *Bot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bot.ProtoReflect.Descriptor instead.
 func (*Bot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Bot) GetRe() uint64 {
@@ -5502,7 +5786,7 @@ type Bots struct {
 
 func (x *Bots) Reset() {
 	*x = Bots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5514,7 +5798,7 @@ func (x *Bots) String() string {
 func (*Bots) ProtoMessage() {}
 
 func (x *Bots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5527,7 +5811,7 @@ func (x *Bots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bots.ProtoReflect.Descriptor instead.
 func (*Bots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Bots) GetRe() uint64 {
@@ -5563,6 +5847,7 @@ type Welcome struct {
 	Conversations []*Conversation        `protobuf:"bytes,8,rep,name=conversations,proto3" json:"conversations,omitempty"`
 	More          bool                   `protobuf:"varint,9,opt,name=more,proto3" json:"more,omitempty"`
 	Limits        *Limits                `protobuf:"bytes,10,opt,name=limits,proto3" json:"limits,omitempty"`
+	Calls         *bool                  `protobuf:"varint,1930,opt,name=calls,proto3,oneof" json:"calls,omitempty"`
 	Better        *Place                 `protobuf:"bytes,11,opt,name=better,proto3,oneof" json:"better,omitempty"`
 	PushKey       *string                `protobuf:"bytes,520,opt,name=push_key,json=pushKey,proto3,oneof" json:"push_key,omitempty"`
 	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`
@@ -5574,7 +5859,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5586,7 +5871,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5599,7 +5884,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Welcome) GetRe() uint64 {
@@ -5672,6 +5957,13 @@ func (x *Welcome) GetLimits() *Limits {
 	return nil
 }
 
+func (x *Welcome) GetCalls() bool {
+	if x != nil && x.Calls != nil {
+		return *x.Calls
+	}
+	return false
+}
+
 func (x *Welcome) GetBetter() *Place {
 	if x != nil {
 		return x.Better
@@ -5721,7 +6013,7 @@ type Limits struct {
 
 func (x *Limits) Reset() {
 	*x = Limits{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5733,7 +6025,7 @@ func (x *Limits) String() string {
 func (*Limits) ProtoMessage() {}
 
 func (x *Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5746,7 +6038,7 @@ func (x *Limits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limits.ProtoReflect.Descriptor instead.
 func (*Limits) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Limits) GetFrameBytes() uint64 {
@@ -5801,7 +6093,7 @@ type Place struct {
 
 func (x *Place) Reset() {
 	*x = Place{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5813,7 +6105,7 @@ func (x *Place) String() string {
 func (*Place) ProtoMessage() {}
 
 func (x *Place) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5826,7 +6118,7 @@ func (x *Place) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Place.ProtoReflect.Descriptor instead.
 func (*Place) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Place) GetName() string {
@@ -5855,7 +6147,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5867,7 +6159,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5880,7 +6172,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Conversations) GetRe() uint64 {
@@ -5939,7 +6231,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5951,7 +6243,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5964,7 +6256,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Conversation) GetRe() uint64 {
@@ -6119,7 +6411,7 @@ type Bans struct {
 
 func (x *Bans) Reset() {
 	*x = Bans{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6131,7 +6423,7 @@ func (x *Bans) String() string {
 func (*Bans) ProtoMessage() {}
 
 func (x *Bans) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6144,7 +6436,7 @@ func (x *Bans) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bans.ProtoReflect.Descriptor instead.
 func (*Bans) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Bans) GetRe() uint64 {
@@ -6186,7 +6478,7 @@ type BannedUser struct {
 
 func (x *BannedUser) Reset() {
 	*x = BannedUser{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6198,7 +6490,7 @@ func (x *BannedUser) String() string {
 func (*BannedUser) ProtoMessage() {}
 
 func (x *BannedUser) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6211,7 +6503,7 @@ func (x *BannedUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BannedUser.ProtoReflect.Descriptor instead.
 func (*BannedUser) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *BannedUser) GetUser() string {
@@ -6247,7 +6539,7 @@ type Rooms struct {
 
 func (x *Rooms) Reset() {
 	*x = Rooms{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6259,7 +6551,7 @@ func (x *Rooms) String() string {
 func (*Rooms) ProtoMessage() {}
 
 func (x *Rooms) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6272,7 +6564,7 @@ func (x *Rooms) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rooms.ProtoReflect.Descriptor instead.
 func (*Rooms) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Rooms) GetRe() uint64 {
@@ -6318,7 +6610,7 @@ type Room struct {
 
 func (x *Room) Reset() {
 	*x = Room{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6330,7 +6622,7 @@ func (x *Room) String() string {
 func (*Room) ProtoMessage() {}
 
 func (x *Room) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6343,7 +6635,7 @@ func (x *Room) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Room.ProtoReflect.Descriptor instead.
 func (*Room) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Room) GetId() string {
@@ -6409,7 +6701,7 @@ type Unread struct {
 
 func (x *Unread) Reset() {
 	*x = Unread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6421,7 +6713,7 @@ func (x *Unread) String() string {
 func (*Unread) ProtoMessage() {}
 
 func (x *Unread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6434,7 +6726,7 @@ func (x *Unread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unread.ProtoReflect.Descriptor instead.
 func (*Unread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Unread) GetMessages() uint64 {
@@ -6490,7 +6782,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6502,7 +6794,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6515,7 +6807,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Member) GetUser() string {
@@ -6551,7 +6843,7 @@ type Members struct {
 
 func (x *Members) Reset() {
 	*x = Members{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6563,7 +6855,7 @@ func (x *Members) String() string {
 func (*Members) ProtoMessage() {}
 
 func (x *Members) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6576,7 +6868,7 @@ func (x *Members) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Members.ProtoReflect.Descriptor instead.
 func (*Members) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{74}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Members) GetRe() uint64 {
@@ -6633,7 +6925,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6645,7 +6937,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6658,7 +6950,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{75}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Event) GetConv() string {
@@ -6802,7 +7094,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6814,7 +7106,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6827,7 +7119,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{76}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *File) GetId() string {
@@ -6895,7 +7187,7 @@ type Sent struct {
 
 func (x *Sent) Reset() {
 	*x = Sent{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6907,7 +7199,7 @@ func (x *Sent) String() string {
 func (*Sent) ProtoMessage() {}
 
 func (x *Sent) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6920,7 +7212,7 @@ func (x *Sent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sent.ProtoReflect.Descriptor instead.
 func (*Sent) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{77}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Sent) GetRe() uint64 {
@@ -6992,7 +7284,7 @@ type Page struct {
 
 func (x *Page) Reset() {
 	*x = Page{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7004,7 +7296,7 @@ func (x *Page) String() string {
 func (*Page) ProtoMessage() {}
 
 func (x *Page) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7017,7 +7309,7 @@ func (x *Page) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Page.ProtoReflect.Descriptor instead.
 func (*Page) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{78}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Page) GetRe() uint64 {
@@ -7075,7 +7367,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7087,7 +7379,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7100,7 +7392,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{79}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Thread) GetRe() uint64 {
@@ -7199,7 +7491,7 @@ type Preview struct {
 
 func (x *Preview) Reset() {
 	*x = Preview{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7211,7 +7503,7 @@ func (x *Preview) String() string {
 func (*Preview) ProtoMessage() {}
 
 func (x *Preview) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7224,7 +7516,7 @@ func (x *Preview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Preview.ProtoReflect.Descriptor instead.
 func (*Preview) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{80}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Preview) GetId() string {
@@ -7267,7 +7559,7 @@ type Threads struct {
 
 func (x *Threads) Reset() {
 	*x = Threads{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7279,7 +7571,7 @@ func (x *Threads) String() string {
 func (*Threads) ProtoMessage() {}
 
 func (x *Threads) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7292,7 +7584,7 @@ func (x *Threads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Threads.ProtoReflect.Descriptor instead.
 func (*Threads) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{81}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Threads) GetRe() uint64 {
@@ -7335,7 +7627,7 @@ type ThreadMark struct {
 
 func (x *ThreadMark) Reset() {
 	*x = ThreadMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7347,7 +7639,7 @@ func (x *ThreadMark) String() string {
 func (*ThreadMark) ProtoMessage() {}
 
 func (x *ThreadMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7360,7 +7652,7 @@ func (x *ThreadMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadMark.ProtoReflect.Descriptor instead.
 func (*ThreadMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{82}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *ThreadMark) GetConv() string {
@@ -7401,7 +7693,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7413,7 +7705,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7426,7 +7718,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{83}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Gap) GetConv() string {
@@ -7456,7 +7748,7 @@ type MarkNotice struct {
 
 func (x *MarkNotice) Reset() {
 	*x = MarkNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7468,7 +7760,7 @@ func (x *MarkNotice) String() string {
 func (*MarkNotice) ProtoMessage() {}
 
 func (x *MarkNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7481,7 +7773,7 @@ func (x *MarkNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MarkNotice.ProtoReflect.Descriptor instead.
 func (*MarkNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{84}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *MarkNotice) GetConv() string {
@@ -7529,7 +7821,7 @@ type DmSettings struct {
 
 func (x *DmSettings) Reset() {
 	*x = DmSettings{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7541,7 +7833,7 @@ func (x *DmSettings) String() string {
 func (*DmSettings) ProtoMessage() {}
 
 func (x *DmSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7554,7 +7846,7 @@ func (x *DmSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DmSettings.ProtoReflect.Descriptor instead.
 func (*DmSettings) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{85}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *DmSettings) GetLeft() bool {
@@ -7581,7 +7873,7 @@ type MemberMark struct {
 
 func (x *MemberMark) Reset() {
 	*x = MemberMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7593,7 +7885,7 @@ func (x *MemberMark) String() string {
 func (*MemberMark) ProtoMessage() {}
 
 func (x *MemberMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7606,7 +7898,7 @@ func (x *MemberMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberMark.ProtoReflect.Descriptor instead.
 func (*MemberMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{86}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *MemberMark) GetFrom() string {
@@ -7633,7 +7925,7 @@ type TypingNotice struct {
 
 func (x *TypingNotice) Reset() {
 	*x = TypingNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7645,7 +7937,7 @@ func (x *TypingNotice) String() string {
 func (*TypingNotice) ProtoMessage() {}
 
 func (x *TypingNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7658,7 +7950,7 @@ func (x *TypingNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingNotice.ProtoReflect.Descriptor instead.
 func (*TypingNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{87}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *TypingNotice) GetConv() string {
@@ -7675,6 +7967,210 @@ func (x *TypingNotice) GetFrom() string {
 	return ""
 }
 
+type SignalNotice struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Conv          string                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
+	From          string                 `protobuf:"bytes,2,opt,name=from,proto3" json:"from,omitempty"`
+	Session       string                 `protobuf:"bytes,3,opt,name=session,proto3" json:"session,omitempty"`
+	To            *string                `protobuf:"bytes,4,opt,name=to,proto3,oneof" json:"to,omitempty"`
+	Payload       string                 `protobuf:"bytes,5,opt,name=payload,proto3" json:"payload,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SignalNotice) Reset() {
+	*x = SignalNotice{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SignalNotice) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SignalNotice) ProtoMessage() {}
+
+func (x *SignalNotice) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SignalNotice.ProtoReflect.Descriptor instead.
+func (*SignalNotice) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{91}
+}
+
+func (x *SignalNotice) GetConv() string {
+	if x != nil {
+		return x.Conv
+	}
+	return ""
+}
+
+func (x *SignalNotice) GetFrom() string {
+	if x != nil {
+		return x.From
+	}
+	return ""
+}
+
+func (x *SignalNotice) GetSession() string {
+	if x != nil {
+		return x.Session
+	}
+	return ""
+}
+
+func (x *SignalNotice) GetTo() string {
+	if x != nil && x.To != nil {
+		return *x.To
+	}
+	return ""
+}
+
+func (x *SignalNotice) GetPayload() string {
+	if x != nil {
+		return x.Payload
+	}
+	return ""
+}
+
+type ICE struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Re            uint64                 `protobuf:"varint,1,opt,name=re,proto3" json:"re,omitempty"`
+	Servers       []*ICEServer           `protobuf:"bytes,2,rep,name=servers,proto3" json:"servers,omitempty"`
+	RelayOnly     *bool                  `protobuf:"varint,3,opt,name=relay_only,json=relayOnly,proto3,oneof" json:"relay_only,omitempty"`
+	Expires       *uint64                `protobuf:"varint,4,opt,name=expires,proto3,oneof" json:"expires,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ICE) Reset() {
+	*x = ICE{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ICE) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ICE) ProtoMessage() {}
+
+func (x *ICE) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ICE.ProtoReflect.Descriptor instead.
+func (*ICE) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{92}
+}
+
+func (x *ICE) GetRe() uint64 {
+	if x != nil {
+		return x.Re
+	}
+	return 0
+}
+
+func (x *ICE) GetServers() []*ICEServer {
+	if x != nil {
+		return x.Servers
+	}
+	return nil
+}
+
+func (x *ICE) GetRelayOnly() bool {
+	if x != nil && x.RelayOnly != nil {
+		return *x.RelayOnly
+	}
+	return false
+}
+
+func (x *ICE) GetExpires() uint64 {
+	if x != nil && x.Expires != nil {
+		return *x.Expires
+	}
+	return 0
+}
+
+type ICEServer struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Username      string                 `protobuf:"bytes,1,opt,name=username,proto3" json:"username,omitempty"`
+	Credential    string                 `protobuf:"bytes,2,opt,name=credential,proto3" json:"credential,omitempty"`
+	Urls          []string               `protobuf:"bytes,3,rep,name=urls,proto3" json:"urls,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ICEServer) Reset() {
+	*x = ICEServer{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ICEServer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ICEServer) ProtoMessage() {}
+
+func (x *ICEServer) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ICEServer.ProtoReflect.Descriptor instead.
+func (*ICEServer) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{93}
+}
+
+func (x *ICEServer) GetUsername() string {
+	if x != nil {
+		return x.Username
+	}
+	return ""
+}
+
+func (x *ICEServer) GetCredential() string {
+	if x != nil {
+		return x.Credential
+	}
+	return ""
+}
+
+func (x *ICEServer) GetUrls() []string {
+	if x != nil {
+		return x.Urls
+	}
+	return nil
+}
+
 type Presence struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
@@ -7687,7 +8183,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7699,7 +8195,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7712,7 +8208,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{88}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Presence) GetUser() string {
@@ -7753,7 +8249,7 @@ type OK struct {
 
 func (x *OK) Reset() {
 	*x = OK{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7765,7 +8261,7 @@ func (x *OK) String() string {
 func (*OK) ProtoMessage() {}
 
 func (x *OK) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7778,7 +8274,7 @@ func (x *OK) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OK.ProtoReflect.Descriptor instead.
 func (*OK) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{89}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *OK) GetRe() uint64 {
@@ -7808,7 +8304,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7820,7 +8316,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7833,7 +8329,7 @@ func (x *Error) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Error.ProtoReflect.Descriptor instead.
 func (*Error) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{90}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Error) GetRe() uint64 {
@@ -7882,7 +8378,7 @@ type Goaway struct {
 
 func (x *Goaway) Reset() {
 	*x = Goaway{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7894,7 +8390,7 @@ func (x *Goaway) String() string {
 func (*Goaway) ProtoMessage() {}
 
 func (x *Goaway) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7907,7 +8403,7 @@ func (x *Goaway) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goaway.ProtoReflect.Descriptor instead.
 func (*Goaway) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{91}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Goaway) GetReason() string {
@@ -7940,7 +8436,7 @@ type Outage struct {
 
 func (x *Outage) Reset() {
 	*x = Outage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7952,7 +8448,7 @@ func (x *Outage) String() string {
 func (*Outage) ProtoMessage() {}
 
 func (x *Outage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7965,7 +8461,7 @@ func (x *Outage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outage.ProtoReflect.Descriptor instead.
 func (*Outage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{92}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Outage) GetConvs() []string {
@@ -7979,7 +8475,7 @@ var File_edge_wire_wirepb_wire_proto protoreflect.FileDescriptor
 
 const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
-	"\x1bedge/wire/wirepb/wire.proto\x12\x10parley.client.v1\"\xdd\x14\n" +
+	"\x1bedge/wire/wirepb/wire.proto\x12\x10parley.client.v1\"\xf6\x15\n" +
 	"\n" +
 	"FromClient\x12/\n" +
 	"\x05hello\x18\x01 \x01(\v2\x17.parley.client.v1.HelloH\x00R\x05hello\x12,\n" +
@@ -7995,7 +8491,10 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	" \x01(\v2\x16.parley.client.v1.MarkH\x00R\x04mark\x129\n" +
 	"\x06thread\x18\xa4\r \x01(\v2\x1e.parley.client.v1.UpdateThreadH\x00R\x06thread\x12:\n" +
 	"\athreads\x18\xa5\r \x01(\v2\x1d.parley.client.v1.ListThreadsH\x00R\athreads\x122\n" +
-	"\x06typing\x18\v \x01(\v2\x18.parley.client.v1.TypingH\x00R\x06typing\x12/\n" +
+	"\x06typing\x18\v \x01(\v2\x18.parley.client.v1.TypingH\x00R\x06typing\x123\n" +
+	"\x06signal\x18\x8a\x0f \x01(\v2\x18.parley.client.v1.SignalH\x00R\x06signal\x123\n" +
+	"\x04call\x18\x8b\x0f \x01(\v2\x1c.parley.client.v1.ReportCallH\x00R\x04call\x12-\n" +
+	"\x03ice\x18\x8c\x0f \x01(\v2\x18.parley.client.v1.GetICEH\x00R\x03ice\x12/\n" +
 	"\x05watch\x18\f \x01(\v2\x17.parley.client.v1.WatchH\x00R\x05watch\x123\n" +
 	"\aunwatch\x18\r \x01(\v2\x17.parley.client.v1.WatchH\x00R\aunwatch\x12,\n" +
 	"\x04ping\x18\x0e \x01(\v2\x16.parley.client.v1.PingH\x00R\x04ping\x122\n" +
@@ -8040,7 +8539,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x03pin\x18\xbf\x06 \x01(\v2\x15.parley.client.v1.PinH\x00R\x03pin\x12.\n" +
 	"\x05unpin\x18\xc0\x06 \x01(\v2\x15.parley.client.v1.PinH\x00R\x05unpin\x12-\n" +
 	"\x04pins\x18\xc1\x06 \x01(\v2\x16.parley.client.v1.PinsH\x00R\x04pinsB\a\n" +
-	"\x05frame\"\xec\f\n" +
+	"\x05frame\"\xd3\r\n" +
 	"\n" +
 	"FromServer\x125\n" +
 	"\awelcome\x18\x01 \x01(\v2\x19.parley.client.v1.WelcomeH\x00R\awelcome\x12G\n" +
@@ -8060,7 +8559,9 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\vthread_mark\x18\xa6\r \x01(\v2\x1c.parley.client.v1.ThreadMarkH\x00R\n" +
 	"threadMark\x128\n" +
 	"\x06typing\x18\n" +
-	" \x01(\v2\x1e.parley.client.v1.TypingNoticeH\x00R\x06typing\x128\n" +
+	" \x01(\v2\x1e.parley.client.v1.TypingNoticeH\x00R\x06typing\x129\n" +
+	"\x06signal\x18\x8a\x0f \x01(\v2\x1e.parley.client.v1.SignalNoticeH\x00R\x06signal\x12*\n" +
+	"\x03ice\x18\x8c\x0f \x01(\v2\x15.parley.client.v1.ICEH\x00R\x03ice\x128\n" +
 	"\bpresence\x18\v \x01(\v2\x1a.parley.client.v1.PresenceH\x00R\bpresence\x12*\n" +
 	"\x04pong\x18\f \x01(\v2\x14.parley.client.v1.OKH\x00R\x04pong\x12&\n" +
 	"\x02ok\x18\r \x01(\v2\x14.parley.client.v1.OKH\x00R\x02ok\x12/\n" +
@@ -8078,7 +8579,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x05found\x18\xe0\x03 \x01(\v2\x17.parley.client.v1.FoundH\x00R\x05found\x129\n" +
 	"\bactivity\x18\xd6\r \x01(\v2\x1a.parley.client.v1.ActivityH\x00R\bactivity\x12:\n" +
 	"\x06notify\x18\x88\x04 \x01(\v2\x1f.parley.client.v1.NotificationsH\x00R\x06notifyB\a\n" +
-	"\x05frame\"\xe5\x02\n" +
+	"\x05frame\"\x8b\x03\n" +
 	"\x05Hello\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\tR\x05token\x12\x1b\n" +
@@ -8087,13 +8588,15 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\vmerge_marks\x182 \x01(\bH\x01R\n" +
 	"mergeMarks\x88\x01\x01\x12)\n" +
 	"\rrequests_only\x18\xca\x02 \x01(\bH\x02R\frequestsOnly\x88\x01\x01\x12\x1e\n" +
-	"\apartial\x18\xcc\b \x01(\bH\x03R\apartial\x88\x01\x01\x12&\n" +
-	"\flistening_ms\x18\x05 \x01(\x04H\x04R\vlisteningMs\x88\x01\x01B\t\n" +
+	"\apartial\x18\xcc\b \x01(\bH\x03R\apartial\x88\x01\x01\x12\x1a\n" +
+	"\x05calls\x18\x8a\x0f \x01(\bH\x04R\x05calls\x88\x01\x01\x12&\n" +
+	"\flistening_ms\x18\x05 \x01(\x04H\x05R\vlisteningMs\x88\x01\x01B\t\n" +
 	"\a_deviceB\x0e\n" +
 	"\f_merge_marksB\x10\n" +
 	"\x0e_requests_onlyB\n" +
 	"\n" +
-	"\b_partialB\x0f\n" +
+	"\b_partialB\b\n" +
+	"\x06_callsB\x0f\n" +
 	"\r_listening_ms\"8\n" +
 	"\n" +
 	"ConvCursor\x12\x12\n" +
@@ -8261,7 +8764,26 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x06_afterB\b\n" +
 	"\x06_limit\"\x1c\n" +
 	"\x06Typing\x12\x12\n" +
-	"\x04conv\x18\x01 \x01(\tR\x04conv\"-\n" +
+	"\x04conv\x18\x01 \x01(\tR\x04conv\"b\n" +
+	"\x06Signal\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
+	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x13\n" +
+	"\x02to\x18\x03 \x01(\tH\x00R\x02to\x88\x01\x01\x12\x18\n" +
+	"\apayload\x18\x04 \x01(\tR\apayloadB\x05\n" +
+	"\x03_to\"\xaa\x01\n" +
+	"\n" +
+	"ReportCall\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
+	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x12\n" +
+	"\x04call\x18\x03 \x01(\tR\x04call\x12\x14\n" +
+	"\x05state\x18\x04 \x01(\tR\x05state\x12\x19\n" +
+	"\x05video\x18\x05 \x01(\bH\x00R\x05video\x88\x01\x01\x12\x1d\n" +
+	"\aseconds\x18\x06 \x01(\x04H\x01R\aseconds\x88\x01\x01B\b\n" +
+	"\x06_videoB\n" +
+	"\n" +
+	"\b_seconds\"\x18\n" +
+	"\x06GetICE\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\"-\n" +
 	"\x05Watch\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x14\n" +
 	"\x05users\x18\x02 \x03(\tR\x05users\"\x95\x01\n" +
@@ -8513,7 +9035,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12)\n" +
 	"\x04bots\x18\x02 \x03(\v2\x15.parley.client.v1.BotR\x04bots\x12\x18\n" +
 	"\x04next\x18\xf4\r \x01(\tH\x00R\x04next\x88\x01\x01B\a\n" +
-	"\x05_next\"\x91\x04\n" +
+	"\x05_next\"\xb7\x04\n" +
 	"\aWelcome\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x18\n" +
@@ -8525,14 +9047,16 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\rconversations\x18\b \x03(\v2\x1e.parley.client.v1.ConversationR\rconversations\x12\x12\n" +
 	"\x04more\x18\t \x01(\bR\x04more\x120\n" +
 	"\x06limits\x18\n" +
-	" \x01(\v2\x18.parley.client.v1.LimitsR\x06limits\x124\n" +
-	"\x06better\x18\v \x01(\v2\x17.parley.client.v1.PlaceH\x00R\x06better\x88\x01\x01\x12\x1f\n" +
-	"\bpush_key\x18\x88\x04 \x01(\tH\x01R\apushKey\x88\x01\x01\x12\x15\n" +
+	" \x01(\v2\x18.parley.client.v1.LimitsR\x06limits\x12\x1a\n" +
+	"\x05calls\x18\x8a\x0f \x01(\bH\x00R\x05calls\x88\x01\x01\x124\n" +
+	"\x06better\x18\v \x01(\v2\x17.parley.client.v1.PlaceH\x01R\x06better\x88\x01\x01\x12\x1f\n" +
+	"\bpush_key\x18\x88\x04 \x01(\tH\x02R\apushKey\x88\x01\x01\x12\x15\n" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12$\n" +
 	"\n" +
-	"incomplete\x18\xcc\b \x01(\bH\x02R\n" +
+	"incomplete\x18\xcc\b \x01(\bH\x03R\n" +
 	"incomplete\x88\x01\x01\x12\x16\n" +
-	"\x03now\x18\xcd\b \x01(\x04H\x03R\x03now\x88\x01\x01B\t\n" +
+	"\x03now\x18\xcd\b \x01(\x04H\x04R\x03now\x88\x01\x01B\b\n" +
+	"\x06_callsB\t\n" +
 	"\a_betterB\v\n" +
 	"\t_push_keyB\r\n" +
 	"\v_incompleteB\x06\n" +
@@ -8784,7 +9308,29 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x04upto\x18\x02 \x01(\tR\x04upto\"6\n" +
 	"\fTypingNotice\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\tR\x04conv\x12\x12\n" +
-	"\x04from\x18\x02 \x01(\tR\x04from\"\x83\x01\n" +
+	"\x04from\x18\x02 \x01(\tR\x04from\"\x86\x01\n" +
+	"\fSignalNotice\x12\x12\n" +
+	"\x04conv\x18\x01 \x01(\tR\x04conv\x12\x12\n" +
+	"\x04from\x18\x02 \x01(\tR\x04from\x12\x18\n" +
+	"\asession\x18\x03 \x01(\tR\asession\x12\x13\n" +
+	"\x02to\x18\x04 \x01(\tH\x00R\x02to\x88\x01\x01\x12\x18\n" +
+	"\apayload\x18\x05 \x01(\tR\apayloadB\x05\n" +
+	"\x03_to\"\xaa\x01\n" +
+	"\x03ICE\x12\x0e\n" +
+	"\x02re\x18\x01 \x01(\x04R\x02re\x125\n" +
+	"\aservers\x18\x02 \x03(\v2\x1b.parley.client.v1.ICEServerR\aservers\x12\"\n" +
+	"\n" +
+	"relay_only\x18\x03 \x01(\bH\x00R\trelayOnly\x88\x01\x01\x12\x1d\n" +
+	"\aexpires\x18\x04 \x01(\x04H\x01R\aexpires\x88\x01\x01B\r\n" +
+	"\v_relay_onlyB\n" +
+	"\n" +
+	"\b_expires\"[\n" +
+	"\tICEServer\x12\x1a\n" +
+	"\busername\x18\x01 \x01(\tR\busername\x12\x1e\n" +
+	"\n" +
+	"credential\x18\x02 \x01(\tR\n" +
+	"credential\x12\x12\n" +
+	"\x04urls\x18\x03 \x03(\tR\x04urls\"\x83\x01\n" +
 	"\bPresence\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06status\x18\x02 \x01(\tR\x06status\x12\x14\n" +
@@ -8823,7 +9369,7 @@ func file_edge_wire_wirepb_wire_proto_rawDescGZIP() []byte {
 	return file_edge_wire_wirepb_wire_proto_rawDescData
 }
 
-var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 93)
+var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 99)
 var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*FromClient)(nil),       // 0: parley.client.v1.FromClient
 	(*FromServer)(nil),       // 1: parley.client.v1.FromServer
@@ -8853,71 +9399,77 @@ var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*UpdateThread)(nil),     // 25: parley.client.v1.UpdateThread
 	(*ListThreads)(nil),      // 26: parley.client.v1.ListThreads
 	(*Typing)(nil),           // 27: parley.client.v1.Typing
-	(*Watch)(nil),            // 28: parley.client.v1.Watch
-	(*Ping)(nil),             // 29: parley.client.v1.Ping
-	(*Wait)(nil),             // 30: parley.client.v1.Wait
-	(*RegionRTT)(nil),        // 31: parley.client.v1.RegionRTT
-	(*AddBot)(nil),           // 32: parley.client.v1.AddBot
-	(*ListBots)(nil),         // 33: parley.client.v1.ListBots
-	(*RemoveBot)(nil),        // 34: parley.client.v1.RemoveBot
-	(*RoomBots)(nil),         // 35: parley.client.v1.RoomBots
-	(*RevokeBot)(nil),        // 36: parley.client.v1.RevokeBot
-	(*SetProfile)(nil),       // 37: parley.client.v1.SetProfile
-	(*Find)(nil),             // 38: parley.client.v1.Find
-	(*Invite)(nil),           // 39: parley.client.v1.Invite
-	(*Uninvite)(nil),         // 40: parley.client.v1.Uninvite
-	(*Join)(nil),             // 41: parley.client.v1.Join
-	(*Search)(nil),           // 42: parley.client.v1.Search
-	(*ListActivity)(nil),     // 43: parley.client.v1.ListActivity
-	(*Push)(nil),             // 44: parley.client.v1.Push
-	(*PushSubscription)(nil), // 45: parley.client.v1.PushSubscription
-	(*PushKeys)(nil),         // 46: parley.client.v1.PushKeys
-	(*Unpush)(nil),           // 47: parley.client.v1.Unpush
-	(*Notify)(nil),           // 48: parley.client.v1.Notify
-	(*QuietHours)(nil),       // 49: parley.client.v1.QuietHours
-	(*Activity)(nil),         // 50: parley.client.v1.Activity
-	(*ActivityItem)(nil),     // 51: parley.client.v1.ActivityItem
-	(*Found)(nil),            // 52: parley.client.v1.Found
-	(*FoundMessage)(nil),     // 53: parley.client.v1.FoundMessage
-	(*Span)(nil),             // 54: parley.client.v1.Span
-	(*Notifications)(nil),    // 55: parley.client.v1.Notifications
-	(*LevelOfConv)(nil),      // 56: parley.client.v1.LevelOfConv
-	(*Profile)(nil),          // 57: parley.client.v1.Profile
-	(*Profiles)(nil),         // 58: parley.client.v1.Profiles
-	(*Invitation)(nil),       // 59: parley.client.v1.Invitation
-	(*Invitations)(nil),      // 60: parley.client.v1.Invitations
-	(*Bot)(nil),              // 61: parley.client.v1.Bot
-	(*Bots)(nil),             // 62: parley.client.v1.Bots
-	(*Welcome)(nil),          // 63: parley.client.v1.Welcome
-	(*Limits)(nil),           // 64: parley.client.v1.Limits
-	(*Place)(nil),            // 65: parley.client.v1.Place
-	(*Conversations)(nil),    // 66: parley.client.v1.Conversations
-	(*Conversation)(nil),     // 67: parley.client.v1.Conversation
-	(*Bans)(nil),             // 68: parley.client.v1.Bans
-	(*BannedUser)(nil),       // 69: parley.client.v1.BannedUser
-	(*Rooms)(nil),            // 70: parley.client.v1.Rooms
-	(*Room)(nil),             // 71: parley.client.v1.Room
-	(*Unread)(nil),           // 72: parley.client.v1.Unread
-	(*Member)(nil),           // 73: parley.client.v1.Member
-	(*Members)(nil),          // 74: parley.client.v1.Members
-	(*Event)(nil),            // 75: parley.client.v1.Event
-	(*File)(nil),             // 76: parley.client.v1.File
-	(*Sent)(nil),             // 77: parley.client.v1.Sent
-	(*Page)(nil),             // 78: parley.client.v1.Page
-	(*Thread)(nil),           // 79: parley.client.v1.Thread
-	(*Preview)(nil),          // 80: parley.client.v1.Preview
-	(*Threads)(nil),          // 81: parley.client.v1.Threads
-	(*ThreadMark)(nil),       // 82: parley.client.v1.ThreadMark
-	(*Gap)(nil),              // 83: parley.client.v1.Gap
-	(*MarkNotice)(nil),       // 84: parley.client.v1.MarkNotice
-	(*DmSettings)(nil),       // 85: parley.client.v1.DmSettings
-	(*MemberMark)(nil),       // 86: parley.client.v1.MemberMark
-	(*TypingNotice)(nil),     // 87: parley.client.v1.TypingNotice
-	(*Presence)(nil),         // 88: parley.client.v1.Presence
-	(*OK)(nil),               // 89: parley.client.v1.OK
-	(*Error)(nil),            // 90: parley.client.v1.Error
-	(*Goaway)(nil),           // 91: parley.client.v1.Goaway
-	(*Outage)(nil),           // 92: parley.client.v1.Outage
+	(*Signal)(nil),           // 28: parley.client.v1.Signal
+	(*ReportCall)(nil),       // 29: parley.client.v1.ReportCall
+	(*GetICE)(nil),           // 30: parley.client.v1.GetICE
+	(*Watch)(nil),            // 31: parley.client.v1.Watch
+	(*Ping)(nil),             // 32: parley.client.v1.Ping
+	(*Wait)(nil),             // 33: parley.client.v1.Wait
+	(*RegionRTT)(nil),        // 34: parley.client.v1.RegionRTT
+	(*AddBot)(nil),           // 35: parley.client.v1.AddBot
+	(*ListBots)(nil),         // 36: parley.client.v1.ListBots
+	(*RemoveBot)(nil),        // 37: parley.client.v1.RemoveBot
+	(*RoomBots)(nil),         // 38: parley.client.v1.RoomBots
+	(*RevokeBot)(nil),        // 39: parley.client.v1.RevokeBot
+	(*SetProfile)(nil),       // 40: parley.client.v1.SetProfile
+	(*Find)(nil),             // 41: parley.client.v1.Find
+	(*Invite)(nil),           // 42: parley.client.v1.Invite
+	(*Uninvite)(nil),         // 43: parley.client.v1.Uninvite
+	(*Join)(nil),             // 44: parley.client.v1.Join
+	(*Search)(nil),           // 45: parley.client.v1.Search
+	(*ListActivity)(nil),     // 46: parley.client.v1.ListActivity
+	(*Push)(nil),             // 47: parley.client.v1.Push
+	(*PushSubscription)(nil), // 48: parley.client.v1.PushSubscription
+	(*PushKeys)(nil),         // 49: parley.client.v1.PushKeys
+	(*Unpush)(nil),           // 50: parley.client.v1.Unpush
+	(*Notify)(nil),           // 51: parley.client.v1.Notify
+	(*QuietHours)(nil),       // 52: parley.client.v1.QuietHours
+	(*Activity)(nil),         // 53: parley.client.v1.Activity
+	(*ActivityItem)(nil),     // 54: parley.client.v1.ActivityItem
+	(*Found)(nil),            // 55: parley.client.v1.Found
+	(*FoundMessage)(nil),     // 56: parley.client.v1.FoundMessage
+	(*Span)(nil),             // 57: parley.client.v1.Span
+	(*Notifications)(nil),    // 58: parley.client.v1.Notifications
+	(*LevelOfConv)(nil),      // 59: parley.client.v1.LevelOfConv
+	(*Profile)(nil),          // 60: parley.client.v1.Profile
+	(*Profiles)(nil),         // 61: parley.client.v1.Profiles
+	(*Invitation)(nil),       // 62: parley.client.v1.Invitation
+	(*Invitations)(nil),      // 63: parley.client.v1.Invitations
+	(*Bot)(nil),              // 64: parley.client.v1.Bot
+	(*Bots)(nil),             // 65: parley.client.v1.Bots
+	(*Welcome)(nil),          // 66: parley.client.v1.Welcome
+	(*Limits)(nil),           // 67: parley.client.v1.Limits
+	(*Place)(nil),            // 68: parley.client.v1.Place
+	(*Conversations)(nil),    // 69: parley.client.v1.Conversations
+	(*Conversation)(nil),     // 70: parley.client.v1.Conversation
+	(*Bans)(nil),             // 71: parley.client.v1.Bans
+	(*BannedUser)(nil),       // 72: parley.client.v1.BannedUser
+	(*Rooms)(nil),            // 73: parley.client.v1.Rooms
+	(*Room)(nil),             // 74: parley.client.v1.Room
+	(*Unread)(nil),           // 75: parley.client.v1.Unread
+	(*Member)(nil),           // 76: parley.client.v1.Member
+	(*Members)(nil),          // 77: parley.client.v1.Members
+	(*Event)(nil),            // 78: parley.client.v1.Event
+	(*File)(nil),             // 79: parley.client.v1.File
+	(*Sent)(nil),             // 80: parley.client.v1.Sent
+	(*Page)(nil),             // 81: parley.client.v1.Page
+	(*Thread)(nil),           // 82: parley.client.v1.Thread
+	(*Preview)(nil),          // 83: parley.client.v1.Preview
+	(*Threads)(nil),          // 84: parley.client.v1.Threads
+	(*ThreadMark)(nil),       // 85: parley.client.v1.ThreadMark
+	(*Gap)(nil),              // 86: parley.client.v1.Gap
+	(*MarkNotice)(nil),       // 87: parley.client.v1.MarkNotice
+	(*DmSettings)(nil),       // 88: parley.client.v1.DmSettings
+	(*MemberMark)(nil),       // 89: parley.client.v1.MemberMark
+	(*TypingNotice)(nil),     // 90: parley.client.v1.TypingNotice
+	(*SignalNotice)(nil),     // 91: parley.client.v1.SignalNotice
+	(*ICE)(nil),              // 92: parley.client.v1.ICE
+	(*ICEServer)(nil),        // 93: parley.client.v1.ICEServer
+	(*Presence)(nil),         // 94: parley.client.v1.Presence
+	(*OK)(nil),               // 95: parley.client.v1.OK
+	(*Error)(nil),            // 96: parley.client.v1.Error
+	(*Goaway)(nil),           // 97: parley.client.v1.Goaway
+	(*Outage)(nil),           // 98: parley.client.v1.Outage
 }
 var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	2,   // 0: parley.client.v1.FromClient.hello:type_name -> parley.client.v1.Hello
@@ -8933,117 +9485,123 @@ var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	25,  // 10: parley.client.v1.FromClient.thread:type_name -> parley.client.v1.UpdateThread
 	26,  // 11: parley.client.v1.FromClient.threads:type_name -> parley.client.v1.ListThreads
 	27,  // 12: parley.client.v1.FromClient.typing:type_name -> parley.client.v1.Typing
-	28,  // 13: parley.client.v1.FromClient.watch:type_name -> parley.client.v1.Watch
-	28,  // 14: parley.client.v1.FromClient.unwatch:type_name -> parley.client.v1.Watch
-	29,  // 15: parley.client.v1.FromClient.ping:type_name -> parley.client.v1.Ping
-	15,  // 16: parley.client.v1.FromClient.rename:type_name -> parley.client.v1.Rename
-	23,  // 17: parley.client.v1.FromClient.role:type_name -> parley.client.v1.Role
-	20,  // 18: parley.client.v1.FromClient.rooms:type_name -> parley.client.v1.ListRooms
-	10,  // 19: parley.client.v1.FromClient.join_room:type_name -> parley.client.v1.Info
-	17,  // 20: parley.client.v1.FromClient.configure:type_name -> parley.client.v1.Configure
-	10,  // 21: parley.client.v1.FromClient.delete_room:type_name -> parley.client.v1.Info
-	18,  // 22: parley.client.v1.FromClient.report:type_name -> parley.client.v1.Report
-	19,  // 23: parley.client.v1.FromClient.ban:type_name -> parley.client.v1.Ban
-	19,  // 24: parley.client.v1.FromClient.unban:type_name -> parley.client.v1.Ban
-	12,  // 25: parley.client.v1.FromClient.bans:type_name -> parley.client.v1.MembersRequest
-	10,  // 26: parley.client.v1.FromClient.block:type_name -> parley.client.v1.Info
-	10,  // 27: parley.client.v1.FromClient.unblock:type_name -> parley.client.v1.Info
-	32,  // 28: parley.client.v1.FromClient.add_bot:type_name -> parley.client.v1.AddBot
-	33,  // 29: parley.client.v1.FromClient.list_bots:type_name -> parley.client.v1.ListBots
-	34,  // 30: parley.client.v1.FromClient.remove_bot:type_name -> parley.client.v1.RemoveBot
-	35,  // 31: parley.client.v1.FromClient.room_bots:type_name -> parley.client.v1.RoomBots
-	36,  // 32: parley.client.v1.FromClient.revoke_bot:type_name -> parley.client.v1.RevokeBot
-	7,   // 33: parley.client.v1.FromClient.file:type_name -> parley.client.v1.OpenFile
-	37,  // 34: parley.client.v1.FromClient.profile:type_name -> parley.client.v1.SetProfile
-	28,  // 35: parley.client.v1.FromClient.users:type_name -> parley.client.v1.Watch
-	38,  // 36: parley.client.v1.FromClient.find:type_name -> parley.client.v1.Find
-	39,  // 37: parley.client.v1.FromClient.invite:type_name -> parley.client.v1.Invite
-	10,  // 38: parley.client.v1.FromClient.invitations:type_name -> parley.client.v1.Info
-	40,  // 39: parley.client.v1.FromClient.uninvite:type_name -> parley.client.v1.Uninvite
-	41,  // 40: parley.client.v1.FromClient.join:type_name -> parley.client.v1.Join
-	42,  // 41: parley.client.v1.FromClient.search:type_name -> parley.client.v1.Search
-	43,  // 42: parley.client.v1.FromClient.activity:type_name -> parley.client.v1.ListActivity
-	44,  // 43: parley.client.v1.FromClient.push:type_name -> parley.client.v1.Push
-	47,  // 44: parley.client.v1.FromClient.unpush:type_name -> parley.client.v1.Unpush
-	48,  // 45: parley.client.v1.FromClient.notify:type_name -> parley.client.v1.Notify
-	16,  // 46: parley.client.v1.FromClient.topic:type_name -> parley.client.v1.Topic
-	21,  // 47: parley.client.v1.FromClient.pin:type_name -> parley.client.v1.Pin
-	21,  // 48: parley.client.v1.FromClient.unpin:type_name -> parley.client.v1.Pin
-	22,  // 49: parley.client.v1.FromClient.pins:type_name -> parley.client.v1.Pins
-	63,  // 50: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
-	66,  // 51: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
-	67,  // 52: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
-	74,  // 53: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
-	68,  // 54: parley.client.v1.FromServer.bans:type_name -> parley.client.v1.Bans
-	70,  // 55: parley.client.v1.FromServer.rooms:type_name -> parley.client.v1.Rooms
-	75,  // 56: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
-	77,  // 57: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
-	78,  // 58: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
-	83,  // 59: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
-	84,  // 60: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
-	79,  // 61: parley.client.v1.FromServer.thread:type_name -> parley.client.v1.Thread
-	81,  // 62: parley.client.v1.FromServer.threads:type_name -> parley.client.v1.Threads
-	82,  // 63: parley.client.v1.FromServer.thread_mark:type_name -> parley.client.v1.ThreadMark
-	87,  // 64: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
-	88,  // 65: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
-	89,  // 66: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
-	89,  // 67: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
-	90,  // 68: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
-	91,  // 69: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
-	92,  // 70: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
-	61,  // 71: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
-	62,  // 72: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
-	57,  // 73: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
-	58,  // 74: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
-	59,  // 75: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
-	60,  // 76: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
-	52,  // 77: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
-	50,  // 78: parley.client.v1.FromServer.activity:type_name -> parley.client.v1.Activity
-	55,  // 79: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
-	3,   // 80: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
-	6,   // 81: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
-	5,   // 82: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
-	31,  // 83: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
-	30,  // 84: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
-	45,  // 85: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
-	46,  // 86: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
-	49,  // 87: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
-	51,  // 88: parley.client.v1.Activity.items:type_name -> parley.client.v1.ActivityItem
-	75,  // 89: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
-	75,  // 90: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
-	53,  // 91: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
-	75,  // 92: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
-	54,  // 93: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
-	56,  // 94: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
-	49,  // 95: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
-	57,  // 96: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
-	59,  // 97: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
-	61,  // 98: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
-	67,  // 99: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
-	64,  // 100: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
-	65,  // 101: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
-	67,  // 102: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
-	73,  // 103: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
-	75,  // 104: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
-	75,  // 105: parley.client.v1.Conversation.last_in_room:type_name -> parley.client.v1.Event
-	72,  // 106: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
-	69,  // 107: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
-	71,  // 108: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
-	73,  // 109: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
-	76,  // 110: parley.client.v1.Event.files:type_name -> parley.client.v1.File
-	75,  // 111: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
-	79,  // 112: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
-	80,  // 113: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
-	80,  // 114: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
-	79,  // 115: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
-	86,  // 116: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
-	85,  // 117: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
-	65,  // 118: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
-	119, // [119:119] is the sub-list for method output_type
-	119, // [119:119] is the sub-list for method input_type
-	119, // [119:119] is the sub-list for extension type_name
-	119, // [119:119] is the sub-list for extension extendee
-	0,   // [0:119] is the sub-list for field type_name
+	28,  // 13: parley.client.v1.FromClient.signal:type_name -> parley.client.v1.Signal
+	29,  // 14: parley.client.v1.FromClient.call:type_name -> parley.client.v1.ReportCall
+	30,  // 15: parley.client.v1.FromClient.ice:type_name -> parley.client.v1.GetICE
+	31,  // 16: parley.client.v1.FromClient.watch:type_name -> parley.client.v1.Watch
+	31,  // 17: parley.client.v1.FromClient.unwatch:type_name -> parley.client.v1.Watch
+	32,  // 18: parley.client.v1.FromClient.ping:type_name -> parley.client.v1.Ping
+	15,  // 19: parley.client.v1.FromClient.rename:type_name -> parley.client.v1.Rename
+	23,  // 20: parley.client.v1.FromClient.role:type_name -> parley.client.v1.Role
+	20,  // 21: parley.client.v1.FromClient.rooms:type_name -> parley.client.v1.ListRooms
+	10,  // 22: parley.client.v1.FromClient.join_room:type_name -> parley.client.v1.Info
+	17,  // 23: parley.client.v1.FromClient.configure:type_name -> parley.client.v1.Configure
+	10,  // 24: parley.client.v1.FromClient.delete_room:type_name -> parley.client.v1.Info
+	18,  // 25: parley.client.v1.FromClient.report:type_name -> parley.client.v1.Report
+	19,  // 26: parley.client.v1.FromClient.ban:type_name -> parley.client.v1.Ban
+	19,  // 27: parley.client.v1.FromClient.unban:type_name -> parley.client.v1.Ban
+	12,  // 28: parley.client.v1.FromClient.bans:type_name -> parley.client.v1.MembersRequest
+	10,  // 29: parley.client.v1.FromClient.block:type_name -> parley.client.v1.Info
+	10,  // 30: parley.client.v1.FromClient.unblock:type_name -> parley.client.v1.Info
+	35,  // 31: parley.client.v1.FromClient.add_bot:type_name -> parley.client.v1.AddBot
+	36,  // 32: parley.client.v1.FromClient.list_bots:type_name -> parley.client.v1.ListBots
+	37,  // 33: parley.client.v1.FromClient.remove_bot:type_name -> parley.client.v1.RemoveBot
+	38,  // 34: parley.client.v1.FromClient.room_bots:type_name -> parley.client.v1.RoomBots
+	39,  // 35: parley.client.v1.FromClient.revoke_bot:type_name -> parley.client.v1.RevokeBot
+	7,   // 36: parley.client.v1.FromClient.file:type_name -> parley.client.v1.OpenFile
+	40,  // 37: parley.client.v1.FromClient.profile:type_name -> parley.client.v1.SetProfile
+	31,  // 38: parley.client.v1.FromClient.users:type_name -> parley.client.v1.Watch
+	41,  // 39: parley.client.v1.FromClient.find:type_name -> parley.client.v1.Find
+	42,  // 40: parley.client.v1.FromClient.invite:type_name -> parley.client.v1.Invite
+	10,  // 41: parley.client.v1.FromClient.invitations:type_name -> parley.client.v1.Info
+	43,  // 42: parley.client.v1.FromClient.uninvite:type_name -> parley.client.v1.Uninvite
+	44,  // 43: parley.client.v1.FromClient.join:type_name -> parley.client.v1.Join
+	45,  // 44: parley.client.v1.FromClient.search:type_name -> parley.client.v1.Search
+	46,  // 45: parley.client.v1.FromClient.activity:type_name -> parley.client.v1.ListActivity
+	47,  // 46: parley.client.v1.FromClient.push:type_name -> parley.client.v1.Push
+	50,  // 47: parley.client.v1.FromClient.unpush:type_name -> parley.client.v1.Unpush
+	51,  // 48: parley.client.v1.FromClient.notify:type_name -> parley.client.v1.Notify
+	16,  // 49: parley.client.v1.FromClient.topic:type_name -> parley.client.v1.Topic
+	21,  // 50: parley.client.v1.FromClient.pin:type_name -> parley.client.v1.Pin
+	21,  // 51: parley.client.v1.FromClient.unpin:type_name -> parley.client.v1.Pin
+	22,  // 52: parley.client.v1.FromClient.pins:type_name -> parley.client.v1.Pins
+	66,  // 53: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
+	69,  // 54: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
+	70,  // 55: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
+	77,  // 56: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
+	71,  // 57: parley.client.v1.FromServer.bans:type_name -> parley.client.v1.Bans
+	73,  // 58: parley.client.v1.FromServer.rooms:type_name -> parley.client.v1.Rooms
+	78,  // 59: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
+	80,  // 60: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
+	81,  // 61: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
+	86,  // 62: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
+	87,  // 63: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
+	82,  // 64: parley.client.v1.FromServer.thread:type_name -> parley.client.v1.Thread
+	84,  // 65: parley.client.v1.FromServer.threads:type_name -> parley.client.v1.Threads
+	85,  // 66: parley.client.v1.FromServer.thread_mark:type_name -> parley.client.v1.ThreadMark
+	90,  // 67: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
+	91,  // 68: parley.client.v1.FromServer.signal:type_name -> parley.client.v1.SignalNotice
+	92,  // 69: parley.client.v1.FromServer.ice:type_name -> parley.client.v1.ICE
+	94,  // 70: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
+	95,  // 71: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
+	95,  // 72: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
+	96,  // 73: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
+	97,  // 74: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
+	98,  // 75: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
+	64,  // 76: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
+	65,  // 77: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
+	60,  // 78: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
+	61,  // 79: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
+	62,  // 80: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
+	63,  // 81: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
+	55,  // 82: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
+	53,  // 83: parley.client.v1.FromServer.activity:type_name -> parley.client.v1.Activity
+	58,  // 84: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
+	3,   // 85: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
+	6,   // 86: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
+	5,   // 87: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
+	34,  // 88: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
+	33,  // 89: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
+	48,  // 90: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
+	49,  // 91: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
+	52,  // 92: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
+	54,  // 93: parley.client.v1.Activity.items:type_name -> parley.client.v1.ActivityItem
+	78,  // 94: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
+	78,  // 95: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
+	56,  // 96: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
+	78,  // 97: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
+	57,  // 98: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
+	59,  // 99: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
+	52,  // 100: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
+	60,  // 101: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
+	62,  // 102: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
+	64,  // 103: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
+	70,  // 104: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
+	67,  // 105: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
+	68,  // 106: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
+	70,  // 107: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
+	76,  // 108: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
+	78,  // 109: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
+	78,  // 110: parley.client.v1.Conversation.last_in_room:type_name -> parley.client.v1.Event
+	75,  // 111: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
+	72,  // 112: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
+	74,  // 113: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
+	76,  // 114: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
+	79,  // 115: parley.client.v1.Event.files:type_name -> parley.client.v1.File
+	78,  // 116: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
+	82,  // 117: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
+	83,  // 118: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
+	83,  // 119: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
+	82,  // 120: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
+	89,  // 121: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
+	88,  // 122: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
+	93,  // 123: parley.client.v1.ICE.servers:type_name -> parley.client.v1.ICEServer
+	68,  // 124: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
+	125, // [125:125] is the sub-list for method output_type
+	125, // [125:125] is the sub-list for method input_type
+	125, // [125:125] is the sub-list for extension type_name
+	125, // [125:125] is the sub-list for extension extendee
+	0,   // [0:125] is the sub-list for field type_name
 }
 
 func init() { file_edge_wire_wirepb_wire_proto_init() }
@@ -9065,6 +9623,9 @@ func file_edge_wire_wirepb_wire_proto_init() {
 		(*FromClient_Thread)(nil),
 		(*FromClient_Threads)(nil),
 		(*FromClient_Typing)(nil),
+		(*FromClient_Signal)(nil),
+		(*FromClient_Call)(nil),
+		(*FromClient_Ice)(nil),
 		(*FromClient_Watch)(nil),
 		(*FromClient_Unwatch)(nil),
 		(*FromClient_Ping)(nil),
@@ -9119,6 +9680,8 @@ func file_edge_wire_wirepb_wire_proto_init() {
 		(*FromServer_Threads)(nil),
 		(*FromServer_ThreadMark)(nil),
 		(*FromServer_Typing)(nil),
+		(*FromServer_Signal)(nil),
+		(*FromServer_Ice)(nil),
 		(*FromServer_Presence)(nil),
 		(*FromServer_Pong)(nil),
 		(*FromServer_Ok)(nil),
@@ -9148,53 +9711,57 @@ func file_edge_wire_wirepb_wire_proto_init() {
 	file_edge_wire_wirepb_wire_proto_msgTypes[24].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[25].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[26].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[28].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[29].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[30].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[32].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[33].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[35].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[37].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[38].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[39].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[40].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[41].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[42].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[43].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[44].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[48].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[49].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[50].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[45].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[46].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[47].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[51].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[52].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[53].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[54].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[55].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[57].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[58].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[59].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[60].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[61].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[62].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[63].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[64].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[65].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[66].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[67].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[69].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[70].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[71].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[72].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[73].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[74].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[75].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[76].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[77].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[78].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[79].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[80].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[81].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[82].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[83].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[84].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[88].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[89].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[90].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[85].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[87].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[91].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[92].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[94].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[95].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[96].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_edge_wire_wirepb_wire_proto_rawDesc), len(file_edge_wire_wirepb_wire_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   93,
+			NumMessages:   99,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

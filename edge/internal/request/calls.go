@@ -1,0 +1,186 @@
+package request
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/parley-chat/parley/cluster/presence/presencepb"
+	"github.com/parley-chat/parley/edge/internal/policy"
+	"github.com/parley-chat/parley/edge/internal/sendqueue"
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+)
+
+var callRecords = []declaration{
+	declare(sendSignal, parallel, signalPolicy).
+		extraCost(func(f *wire.Signal) int { return len(f.Payload) >> 10 }).
+		route("POST /v1/conversations/{conv}/signals"),
+	declare(reportCall, serial, roomEventPolicy.For(policy.People)).route("POST /v1/conversations/{conv}/calls"),
+	declare(getICE, parallel, controlPolicy.For(policy.People).Costing(ListCost)).route("GET /v1/ice"),
+}
+
+// signalPolicy has a short deadline, because clients repeat signals.
+var signalPolicy = policy.Policy{
+	Access:   policy.People,
+	Bucket:   policy.Requests,
+	Cost:     5,
+	Priority: policy.Events,
+	Repeat:   policy.Once,
+	Body:     policy.FrameBody,
+	Deadline: 3 * time.Second,
+}
+
+// versionTimeout bounds how long the question whether calls are available may delay a sign-in.
+const versionTimeout = 500 * time.Millisecond
+
+// CallRelay is a TURN server that carries calls between clients that can't reach each other.
+type CallRelay interface {
+	// Credentials returns the relay's URLs, and credentials for a user. It must not block. Without URLs, there is no
+	// relay.
+	Credentials(user string) (urls []string, username, password string, expires time.Time)
+	// IsForced reports whether the operator wants all calls to use the relay.
+	IsForced() bool
+}
+
+var errNoCalls = refusal(state.Unsupported, "Calls aren't available until the server's upgrade is complete.")
+
+// checkCalls returns errNoCalls unless all regions have finalized their upgrade. Earlier nodes would forward a signal
+// without its payload.
+func (n *Node) checkCalls(ctx context.Context, user string) error {
+	if !n.knowsCalls.Load() {
+		bootstrap, err := n.Region.UserShard(user).Bootstrap(ctx)
+		if err != nil {
+			return err
+		}
+		if bootstrap.GetInUse() < state.VersionCalls {
+			return errNoCalls
+		}
+		n.knowsCalls.Store(true)
+	}
+	if n.Region.Peers.CheckVersions(state.VersionCalls) != nil {
+		return errNoCalls
+	}
+	return nil
+}
+
+// OffersCalls reports whether the welcome of a user offers calls. In doubt it does: each request checks again.
+func (n *Node) OffersCalls(ctx context.Context, user string) bool {
+	ctx, cancel := context.WithTimeout(ctx, versionTimeout)
+	defer cancel()
+	return !state.IsBot(user) && !errors.Is(n.checkCalls(ctx, user), errNoCalls)
+}
+
+// callParties returns the user and the other member of a conversation, if the two may call each other there. It is the
+// only place that decides this.
+func callParties(ctx context.Context, s *Session, conv event.Conv) ([]event.Member, error) {
+	if err := s.checkCalls(ctx, s.User); err != nil {
+		return nil, err
+	}
+	view, err := s.view(ctx, conv)
+	if err != nil {
+		return nil, err
+	}
+	parties := view.DirectMembers
+	i := slices.IndexFunc(parties, func(m event.Member) bool { return m.User != s.User })
+	switch {
+	case view.Kind != event.ConvDM || i < 0:
+		return nil, refusal(state.Forbidden, "You can only call another person in a direct message.")
+	case state.IsBot(parties[i].User):
+		return nil, refusal(state.Forbidden, "Bots can't take calls.")
+	case view.HasBlocked:
+		return nil, refusal(state.Forbidden, "You've blocked this user. Unblock them first.")
+	case view.IsBlocked:
+		return nil, refusal(state.Forbidden, "This call can't be connected.")
+	}
+	account, err := s.Region.ShardOf(conv).Account(ctx, parties[i].User)
+	if err == nil && state.IsDeactivated(account) {
+		return nil, refusal(state.Forbidden, "The account of %s is deactivated.", parties[i].User)
+	}
+	return parties, err
+}
+
+// sendSignal sends a signal to the nodes of both users. Its response doesn't mean that a client has received it.
+func sendSignal(ctx context.Context, s *Session, f *wire.Signal) (wire.ServerFrame, error) {
+	parties, err := callParties(ctx, s, f.Conv)
+	if err != nil {
+		return nil, err
+	}
+	byHome := make(map[string][]string)
+	for _, m := range parties {
+		byHome[m.Home] = append(byHome[m.Home], m.User)
+	}
+	s.Presence.Signal(byHome, &presencepb.Signal{
+		Kind:        wire.TypeSignal,
+		From:        s.User,
+		Conv:        f.Conv[:],
+		FromSession: s.ID,
+		ToSession:   f.To,
+		Payload:     f.Payload,
+	})
+	return &wire.OK{Re: f.ID}, nil
+}
+
+// DeliverSignal passes a signal from sendSignal to the sessions on this node that it is for.
+func (n *Node) DeliverSignal(signal *presencepb.Signal) {
+	conv, err := event.ConvFromBytes(signal.GetConv())
+	if err != nil || signal.GetPayload() == "" { // a node of an earlier version has forwarded it
+		n.Logger.Debug("signal dropped: it is incomplete", "err", err)
+		return
+	}
+	f := &wire.SignalNotice{
+		Conv:    conv,
+		From:    signal.GetFrom(),
+		Session: signal.GetFromSession(),
+		To:      signal.GetToSession(),
+		Payload: signal.GetPayload(),
+	}
+	isFor := func(r *sendqueue.Recipient) bool {
+		return r.WantsCalls && r.ID != f.Session && (f.To == "" || f.To == r.ID)
+	}
+	n.Presence.CountDropped(n.Hub.SendToMembers(signal.GetUsers(), conv, &sendqueue.Message{Frame: f}, isFor))
+}
+
+// reportCall writes the start or the end of a call to the commit log. The start makes package notify ring the callee.
+func reportCall(ctx context.Context, s *Session, f *wire.ReportCall) (wire.ServerFrame, error) {
+	if _, err := callParties(ctx, s, f.Conv); err != nil {
+		return nil, err
+	}
+	call := f.Record()
+	result, err := s.Region.ShardOf(f.Conv).AppendSync(ctx, &logpb.Command{PostEvent: &logpb.Event{
+		Conv: f.Conv[:],
+		From: s.User,
+		Key:  call.Key(f.Call),
+		Kind: call.Kind,
+		Text: call.Text(),
+	}})
+	switch {
+	case err != nil:
+		return nil, err
+	case result.Refusal != nil:
+		return nil, result.Refusal
+	case !result.Dup:
+		s.Calls.WithLabelValues(f.State).Inc()
+	}
+	return &wire.OK{Re: f.ID}, nil
+}
+
+// getICE returns the relay of the region that serves the user.
+func getICE(ctx context.Context, s *Session, f *wire.GetICE) (wire.ServerFrame, error) {
+	if err := s.checkCalls(ctx, s.User); err != nil {
+		return nil, err
+	}
+	ice := &wire.ICE{Re: f.ID}
+	if s.CallRelay == nil {
+		return ice, nil
+	}
+	ice.RelayOnly = s.CallRelay.IsForced()
+	if urls, username, password, expires := s.CallRelay.Credentials(s.User); len(urls) > 0 {
+		ice.Servers = []wire.ICEServer{{URLs: urls, Username: username, Credential: password}}
+		ice.Expires = expires.UnixMilli()
+	}
+	return ice, nil
+}
