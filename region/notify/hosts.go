@@ -12,6 +12,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/parley-chat/parley/region/transport"
 )
 
 // hosts decides to which hosts notifications may be sent. Users choose the endpoints, and must not reach other machines of
@@ -31,7 +33,8 @@ func (h hosts) check(endpoint string) error {
 	case u.Scheme != "https" || u.Port() != "" && u.Port() != "443":
 		return errEndpoint
 	}
-	if address, err := netip.ParseAddr(u.Hostname()); err == nil && !isPublic(address) || !strings.ContainsAny(u.Hostname(), ".:") {
+	address, err := netip.ParseAddr(u.Hostname())
+	if err == nil && !transport.IsPublic(address) || !strings.ContainsAny(u.Hostname(), ".:") {
 		return errEndpoint
 	}
 	return nil
@@ -42,21 +45,6 @@ func (h hosts) allows(u *url.URL) bool {
 	return (u.Scheme == "https" || u.Scheme == "http") && (slices.Contains(h.allowed, u.Hostname()) || slices.Contains(h.allowed, u.Host))
 }
 
-// special are networks that are not on the internet, besides those that netip knows, and those through which IPv6 reaches
-// IPv4.
-var special = []netip.Prefix{
-	netip.MustParsePrefix("0.0.0.0/8"), netip.MustParsePrefix("100.64.0.0/10"), netip.MustParsePrefix("192.0.0.0/24"), netip.MustParsePrefix("192.0.2.0/24"),
-	netip.MustParsePrefix("198.18.0.0/15"), netip.MustParsePrefix("198.51.100.0/24"), netip.MustParsePrefix("203.0.113.0/24"), netip.MustParsePrefix("240.0.0.0/4"),
-	netip.MustParsePrefix("::/96"), netip.MustParsePrefix("64:ff9b::/96"), netip.MustParsePrefix("64:ff9b:1::/48"), netip.MustParsePrefix("100::/64"),
-	netip.MustParsePrefix("2001::/23"), netip.MustParsePrefix("2001:db8::/32"), netip.MustParsePrefix("2002::/16"), netip.MustParsePrefix("fec0::/10"),
-}
-
-// isPublic reports whether an address is one on the internet.
-func isPublic(a netip.Addr) bool {
-	a = a.Unmap()
-	return a.IsGlobalUnicast() && !a.IsPrivate() && !slices.ContainsFunc(special, func(p netip.Prefix) bool { return p.Contains(a.WithZone("")) })
-}
-
 // errNotPublic means that the name of a push service leads to a machine that is not on the internet.
 var errNotPublic = errors.New("not a public address: add the host to notifications.push_hosts to allow it")
 
@@ -65,7 +53,7 @@ var errNotPublic = errors.New("not a public address: add the host to notificatio
 func (h hosts) client() *http.Client {
 	strict := &net.Dialer{Timeout: pushTimeout, ControlContext: func(_ context.Context, _, address string, _ syscall.RawConn) error {
 		at, err := netip.ParseAddrPort(address)
-		if err == nil && !isPublic(at.Addr()) {
+		if err == nil && !transport.IsPublic(at.Addr()) {
 			err = errNotPublic
 		}
 		if err != nil {
