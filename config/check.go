@@ -63,6 +63,7 @@ func (r *reader) check(c *Config) {
 	r.checkFiles(c)
 	r.checkStorageZones(c)
 	r.checkNotifications(c.Notifications)
+	r.checkTURN(c)
 	checkRange(r, "log.shards", c.Log.Shards, 1, MaxShards)
 	checkRange(r, "store.unflushed_bytes", c.Store.UnflushedBytes, 1<<20, 1<<50)
 	// A shorter lease loses leaders on a busy machine. Raft's connections do not outlast a longer pause.

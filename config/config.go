@@ -40,6 +40,7 @@ type Config struct {
 	Recover       Recover        `yaml:"recover"`
 	Files         Files          `yaml:"files"`
 	Notifications Notifications  `yaml:"notifications"`
+	TURN          TURN           `yaml:"turn"`
 	// Search has the voters index messages, so that users can search them.
 	Search bool   `yaml:"search"`
 	Auth   Auth   `yaml:"auth"`
@@ -310,6 +311,7 @@ func Defaults() *Config {
 		Backup:        Backup{Every: 24 * time.Hour, Keep: 30 * 24 * time.Hour},
 		Files:         Files{FileBytes: 100 << 20, UserBytes: 10 << 30, CopyBytes: 1 << 30},
 		Notifications: Notifications{Content: true, SMTP: SMTP{After: 15 * time.Minute}},
+		TURN:          TURN{MinPort: 61000, MaxPort: 61999, AllocationsPerUser: 32, BytesPerSecond: 4 << 20},
 		Search:        true,
 		Auth: Auth{
 			Leeway: 30 * time.Second,
@@ -394,7 +396,7 @@ func (c *Config) directories() []*string {
 // files are the settings that name a file.
 func (c *Config) files() []*string {
 	files := []*string{
-		&c.Edge.TLS.CertFile, &c.Edge.TLS.KeyFile, &c.Probes.CAFile, &c.Encryption.KeyFile,
+		&c.Edge.TLS.CertFile, &c.Edge.TLS.KeyFile, &c.Probes.CAFile, &c.Encryption.KeyFile, &c.TURN.SecretFile,
 		&c.Peer.TLS.CAFile, &c.Peer.TLS.CertFile, &c.Peer.TLS.KeyFile, &c.Gossip.KeyFile, &c.Admin.ObjectivesFile,
 		&c.Admin.CredentialsFile, &c.Admin.ReadCredentialsFile, &c.Backup.CredentialsFile, &c.Files.CredentialsFile, &c.Auth.OIDC.SecretFile,
 		&c.Notifications.PushKeyFile, &c.Notifications.SMTP.SecretFile, &c.Notifications.Webhook.SecretFile,

@@ -35,6 +35,7 @@ func TestMinimalConfigurationHasDefaults(t *testing.T) {
 		StandbyAfter: 10 * time.Second,
 		Detours:      Detours{Enabled: true},
 		Probes:       Probes{Every: 10 * time.Second},
+		TURN:         TURN{MinPort: 61000, MaxPort: 61999, AllocationsPerUser: 32, BytesPerSecond: 4 << 20},
 
 		Edge:   Edge{Listen: "127.0.0.1:8080", Advertise: "http://127.0.0.1:8080"},
 		Admin:  Admin{Listen: "127.0.0.1:9080"},
@@ -72,6 +73,8 @@ export: [ { name: data, url: "kafkas://parley@a.example.net:9093,b.example.net:9
 links:  { eu-west: ["203.0.113.7:7946"], ap-south: ["198.51.100.9:7946", "[2001:db8::9]:7946"] }
 encryption: { key_file: encryption.keys, lost_keys: [3fa85f64] }
 search: false
+turn: { min_port: 50000, max_port: 50100, allocations_per_user: 8, bytes_per_second: 100000,
+  listen: "10.0.0.1:3478", nat: [10.0.0.1=203.0.113.7], urls: ["turn:203.0.113.7"], allow: [10.8.0.0/16] }
 standby: eu-west
 standby_after: 20s
 detours: { enabled: false, via: [us-east] }
@@ -109,8 +112,12 @@ func TestEveryKey(t *testing.T) {
 		Export:  []ExportTarget{{Name: "data", URL: "kafkas://parley@a.example.net:9093,b.example.net:9093", Topic: "chat", SASL: "plain", SecretFile: at("kafka"), CAFile: at("kafka.pem")}},
 		Standby: "eu-west", StandbyAfter: 20 * time.Second, Detours: Detours{Via: []string{"us-east"}},
 		Probes: Probes{Every: 30 * time.Second, CAFile: at("clients.pem")},
-		Zones:  map[string][]string{"eu": {"eu-west", "eu-central"}},
-		Files:  Files{To: at("files"), FileBytes: 1000, UserBytes: 3_000_000, Types: []string{"image/*", "application/pdf"}, CopyBytes: 2_000_000, CDNURL: "https://files.example.net"},
+		TURN: TURN{
+			MinPort: 50000, MaxPort: 50100, AllocationsPerUser: 8, BytesPerSecond: 100000, Listen: "10.0.0.1:3478",
+			NAT: []string{"10.0.0.1=203.0.113.7"}, URLs: []string{"turn:203.0.113.7"}, Allow: []string{"10.8.0.0/16"},
+		},
+		Zones: map[string][]string{"eu": {"eu-west", "eu-central"}},
+		Files: Files{To: at("files"), FileBytes: 1000, UserBytes: 3_000_000, Types: []string{"image/*", "application/pdf"}, CopyBytes: 2_000_000, CDNURL: "https://files.example.net"},
 		Notifications: Notifications{
 			PushKeyFile: at("push.key"), Contact: "ops@example.net", PushHosts: []string{"push.example.net:8443"},
 			SMTP:    SMTP{URL: "smtps://parley@mail.example.net", SecretFile: at("mail"), From: "chat@example.net", After: time.Hour},

@@ -38,6 +38,7 @@ type configFiles struct {
 	fileStorage   files.Bucket  // nil if the region accepts no files
 	exportTargets []export.Target
 	notifications notify.Config // Push, Mail, Webhook and HidesContent
+	turnSecret    string        // "" without turn.secret_file
 	objectives    *config.Objectives
 	probeRoots    *x509.CertPool // nil for the system's
 
@@ -74,6 +75,8 @@ func readConfigFiles(c *config.Config, network transport.Network, log *slog.Logg
 	errs = append(errs, err)
 	f.notifications, err = readNotifications(c.Notifications)
 	errs = append(errs, err)
+	f.turnSecret, err = readTURNSecret(c.TURN.SecretFile)
+	errs = append(errs, settingError("turn.secret_file", err))
 	f.objectives, err = config.LoadObjectives(c.Admin.ObjectivesFile)
 	errs = append(errs, settingError("admin.objectives_file", err))
 	f.probeRoots, err = readProbeRoots(c.Probes.CAFile)

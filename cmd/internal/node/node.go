@@ -20,6 +20,7 @@ import (
 	"github.com/parley-chat/parley/cluster/presence"
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/cmd/internal/admin"
+	"github.com/parley-chat/parley/cmd/internal/turn"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge"
 	"github.com/parley-chat/parley/edge/signin"
@@ -100,6 +101,7 @@ type Node struct {
 	search     *search.Indexes  // nil without search
 	latency    *latency.Recorder
 	edge       *edge.Server
+	turn       *turn.Service
 	presence   *presence.Tracker
 	admin      *admin.Backend
 	issuer     *signin.Issuer         // nil without single sign-on; changes with a reload

@@ -32,6 +32,7 @@ var parts = []func(*Node) part{
 
 	// Clients and other regions are served once everything that their requests use is running.
 	failoversPart,
+	turnPart,
 	edgePart,
 	signInPart,
 	presencePart,

@@ -1,0 +1,64 @@
+package turn
+
+import (
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+
+	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/region/transport"
+)
+
+// peerFilter decides whom the relay exchanges packets with on a client's behalf.
+type peerFilter struct {
+	public           netip.Addr   // the relay's address, as clients know it
+	own              []netip.Addr // the machine's addresses at the start, including public
+	minPort, maxPort uint16
+}
+
+func newPeerFilter(t config.TURN) (peerFilter, error) {
+	//nolint:gosec // the configuration has checked the ports
+	f := peerFilter{public: t.PublicAddress(), minPort: uint16(t.MinPort), maxPort: uint16(t.MaxPort)}
+	f.own = []netip.Addr{f.public}
+	if behindNAT, err := netip.ParseAddr(t.Address); err == nil {
+		f.own = append(f.own, behindNAT.Unmap()) // in a container, no interface has it
+	}
+	interfaces, err := net.InterfaceAddrs()
+	if err != nil {
+		return f, fmt.Errorf("cannot list this machine's addresses: %w", err)
+	}
+	for _, a := range interfaces {
+		if network, err := netip.ParsePrefix(a.String()); err == nil {
+			f.own = append(f.own, network.Addr().Unmap())
+		}
+	}
+	return f, nil
+}
+
+// ports returns the size of the port range.
+func (f *peerFilter) ports() int { return int(f.maxPort-f.minPort) + 1 }
+
+// allowsAddress reports whether any port of an address may be a peer. The relay's own address always may, so that
+// both sides of a call can use one relay.
+func (f *peerFilter) allowsAddress(a netip.Addr, allowed []netip.Prefix) bool {
+	if a = a.Unmap(); a.IsUnspecified() || a.IsMulticast() {
+		return false // these reach the machine itself
+	}
+	return a == f.public || transport.IsPublic(a) ||
+		slices.ContainsFunc(allowed, func(network netip.Prefix) bool { return network.Contains(a) })
+}
+
+// refusal returns why packets can't be exchanged with a peer, or "" if they can.
+func (f *peerFilter) refusal(peer netip.AddrPort, allowed []netip.Prefix) reason {
+	a := peer.Addr().Unmap()
+	switch {
+	case !f.allowsAddress(a, allowed):
+		return privateAddress
+	case !f.isInRange(peer.Port()) && (a.IsLoopback() || slices.Contains(f.own, a)):
+		return ownPort
+	}
+	return ""
+}
+
+func (f *peerFilter) isInRange(port uint16) bool { return port >= f.minPort && port <= f.maxPort }
