@@ -79,6 +79,7 @@ func TestEveryResourceIsPlanned(t *testing.T) {
 	more := []any{
 		"vpc", object("id", cty.StringVal("vpc-9"), "internet_gateway_id", cty.StringVal("igw-9")),
 		"metrics_from", cty.TupleVal([]cty.Value{cty.StringVal("10.9.0.0/16")}), "alarm_emails", cty.TupleVal([]cty.Value{cty.StringVal("ops@example.net")}),
+		"turn", object("nodes", cty.NumberIntVal(2)),
 		"buckets", cty.ListVal([]cty.Value{cty.StringVal("example-files")}),
 	}
 	first, last := region(t, "us-east"), region(t, "ap-south")

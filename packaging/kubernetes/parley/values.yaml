@@ -41,6 +41,12 @@ peers:                     # the load balancer for other regions, port 7946. Onl
   annotations: {}
   sourceRanges: []
 
+turn:                      # a relay for calls in every pod, on its machine's address. Uses host ports
+  enabled: false
+  minPort: 61000           # UDP ports for relayed calls. Open them and 3478 (UDP and TCP) in the machines' firewall
+  maxPort: 61199
+  nat: []                  # the machines' public addresses, if their own are private: ["10.0.1.5=203.0.113.7"]
+
 zones: DoNotSchedule       # ScheduleAnyway allows an uneven spread across zones as a last resort
 nodeSelector: {}
 tolerations: []

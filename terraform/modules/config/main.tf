@@ -34,6 +34,7 @@ locals {
     links  = var.links
     store  = { url = var.store_url }
     limits = var.limits
+    turn   = length(var.turn_urls) == 0 ? null : { urls = var.turn_urls, secret_file = "turn.secret" }
     auth = {
       keys        = [{ id = "k1", alg = "HS256", secret_file = "secret" }]
       sign_in_url = var.sign_in_url

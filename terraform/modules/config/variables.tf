@@ -83,6 +83,12 @@ variable "objectives" {
   default     = false
 }
 
+variable "turn_urls" {
+  description = "URLs of the relays for calls. They share the secret in turn.secret, in the configuration directory."
+  type        = list(string)
+  default     = []
+}
+
 variable "settings" {
   description = "Additional node settings, as in the configuration, such as { standby = \"eu-west\", backup = { to = \"s3://example-backups\", iam_role = true } }. They override the other variables."
   type        = any

@@ -7,10 +7,10 @@ locals {
     { for name, connection in aws_vpc_peering_connection_accepter.this : name => connection.id },
   )
 
-  # Each private subnet has a table of its own, and each table a way to each region.
+  # Each table of a subnet with nodes has a route to each region.
   routes = merge([
     for name in keys(local.connections) : {
-      for i in range(3) : "${name}-${i}" => { region = name, table = i }
+      for i in range(length(var.peering.route_table_ids)) : "${name}-${i}" => { region = name, table = i }
     }
   ]...)
 }

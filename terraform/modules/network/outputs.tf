@@ -21,6 +21,11 @@ output "route_table_ids" {
   value       = [for zone in var.zones : aws_route_table.private[zone].id]
 }
 
+output "public_route_table_id" {
+  description = "Route table of the public subnets."
+  value       = aws_route_table.public.id
+}
+
 output "security_group_id" {
   description = "Security group of all nodes."
   value       = aws_security_group.nodes.id

@@ -22,6 +22,7 @@ module "config" {
   sign_in_url = var.sign_in_url
   limits      = var.limits
   objectives  = var.objectives != null
+  turn_urls   = module.turn.urls
   settings    = var.settings
 
   metrics_listen = length(var.metrics_from) == 0 ? null : ":9081"
@@ -79,6 +80,21 @@ module "edge" {
   nodes              = { min = var.edge.min, max = var.edge.max }
 }
 
+module "turn" {
+  source = "../turn"
+
+  name              = var.name
+  nodes             = var.turn.nodes
+  vpc_id            = module.network.vpc_id
+  public_subnet_ids = module.network.public_subnet_ids
+  security_group_id = module.network.security_group_id
+  instance_profile  = module.nodes.instance_profile
+  setup             = module.nodes.setup
+  ami               = var.ami
+  key_name          = var.key_name
+  instance_type     = var.turn.instance_type
+}
+
 module "geodns" {
   source = "../geodns"
 
@@ -98,7 +114,7 @@ module "link" {
   peering = var.world.link != "peering" ? null : {
     vpc_id          = module.network.vpc_id
     known_as        = local.self.vpc
-    route_table_ids = module.network.route_table_ids
+    route_table_ids = concat(module.network.route_table_ids, var.turn.nodes == 0 ? [] : [module.network.public_route_table_id])
     regions = {
       for name, region in local.others : name => {
         cidr       = region.cidr

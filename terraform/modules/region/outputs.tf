@@ -22,7 +22,7 @@ output "world" {
   description = "This region's entry in regions/world.yaml, for the other regions."
   value = yamlencode({
     vpc       = module.network.vpc_id
-    addresses = module.network.public_addresses
+    addresses = concat(module.network.public_addresses, module.turn.addresses)
     authority = module.nodes.authority
   })
 }

@@ -100,6 +100,17 @@ variable "edge" {
   default     = { instance_type = "c7i.large", min = 3, max = 12 }
 }
 
+variable "turn" {
+  description = "Number and instance type of the nodes that relay calls. They need the parameter turn.secret."
+  type        = object({ nodes = number, instance_type = optional(string, "c7i.large") })
+  default     = { nodes = 0 }
+
+  validation {
+    condition     = contains([0, 1, 2, 3], var.turn.nodes)
+    error_message = "The number of TURN nodes must be between 0 and 3. Clients allocate a port on each one."
+  }
+}
+
 variable "metrics_from" {
   description = "CIDR blocks of the Prometheus servers that scrape nodes, such as 10.9.0.0/16. If empty, metrics are only available locally on each node."
   type        = list(string)

@@ -29,6 +29,17 @@ capabilities: { drop: [ALL] }
 {{ max .Values.replicas .Values.voters }}
 {{- end }}
 
+{{- /* The relay's values, or nothing if it is off. helm upgrade --reuse-values may lack the defaults. */}}
+{{- define "parley.turn" -}}
+{{- $turn := merge (deepCopy (.Values.turn | default dict)) (dict "minPort" 61000 "maxPort" 61199 "nat" list) }}
+{{- if $turn.enabled }}
+{{- if or (lt (int $turn.maxPort) (int $turn.minPort)) (ge (sub $turn.maxPort $turn.minPort) 1000) }}
+{{- fail (printf "turn.maxPort: %d: want turn.minPort plus 0 to 999" (int $turn.maxPort)) }}
+{{- end }}
+{{- toYaml $turn }}
+{{- end }}
+{{- end }}
+
 {{- /* parley.yaml, the same for all nodes. What differs from node to node are the variables PARLEY_... of the StatefulSet. */}}
 {{- define "parley.config" -}}
 {{- $voters := list }}
@@ -54,6 +65,9 @@ capabilities: { drop: [ALL] }
 {{- end }}
 {{- if gt (include "parley.nodes" . | int) 1 }}
 {{- $_ := set $config "gossip" (dict "listen" ":7947" "join" (list (printf "%s-peers:7947" .Values.region)) "key_file" "gossip.key") }}
+{{- end }}
+{{- with include "parley.turn" . | fromYaml }}
+{{- $_ := set $config "turn" (dict "min_port" (int .minPort) "max_port" (int .maxPort) "nat" .nat) }}
 {{- end }}
 {{- mustMergeOverwrite $config (deepCopy .Values.config) | toYaml }}
 {{- end }}

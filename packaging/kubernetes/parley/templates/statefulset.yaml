@@ -1,5 +1,6 @@
 {{- include "parley.checkVoters" . }}
 {{- $placed := (include "parley.config" . | fromYaml).log.replicas }}
+{{- $turn := include "parley.turn" . | fromYaml }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -78,6 +79,10 @@ spec:
             - name: PARLEY_AVAILABILITY_ZONE
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
             {{- end }}
+            {{- if $turn }}
+            - { name: PARLEY_TURN_LISTEN, value: ":3478" }
+            - { name: PARLEY_TURN_ADDRESS, valueFrom: { fieldRef: { fieldPath: status.hostIP } } }
+            {{- end }}
             # Memory is collected before the limit is reached, at which the node would be killed.
             - { name: GOMEMLIMIT, value: {{ div (mul .Values.memoryMiB 9) 10 }}MiB }
             {{- with .Values.env }}
@@ -89,6 +94,14 @@ spec:
             - { name: gossip, containerPort: 7947 }
             - { name: gossip-udp, containerPort: 7947, protocol: UDP }
             - { name: metrics, containerPort: 9081 }
+            {{- with $turn }}
+            # A load balancer would hide which pod has an allocation, and hostNetwork would expose every other port.
+            - { name: turn, containerPort: 3478, hostPort: 3478 }
+            - { name: turn-udp, containerPort: 3478, hostPort: 3478, protocol: UDP }
+            {{- range untilStep (int .minPort) (add1 .maxPort | int) 1 }}
+            - { containerPort: {{ . }}, hostPort: {{ . }}, protocol: UDP }
+            {{- end }}
+            {{- end }}
           resources:
             requests: { cpu: {{ .Values.cpu | quote }}, memory: {{ .Values.memoryMiB }}Mi }
             limits: { memory: {{ .Values.memoryMiB }}Mi }
