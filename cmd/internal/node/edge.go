@@ -37,6 +37,7 @@ func edgePart(n *Node) part {
 				Streams:      streams,
 				Latency:      n.latency,
 				Notifier:     n.notifier,
+				CallRelay:    n.turn,
 				Admin:        n.serveAdministrator,
 				Export:       n.serveOwnExport,
 				Files:        n.files,
