@@ -157,6 +157,28 @@ func TestCallHasOneStartAndOneEnd(t *testing.T) {
 	require.Equal(t, wire.CodeForbidden, answer[*wire.Error](bob, 71).Code)
 }
 
+func TestCallsWorkWithoutAWebSocket(t *testing.T) {
+	t.Parallel()
+	n := start(t, func(c *Config) { c.CallRelay = testRelay{time.Now()} })
+	bob, _ := n.connectForCalls("bob")
+	ann := n.apiUser("ann")
+	ann.must("POST", "/v1/conversations/@bob/messages", `{"text":"hello"}`)
+	conv := answerOf[*wire.Conversation](bob).ID
+	ann.must("POST", "/v1/conversations/@bob/calls", `{"call":"c","state":"started"}`)
+	require.Len(t, ann.must("GET", "/v1/ice", "")["servers"], 1)
+	ann.must("POST", "/v1/conversations/@bob/signals", `{"payload":"ring"}`)
+	require.Equal(t, "ring", answerOf[*wire.SignalNotice](bob).Payload)
+
+	stream := ann.stream("POST", "/v1/stream", `{"calls":true}`)
+	session := nextEvent[*wire.Welcome](stream).Session
+	bob.send(&wire.Signal{ID: 2, Conv: conv, To: session, Payload: "accept"})
+	frame := stream.next()
+	for !strings.HasPrefix(frame, `{"t":"signal"`) {
+		frame = stream.next()
+	}
+	require.Contains(t, frame, `"payload":"accept"`)
+}
+
 // testRelay issues credentials that name the user.
 type testRelay struct{ expires time.Time }
 

@@ -118,10 +118,26 @@ func TestDecodeClientRefuses(t *testing.T) {
 		{"mark upto", `{"t":"mark","conv":"` + convText + `"}`, CodeBadRequest, "upto: missing", 0},
 		{"mark order", `{"t":"mark","conv":"` + convText + `","upto":"us-east.1:1,eu-west.1:2"}`, CodeBadRequest, "sorted", 0},
 		{"signal", `{"t":"signal","id":1,"conv":"` + convText + `","payload":""}`, CodeBadRequest, "payload: empty", 1},
-		{"large signal", `{"t":"signal","id":1,"conv":"` + convText + `","payload":"` + strings.Repeat("x", MaxSignalPayload+1) + `"}`, CodeTooLarge, "payload", 1},
-		{"call ID", `{"t":"call","id":1,"conv":"` + convText + `","call":"a/b","state":"ended"}`, CodeBadRequest, "call: ", 1},
-		{"call state", `{"t":"call","id":1,"conv":"` + convText + `","call":"a","state":"busy"}`, CodeBadRequest, "state: ", 1},
-		{"call seconds", `{"t":"call","id":1,"conv":"` + convText + `","call":"a","state":"missed","seconds":3}`, CodeBadRequest, "seconds: ", 1},
+		{
+			"large signal",
+			`{"t":"signal","id":1,"conv":"` + convText + `","payload":"` + strings.Repeat("x", MaxSignalPayload+1) + `"}`,
+			CodeTooLarge, "payload", 1,
+		},
+		{
+			"call ID",
+			`{"t":"call","id":1,"conv":"` + convText + `","call":"a/b","state":"ended"}`,
+			CodeBadRequest, "call: ", 1,
+		},
+		{
+			"call state",
+			`{"t":"call","id":1,"conv":"` + convText + `","call":"a","state":"busy"}`,
+			CodeBadRequest, "state: ", 1,
+		},
+		{
+			"call seconds",
+			`{"t":"call","id":1,"conv":"` + convText + `","call":"a","state":"missed","seconds":3}`,
+			CodeBadRequest, "seconds: ", 1,
+		},
 		{"typing", `{"t":"typing"}`, CodeBadRequest, "conv: missing", 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -246,7 +246,9 @@ func serverFrames() []ServerFrame {
 		&MarkNotice{Conv: convA, From: "alice", Upto: curA, DMSettings: &DMSettings{Blocked: true}},
 		&MarkNotice{Conv: convA, From: "alice", Upto: curA, Others: []MemberMark{{From: "bob", Upto: curA[:1]}, {From: "carol", Upto: curA}}},
 		&TypingNotice{Conv: convA, From: "bob"},
-		&Welcome{Re: 73, User: "alice", Session: "s", Region: "a", Home: "a", Node: "a-1", HeartbeatMS: 30_000, Calls: true},
+		&Welcome{
+			Re: 73, User: "alice", Session: "s", Region: "a", Home: "a", Node: "a-1", HeartbeatMS: 30_000, Calls: true,
+		},
 		&SignalNotice{Conv: convA, From: "bob", Session: "P4RT6YV2CJ5LEW3S", To: "K7Q2M5XW3BZD4HNA", Payload: "accept"},
 		&ICE{Re: 72, RelayOnly: true, Expires: 1_790_000_000_000, Servers: []ICEServer{
 			{URLs: []string{"turn:us-east.example.net:3478"}, Username: "1790000000:alice", Credential: "secret"},
