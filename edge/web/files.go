@@ -45,8 +45,10 @@ var lazyFolders = []string{
 	pageFolder + "js/account",
 	pageFolder + "js/activity",
 	pageFolder + "js/admin",
+	pageFolder + "js/call",
 	pageFolder + "js/code",
 	pageFolder + "js/panel",
+	pageFolder + "js/peer",
 	pageFolder + "lib/highlight",
 }
 

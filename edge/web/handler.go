@@ -109,6 +109,7 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	header := w.Header()
 	header.Set("X-Content-Type-Options", "nosniff")
 	header.Set("Referrer-Policy", "no-referrer")
+	header.Set("Permissions-Policy", "camera=(self), microphone=(self), display-capture=(self)")
 	header.Set("Content-Security-Policy", policy(h.regionsFor(r), h.Files))
 	f, err := h.find(r.URL.Path)
 	if err != nil {

@@ -76,6 +76,7 @@ func TestPageNamesFilesByVersion(t *testing.T) {
 	assert.NotContains(t, page, "/js/account/", "signed-in users don't download the sign-in screens")
 	assert.NotContains(t, page, "/lib/highlight/", "the first block of code downloads it")
 	assert.NotContains(t, page, "/js/panel/", "the first screen has no details panel")
+	assert.NotRegexp(t, "/js/(call|peer)/", page, "calls are downloaded on demand")
 	assert.NotContains(t, page, "/js/admin/", "only administrators download the console")
 	assert.Equal(t, len(files)+len(nested)+len(client)+1, modules, "each module once, and the one that starts")
 }
@@ -150,7 +151,7 @@ func TestMethodsAndPaths(t *testing.T) {
 	} {
 		res, _ := do(t, h, c.method, c.path)
 		assert.Equal(t, c.want, res.StatusCode, "%s %s", c.method, c.path)
-		for _, name := range []string{"Content-Security-Policy", "X-Content-Type-Options", "Referrer-Policy"} {
+		for _, name := range []string{"Content-Security-Policy", "Permissions-Policy", "X-Content-Type-Options", "Referrer-Policy"} {
 			assert.NotEmpty(t, res.Header.Get(name), "%s %s: %s", c.method, c.path, name)
 		}
 	}

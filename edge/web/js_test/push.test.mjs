@@ -13,8 +13,8 @@ class Registration {
   shown = new Map(); // by tag
   pushManager = { subscribe: async ({ applicationServerKey }) => ({ endpoint: `for ${applicationServerKey}` }) };
 
-  async showNotification(_title, { tag, data }) {
-    this.shown.set(tag, { tag, data, close: () => this.shown.delete(tag) });
+  async showNotification(_title, { tag, ...options }) {
+    this.shown.set(tag, { tag, ...options, close: () => this.shown.delete(tag) });
   }
 
   async getNotifications({ tag } = {}) {
@@ -23,7 +23,7 @@ class Registration {
 }
 
 /** Runs the service worker. respond answers its requests. */
-function startWorker(subscribers, respond) {
+function startWorker(subscribers, respond, setTimeout = (f) => f()) {
   const [listeners, requests, registration] = [new Map(), [], new Registration()];
   const cache = { keys: async () => [], matchAll: async () => subscribers.map((s) => Response.json(s)) };
   runInNewContext(readFileSync(new URL('../static/worker.js', import.meta.url), 'utf8'), {
@@ -32,7 +32,7 @@ function startWorker(subscribers, respond) {
     registration,
     addEventListener: (type, listener) => listeners.set(type, listener),
     caches: { open: async () => cache },
-    setTimeout: (f) => f(),
+    setTimeout,
     fetch: async (url, { method = 'GET', headers, body = '' }) => {
       requests.push(`${method} ${decodeURIComponent(url)} ${headers.Authorization} ${body}`.trim());
       return respond(url);
@@ -40,7 +40,7 @@ function startWorker(subscribers, respond) {
   });
   const fire = (type, event) => new Promise((resolve) => { listeners.get(type)({ ...event, waitUntil: resolve }); });
   const push = (conv, event) => fire('push', { data: { json: () => ({ conv, event, count: 1 }) } });
-  return { fire, push, requests, shown: () => [...registration.shown.keys()] };
+  return { fire, push, requests, registration, shown: () => [...registration.shown.keys()] };
 }
 
 test('a push closes the other notifications that were read elsewhere', async () => {
@@ -60,6 +60,20 @@ test('a push is shown even if the server is unreachable', async () => {
   await worker.push('tea', 'us/1');
   await worker.push('cake', 'us/2');
   assert.deepEqual(worker.shown(), ['tea', 'cake']);
+});
+
+test('a ringing push stays on screen until it is over, or a missed call replaces it', async () => {
+  const timers = [];
+  const worker = startWorker([ALICE], () => Response.json({ read: [] }), (f) => timers.push(f));
+  const push = (content) => worker.fire('push', { data: { json: () => content } });
+  const pushes = ['tea', 'cake'].map((conv) => push({ conv, event: 'us/1', call: 'ringing' }));
+  const shown = () => [...worker.registration.shown.values()].map((n) => [n.body, Boolean(n.requireInteraction)]);
+  await settle();
+  assert.deepEqual(shown(), [['Incoming call', true], ['Incoming call', true]]);
+  await push({ conv: 'tea', event: 'us/2', count: 1, call: 'missed' });
+  for (const timer of timers) timer();
+  await Promise.all(pushes);
+  assert.deepEqual(shown(), [['Missed call', false], ['Called you', false]]);
 });
 
 test('a changed subscription is sent for each user, and again after a temporary failure', async () => {

@@ -5,6 +5,7 @@
 const CACHE = 'parley';
 const SUBSCRIBERS = 'parley-push'; // the cache in which state/push.mjs keeps a Subscriber for each user
 const RENEWAL_DELAYS = [0, 5000, 20_000]; // ms before each attempt to send a new subscription
+const RING_FOR = 45_000; // ms
 const MAX_SHOWN = 50; // messages in a request to /v1/push/read
 const FILES = /\/s\/[0-9a-f]{20}\/[\w./-]+/g;
 const FIXED = ['/reload.js', '/manifest.webmanifest'];
@@ -53,13 +54,36 @@ async function file(request) {
   return response;
 }
 
-// A push message has a conversation with unread messages, or, from an earlier version, one that the user has read.
+// A push message has a call that rings, a conversation with unread messages, or, from an earlier version, one that the
+// user has read.
 addEventListener('push', (event) => {
   const content = event.data.json();
-  event.waitUntil(show(content).then(() => closeRead(content.conv)));
+  event.waitUntil(content.call === 'ringing' ? ring(content) : show(content).then(() => closeRead(content.conv)));
 });
 
-async function show({ conv, read, title, from, text, event, thread, count }) {
+async function iconUrl() {
+  const kept = await (await caches.open(CACHE)).keys();
+  return kept.find(({ url }) => url.endsWith('/icon-192.png'))?.url;
+}
+
+/**
+ * Shows an incoming call. The page that a click opens rings, because the caller repeats the invitation. No push says
+ * that another device has answered, so the notification turns into a quiet one in the end.
+ * @param {{conv: string, event: string, title?: string, text?: string}} content
+ */
+async function ring({ conv, event, title = 'Parley', text = 'Incoming call' }) {
+  const options = { icon: await iconUrl(), tag: conv };
+  const ringsUntil = Date.now() + RING_FOR;
+  await registration.showNotification(title, {
+    ...options, body: text, renotify: true, requireInteraction: true, vibrate: [400, 200, 400], data: { conv, event, ringsUntil },
+  });
+  await new Promise((resolve) => { setTimeout(resolve, RING_FOR); });
+  const [shown] = await registration.getNotifications({ tag: conv });
+  if (shown?.data.ringsUntil !== ringsUntil) return;
+  await registration.showNotification(title, { ...options, body: 'Called you', silent: true, data: { conv, event } });
+}
+
+async function show({ conv, read, title, from, text, event, thread, count, call }) {
   const shown = await registration.getNotifications({ tag: conv });
   if (read) {
     for (const notification of shown) notification.close();
@@ -67,8 +91,8 @@ async function show({ conv, read, title, from, text, event, thread, count }) {
   }
   const more = count > 1 ? ` (${count} new messages)` : '';
   const by = thread ? `${from} replied in a thread: ` : from === title ? '' : `${from}: `;
-  const body = text ? `${by}${text}${more}` : count > 1 ? `${count} new messages` : 'New message';
-  const icon = (await caches.open(CACHE).then((cache) => cache.keys())).find(({ url }) => url.endsWith('/icon-192.png'))?.url;
+  const body = text ? `${by}${text}${more}` : count > 1 ? `${count} new messages` : call ? 'Missed call' : 'New message';
+  const icon = await iconUrl();
   const isRepeat = event !== undefined && shown.some(({ data }) => data.event === event); // a page has shown it, or the server repeats it
   const data = { conv, event, ...(thread && { thread }) };
   await registration.showNotification(title || 'Parley', { body, icon, tag: conv, renotify: !isRepeat, data });
@@ -102,7 +126,7 @@ function ask({ user, secret }, name, { query = [], ...options }) {
  */
 async function closeRead(latest) {
   const shown = async () => (await registration.getNotifications())
-    .filter(({ data }) => data?.event && data.conv !== latest);
+    .filter(({ data }) => data?.event && !data.ringsUntil && data.conv !== latest);
   const nameOf = ({ data }) => `${data.conv}/${data.event}`;
   const query = (await shown()).slice(0, MAX_SHOWN).map((notification) => ['message', nameOf(notification)]);
   if (query.length === 0) return;

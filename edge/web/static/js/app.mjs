@@ -10,6 +10,7 @@ import { ActivityLink } from './views/view_activity_link.mjs';
 import { Alerts } from './views/alerts.mjs';
 import { Archive } from './state/archive.mjs';
 import { badgeOf } from './state/badges.mjs';
+import { CallLink } from './views/view_call_link.mjs';
 import { Client } from './state/client.mjs';
 import { download } from './state/download.mjs';
 import { h, iconButton, setText } from './shared/dom.mjs';
@@ -337,6 +338,11 @@ function start(token) {
     loadProfileCard().catch(() => {}); // a click on a name reports it
   }, PRELOAD_AFTER));
 
+  // Calls are downloaded early too: after an upgrade, this page's files are no longer served, and it couldn't ring.
+  const calls = new CallLink(client, () => import('./call/view.mjs').catch(failedToLoad)
+    .then(({ CallView }) => new CallView(client, open)));
+  client.onFrame('welcome', (welcome) => welcome.calls && setTimeout(() => calls.load().catch(() => {}), PRELOAD_AFTER));
+
   // The admin console takes the place of the chat while the address names it.
   let admin = null;
   let adminLoad = null;
@@ -432,13 +438,14 @@ function start(token) {
         archive.remove();
         tokens.tellSignOut(userOf(token));
         signedOut('');
-      }, hasAccounts && account, () => download('/v1/export', `parley-${client.me}.zip`, token));
+      }, hasAccounts && account, () => download('/v1/export', `parley-${client.me}.zip`, token),
+      client.connection.welcome?.calls && calls.settings());
     },
   });
   list.search.addEventListener('focus', () => activity.close()); // the results need its place
-  const conversation = new ConversationView(client, store, { onBack: back, onGo: go, onThread: openThread, onSearch: () => find(client.open), onWrite: write, onDetails: toggleDetails });
+  const conversation = new ConversationView(client, store, { callButtons: calls.el, onBack: back, onGo: go, onThread: openThread, onSearch: () => find(client.open), onWrite: write, onDetails: toggleDetails });
   const looking = (conv) => document.visibilityState === 'visible' && document.hasFocus() && client.open === conv
-    && !details?.isCovering;
+    && !details?.isCovering && document.documentElement.dataset.call !== 'expanded';
   const alerts = new Alerts(client, { looking, open });
   const welcome = new WelcomeView(client, { wide: conversation.el, narrow: list.scroller }, {
     open,
@@ -474,6 +481,7 @@ function start(token) {
     details?.update();
     list.update();
     activity.update();
+    calls.update();
     welcome.update(list.isSearch);
     conversation.update();
     if (panel?.box.isConnected) panel.update();
@@ -553,6 +561,7 @@ function start(token) {
       stopped.abort();
       clearInterval(links);
       admin?.el.remove();
+      calls.stop();
       client.stop();
     },
   };

@@ -64,14 +64,17 @@ const ICONS = {
   thread: 'M4 4.5h12v9H9.5L6.5 16v-2.5H4ZM7.2 8h5.6M7.2 10.5h3.5',
   file: 'M5.5 3h6l3.5 3.5V17H5.5ZM11.5 3v3.5H15',
   search: 'M9 14.5a5.5 5.5 0 1 0 0-11 5.5 5.5 0 0 0 0 11ZM13 13l3.8 3.8',
+  phone: 'M4.5 3.5h2.7l1.3 3.7-1.8 1.3a9.5 9.5 0 0 0 4.8 4.8l1.3-1.8 3.7 1.3v2.7a1 1 0 0 1-1 1 12 12 0 0 1-12-12 1 1 0 0 1 1-1Z',
+  video: 'M4 5.5h7A1.5 1.5 0 0 1 12.5 7v6a1.5 1.5 0 0 1-1.5 1.5H4A1.5 1.5 0 0 1 2.5 13V7A1.5 1.5 0 0 1 4 5.5ZM12.5 9l5-2.5v7l-5-2.5',
   hash: 'M8.2 3.5 6.6 16.5M13.4 3.5l-1.6 13M4.2 7.4h12.3M3.5 12.6h12.3',
   sliders: 'M3.5 6.5h7M14.5 6.5h2M12.5 8.5a2 2 0 1 0 0-4 2 2 0 0 0 0 4ZM3.5 13.5h2M9.5 13.5h7M7.5 15.5a2 2 0 1 0 0-4 2 2 0 0 0 0 4Z',
   up: 'M10 15.5v-11M5.5 9 10 4.5 14.5 9',
   down: 'M10 4.5v11M5.5 11l4.5 4.5 4.5-4.5',
 };
 
-export function icon(name) {
-  const path = fill(document.createElementNS(SVG, 'path'), { d: ICONS[name] }, []);
+// icon draws one of ICONS, or the path d.
+export function icon(name, d = ICONS[name]) {
+  const path = fill(document.createElementNS(SVG, 'path'), { d }, []);
   return fill(document.createElementNS(SVG, 'svg'), { viewBox: '0 0 20 20', 'aria-hidden': 'true', class: 'icon' }, [path]);
 }
 

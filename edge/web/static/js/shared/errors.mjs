@@ -153,6 +153,7 @@ const BY_ACTION = {
     too_large: 'Your search is too long. Try fewer words.',
     unavailable: 'Search is temporarily unavailable. Try again in a moment.',
   },
+  signal: { forbidden: serverSentenceOr('You can’t call this person.') },
   push: { bad_request: 'Push notifications aren’t supported in this browser. Keep Parley open to get notifications.' },
   notify: { conflict: 'Up to 1,000 conversations can have custom notifications. Reset one to your default first.' },
   favourite: { conflict: 'You can have up to 1,000 favorites. Remove one first.' },

@@ -97,6 +97,16 @@ export function duration(ms) {
   return `${Math.round(ms / 3_600_000)} h`;
 }
 
+/**
+ * Returns the length of a call, such as "2:05" or "1:02:05".
+ * @param {number} seconds
+ */
+export function stopwatch(seconds) {
+  const pad = (/** @type {number} */ n) => String(n % 60).padStart(2, '0');
+  const minutes = Math.floor(seconds / 60);
+  return `${minutes < 60 ? minutes : `${Math.floor(minutes / 60)}:${pad(minutes)}`}:${pad(seconds)}`;
+}
+
 const UNITS = ['byte', 'kilobyte', 'megabyte', 'gigabyte'].map((unit, i) => new Intl.NumberFormat(undefined, { style: 'unit', unit, unitDisplay: i === 0 ? 'long' : 'short', maximumSignificantDigits: 3 }));
 
 // bytes is the size of a file.

@@ -52,6 +52,7 @@ export class Client {
     };
     this.on = { ...on, changed };
     this.user = user;
+    this.env = env;
     this.now = env.now;
     this.after = env.setTimeout;
     this.listeners = []; // {type, f}
@@ -83,6 +84,7 @@ export class Client {
       url,
       token,
       device: 'web',
+      calls: true,
       env,
       away,
       cursors: () => this.cursors(),
@@ -428,7 +430,7 @@ export class Client {
       this.restart(c, new Map([[event.origin, event.seq]]));
     }
     this.onEvent(c, event);
-    if (!mine && event.kind === 'message') this.on.message?.(c, event);
+    if (!mine && (event.kind === 'message' || event.kind === 'call_missed')) this.on.message?.(c, event);
     this.signals.onMessage(c, event.from);
     const left = event.kind === 'leave' && event.text.split(' ').includes(this.me);
     const changed = ROOM_CHANGES.has(event.kind) || (event.kind === 'delete' && !c.counter.isExact);

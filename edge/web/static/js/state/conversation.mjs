@@ -1,12 +1,14 @@
 // Conversation: one conversation as this tab knows it.
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
+import { describeCall, isCall } from './calls.mjs';
 import { compare, idOf, Log } from './log.mjs';
 import { Reading } from './reading.mjs';
 import { ThreadMark } from './thread_mark.mjs';
 import { Unread } from './unread.mjs';
 
 const LISTED = new Set(['message', 'join', 'leave']); // what the list shows
+const isListed = (event) => LISTED.has(event.kind) || (isCall(event) && describeCall(event, '') !== '');
 const ARCHIVED = 500; // events at most, with those that stay in threads
 const NO_CONTENT = { text: undefined, data: undefined, files: undefined, mentions: undefined };
 
@@ -119,7 +121,7 @@ export class Conversation {
     if (last && event.ref === idOf(last) && event.kind === 'edit') this.last = { ...last, text: event.text };
     else if (last && event.ref === idOf(last) && event.kind === 'delete') this.last = { ...last, text: '', data: undefined, files: undefined };
     else if (last && event.in_thread) return; // such a reply is listed only for want of another event
-    else if (LISTED.has(event.kind) && (!last || last.in_thread || compare(last, event) < 0)) this.last = event;
+    else if (isListed(event) && (!last || last.in_thread || compare(last, event) < 0)) this.last = event;
   }
 
   get direct() {

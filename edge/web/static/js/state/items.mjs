@@ -3,6 +3,7 @@
 // order they came.
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
+import { describeCall, isCall, standingCalls } from './calls.mjs';
 import { dayAt } from '../shared/format.mjs';
 import { idOf } from './log.mjs';
 import { plain } from '../shared/markdown.mjs';
@@ -41,19 +42,25 @@ export function timesOf(events) {
 }
 
 // itemsOf takes sorted events and, after them, what is not sent yet (unsent events, see below). nameOf returns the name of a user.
-// direct says that they are of a direct conversation.
-export function itemsOf(events, nameOf, direct = false) {
+// direct says that they are of a direct conversation, and me is the user who sees them.
+export function itemsOf(events, nameOf, direct = false, me = '') {
   const items = [];
   const first = new Map(); // sender and key -> id of the first event with them
   const copies = new Map(); // id of another -> id of the one that stands
   const messages = new Map(); // id -> item
   const reactions = new Map(); // id -> [message, text, user]
   const times = timesOf(events);
+  const calls = standingCalls(events);
   const deleted = new Set(events.filter(({ kind }) => kind === 'delete').map(({ ref }) => ref));
   for (const [i, event] of events.entries()) {
     const id = idOf(event);
     const ts = times[i];
     if (event.kind === 'topic' && deleted.has(id)) continue; // its author was erased
+    if (isCall(event)) {
+      const text = calls.has(event) && !deleted.has(id) && describeCall(event, me);
+      if (text) items.push({ type: 'notice', key: id, event, ts, text });
+      continue;
+    }
     if (NOTICES.has(event.kind) || (event.kind === 'setting' && notice(event))) {
       items.push({ type: 'notice', key: id, event, ts, text: notice(event, nameOf, direct) });
       continue;
@@ -185,6 +192,9 @@ export function contentOf({ files, data }) {
 
 // lastWords is the one line that the list shows of an event.
 export function lastWords(event, me, direct, nameOf = (user) => user) {
+  if (isCall(event)) return describeCall(event, me);
+  // In a list, the server presents a call as a message.
+  if (event.key?.startsWith('call/') && event.text) return event.from === me ? event.text.replace(/^Missed/, 'Unanswered') : event.text;
   if (event.kind !== 'message') return notice(event, nameOf, direct);
   const text = event.text ? withNames(plain(event.text, event.forwarded || event.from), event.mentions, nameOf) : contentOf(event) || 'Message deleted';
   const isolated = `\u2068${text}\u2069`; // its direction is its own, whatever that of the name is

@@ -69,7 +69,8 @@ export async function unsubscribe(client) {
  */
 export async function closeRead(client, worker) {
   for (const notification of await worker?.getNotifications() ?? []) {
-    const { conv, event, thread } = notification.data ?? {};
+    const { conv, event, thread, ringsUntil } = notification.data ?? {};
+    if (ringsUntil > Date.now()) continue; // a call, which the page that rings closes
     const c = conv && await client.directory.find(conv); // null for that of another user of this browser
     if (!c) continue;
     const [origin, seq] = event?.split('/') ?? [];

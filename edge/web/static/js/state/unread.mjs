@@ -7,9 +7,9 @@ import { calls } from '../shared/mentions.mjs';
 const MOST = 200; // messages whose IDs are known
 
 // isMessage reports whether an event is a message of another user that was not deleted, as far as the event says.
-// Replies that stay in their thread are counted there.
+// Replies that stay in their thread are counted there. A missed call counts as a message.
 export const isMessage = ({ kind, from, text, data, files, in_thread: isInThread = false }, me) => (
-  kind === 'message' && from !== me && !isInThread && Boolean(text || data || files));
+  (kind === 'message' || kind === 'call_missed') && from !== me && !isInThread && Boolean(text || data || files));
 
 export class Unread {
   constructor() {

@@ -2,6 +2,7 @@
 // icon.
 
 import { totalBadge } from '../state/badges.mjs';
+import { describeCall, isCall } from '../state/calls.mjs';
 import { clip } from '../shared/format.mjs';
 import { contentOf } from '../state/items.mjs';
 import { idOf } from '../state/log.mjs';
@@ -74,13 +75,13 @@ export class Alerts {
     const nameOf = (user) => this.client.profiles.name(user);
     if (settings.get('sound') === 'on') chime();
     if (settings.get('notify') !== 'on' || !allowed()) return;
-    const words = clip(text ? withNames(plain(text, event.forwarded || from), mentions, nameOf) : contentOf(event), 200);
+    const words = isCall(event) ? describeCall(event, this.client.me) : clip(text ? withNames(plain(text, event.forwarded || from), mentions, nameOf) : contentOf(event), 200);
     const title = this.client.title(c);
     const thread = event.in_thread && rootOf(event);
     const body = c.direct && !thread ? words : `${nameOf(from)}${thread ? ' replied in a thread' : ''}: ${words}`;
     const data = { conv: c.id, event: idOf(event), ...(thread && { thread }) };
     this.notified.add(c.id);
-    const options = { body, tag: c.id, renotify: true, silent: true, icon: icon(), data };
+    const options = { body, tag: c.id, renotify: true, silent: true, data };
     notify(title, options, () => this.open(c.id, null, thread));
   }
 
@@ -156,7 +157,9 @@ async function closeAll(tag) {
   for (const shown of await worker?.getNotifications({ tag }) ?? []) shown.close();
 }
 
-async function notify(title, options, onclick) {
+// notify shows a notification. onclick is for a page without a service worker.
+export async function notify(title, content, onclick) {
+  const options = { ...content, icon: icon() };
   const worker = await navigator.serviceWorker?.getRegistration();
   if (worker?.active) {
     await worker.showNotification(title, options); // the only way on phones

@@ -28,7 +28,7 @@ const SEEN_EVERY = 300; // ms between checks of what is in view
 const DATE_FOR = 1500; // ms after scrolling
 
 export class ConversationView {
-  constructor(client, store, { onBack, onDetails, onGo, onThread, onSearch, onWrite }) {
+  constructor(client, store, { callButtons, onBack, onDetails, onGo, onThread, onSearch, onWrite }) {
     Object.assign(this, { client, store, write: onWrite });
     this.items = [];
     this.stick = true; // the end is in view, and stays there
@@ -65,7 +65,7 @@ export class ConversationView {
     this.openReply = (event) => onThread(rootOf(event), idOf(event));
     this.actions = new Actions(client, store, this);
     this.body = h('div', { class: 'conversation-body' },
-      h('header', {}, iconButton('back', 'Back to conversations', onBack, { class: 'back' }), h('div', { class: 'conversation-title', onclick: () => { if (!this.details.hidden) onDetails('about'); } }, this.title, this.subtitle), this.unreadThreads.el, this.pins, this.find, this.mute, this.people, this.details),
+      h('header', {}, iconButton('back', 'Back to conversations', onBack, { class: 'back' }), h('div', { class: 'conversation-title', onclick: () => { if (!this.details.hidden) onDetails('about'); } }, this.title, this.subtitle), callButtons, this.unreadThreads.el, this.pins, this.find, this.mute, this.people, this.details),
       h('div', { class: 'scroll-area' },
         this.missed.bar, this.scroller, this.date, this.jump, this.announcer.el, this.missed.status),
       this.outage,
@@ -177,7 +177,7 @@ export class ConversationView {
     setText(this.outage, this.client.isUnavailable(c) ? 'This conversation is temporarily unavailable. Your messages will be sent when it’s back.' : '');
     if (!(this.#looking && this.stick) && !c.newAfter && c.isUnread) c.newAfter = c.read;
     if (this.stick) this.client.trim(c);
-    const items = itemsOf([...c.unexpired, ...(c.log.ahead ? [] : outbox.of(c.id).map((item) => unsentEvent(item, me)))], (user) => this.client.profiles.name(user), c.direct);
+    const items = itemsOf([...c.unexpired, ...(c.log.ahead ? [] : outbox.of(c.id).map((item) => unsentEvent(item, me)))], (user) => this.client.profiles.name(user), c.direct, me);
     this.items = roomItems(items, !c.log.ahead, c.log.loaded && !c.log.more);
     this.context = { me, room: !c.direct, threads: c.threads, users: new Set(c.people.map(({ user }) => user).concat(me)), seenId: this.#seenId(c), online: connection.state === 'online', profiles: this.client.profiles };
     this.hasEnd = !c.log.ahead;

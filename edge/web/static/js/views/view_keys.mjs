@@ -15,6 +15,7 @@ const KEYS = {
     [`${CTRL}Shift+M`, 'Show activity'],
     ['Alt+Shift+↑ ↓', 'Previous or next unread conversation'], [`${CTRL}/`, 'Show keyboard shortcuts'],
   ],
+  Calls: [[`${CTRL}Shift+Space`, 'Mute or unmute'], ['Esc', 'Ignore or minimize a call']],
   Composing: [
     ['Shift+Enter', 'New line'], [`${CTRL}B, I, E`, 'Bold, italic, code'], ['↑', 'Edit your last message'], ['@', 'Mention someone'], [':', 'Insert emoji'], ['Esc', 'Back to conversations'],
   ],

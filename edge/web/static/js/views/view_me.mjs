@@ -19,7 +19,8 @@ function describePlace({ name, unreachable, via }) {
 
 // me returns the dialog, and what draws it anew. onSignOut(everywhere) signs out, or throws the reason why not.
 // onAccount opens the account's dialog, if the server has built-in accounts. onExport downloads the user's data.
-export function me(client, onSignOut, onAccount, onExport) {
+// calls is the section for calls, if the server has them.
+export function me(client, onSignOut, onAccount, onExport, calls) {
   const { connection, outbox } = client;
   const facts = h('dl', { class: 'facts' });
   const rows = new Rows(facts, {
@@ -82,6 +83,7 @@ export function me(client, onSignOut, onAccount, onExport) {
   const box = sectioned('Settings', {
     Profile: client.profiles.isSupported && [connection.state === 'online' ? profile(client) : offline],
     Notifications: [notify, sound, problem, which],
+    Calls: calls && [calls],
     Appearance: [
       looks,
       layout,

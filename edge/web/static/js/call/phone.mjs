@@ -1,0 +1,95 @@
+// The one call that a page can have at a time.
+
+import { invitationsOf } from '../peer/invitations.mjs';
+import { Call, PURPOSE } from './call.mjs';
+
+/** @import { Invitation } from '../peer/invitation.mjs' */
+/** @import { Client } from '../state/client.mjs' */
+/** @import { Conversation } from '../state/conversation.mjs' */
+
+export class Phone {
+  /** @type {Call | null} */
+  call = null;
+
+  #client;
+  #media;
+  #on;
+
+  /**
+   * @param {Client} client
+   * @param {MediaDevices | undefined} media
+   * @param {{changed: () => void, ended: (call: Call) => void}} on
+   */
+  constructor(client, media, on) {
+    this.#client = client;
+    this.#media = media;
+    this.#on = on;
+    invitationsOf(client).listen(PURPOSE, (invitation) => this.#onInvitation(invitation));
+    client.onFrame('mark', () => {
+      if (this.call?.c.blocked) this.call.hangUp();
+    });
+  }
+
+  /**
+   * Calls the other member of a conversation, or answers their call.
+   * @param {Conversation} c
+   * @param {boolean} isVideo
+   */
+  dial(c, isVideo) {
+    if (this.call && this.call.c !== c) this.#client.on.notice('You’re already in a call. End it to start another.');
+    else (this.call ?? this.#create(c, isVideo)).join(isVideo);
+  }
+
+  /** @param {Invitation} invitation */
+  #onInvitation(invitation) {
+    const { call } = this;
+    if (!call) this.#create(invitation.c, Boolean(invitation.details.video)).attach(invitation);
+    else if (call.c === invitation.c && call.invitation === invitation.replaces) call.attach(invitation); // both call
+    else if (call.c === invitation.c && call.state === 'incoming') { // they have redialed, and the end was lost
+      call.invitation?.dismiss();
+      this.#onInvitation(invitation);
+    } else invitation.end('busy');
+  }
+
+  /**
+   * @param {Conversation} c
+   * @param {boolean} isVideo
+   */
+  #create(c, isVideo) {
+    const changed = () => {
+      if (call.state === 'ended' && this.call === call) {
+        this.call = null;
+        this.#on.ended(call);
+      }
+      this.#on.changed();
+    };
+    const call = new Call(this.#client, c, { isVideo, media: this.#media, changed });
+    this.call = call;
+    return call;
+  }
+}
+
+/**
+ * Returns what to tell the user about a call that has ended, if anything. A failure needs their attention.
+ * @param {Call} call
+ * @param {string} name of the other person
+ * @returns {{text: string, isFailure?: boolean}}
+ */
+export function outcomeOf({ invitation, problem, wasConnected }, name) {
+  if (!invitation) return { text: problem, isFailure: true };
+  const { reason, isOutgoing, isEndedHere, isDelivered } = invitation;
+  if (reason === 'refused') return { text: invitation.problem, isFailure: true };
+  if (reason === 'failed') {
+    const text = wasConnected
+      ? 'The connection was lost. Check your network and call again.'
+      : `Couldn’t connect to ${name}. A firewall may be blocking calls. Try another network, or contact your administrator.`;
+    return { text, isFailure: true };
+  }
+  if (reason === 'hangup') return { text: 'Call ended.' };
+  if (reason === 'elsewhere') return { text: 'This call was answered on another device.' };
+  if (reason === 'unanswered' && isOutgoing) {
+    return { text: isDelivered ? `${name} didn’t answer.` : `${name} isn’t available. They’ll see that you called.` };
+  }
+  if (!isOutgoing || isEndedHere) return { text: '' };
+  return { text: reason === 'busy' ? `${name} is on another call.` : `${name} declined the call.` };
+}

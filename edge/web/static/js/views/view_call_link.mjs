@@ -1,0 +1,73 @@
+// The call buttons of a conversation. They download the rest of calls, and so does the first signal.
+
+import { h, iconButton } from '../shared/dom.mjs';
+import { peerOf } from '../state/calls.mjs';
+
+/** @import { Client } from '../state/client.mjs' */
+/** @import { Conversation } from '../state/conversation.mjs' */
+
+/**
+ * @typedef {object} View
+ * @property {(c: Conversation, isVideo: boolean) => void} dial
+ * @property {(frame: any) => void} receive
+ * @property {() => HTMLElement} settings
+ * @property {() => void} stop
+ */
+
+export class CallLink {
+  #client;
+  #create;
+  /** @type {Promise<View> | null} */
+  #loading = null;
+  /** @type {View | null} */
+  #view = null;
+  el = h('div', { class: 'call-buttons', hidden: true },
+    iconButton('phone', 'Start voice call', () => this.dial(false)),
+    iconButton('video', 'Start video call', () => this.dial(true)));
+
+  /**
+   * @param {Client} client
+   * @param {() => Promise<View>} create
+   */
+  constructor(client, create) {
+    this.#client = client;
+    this.#create = create;
+    client.onFrame('signal', (/** @type {{from: string}} */ frame) => {
+      if (frame.from !== client.me) this.load().then((view) => view.receive(frame), () => {}); // signals are repeated
+    });
+  }
+
+  /** Downloads the view, once. */
+  load() {
+    this.#loading ??= this.#create().then((view) => (this.#view = view), (error) => {
+      this.#loading = null;
+      throw error;
+    });
+    return this.#loading;
+  }
+
+  /**
+   * Calls the other member of the open conversation.
+   * @param {boolean} isVideo
+   */
+  dial(isVideo) {
+    const c = this.#client.get(this.#client.open);
+    this.load().then((view) => view.dial(c, isVideo), (error) => this.#client.on.notice(error.message));
+  }
+
+  /** Returns the section of the settings, which fills once the view is there. */
+  settings() {
+    const el = h('div', {});
+    this.load().then((view) => el.append(view.settings()), (error) => el.append(error.message));
+    return el;
+  }
+
+  update() {
+    const c = this.#client.get(this.#client.open);
+    this.el.hidden = !c || !peerOf(this.#client, c);
+  }
+
+  stop() {
+    this.#view?.stop();
+  }
+}
