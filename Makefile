@@ -275,6 +275,8 @@ check-notifications: ## send digests to a real mail server (mailpit), and pushes
 .PHONY: check-calls
 check-calls: ## pass the signals of calls between regions, across a cut link and a failover (1 minute)
 	go test -count=1 -timeout 10m -run 'TestCalls' -v ./cmd/parley
+	@.ci/deps
+	go test -count=1 -timeout 10m ./edge/web/browser/calls
 
 .PHONY: check-residency
 check-residency: ## check that cuts, failovers and moves leave no pinned data outside its zone (1 minute)

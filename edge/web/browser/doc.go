@@ -12,6 +12,7 @@
 //	accounts      built-in accounts: their screens, a team in three regions, and a standby; make check-web runs all of it
 //	content       highlighted code, emoji codes, forwarding and profiles, for make check-web
 //	panel         the details panel and the settings, for make check-web
+//	calls         calls between three regions, directly and through relays, for make check-calls
 //	admin         the admin console, for make check-web
 //	regions       three users in three regions of parley dev; make check-web runs all of it. make pictures draws the screens there
 //	screens       accessibility and speed, for make check-web

@@ -2,20 +2,16 @@
 package regions
 
 import (
-	"encoding/json"
 	"flag"
 	"net"
 	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/parley/parleytest"
 	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/edge/web/browser"
 )
@@ -23,9 +19,9 @@ import (
 var pictures = flag.String("pictures", "", "write pictures of the screens to this `folder`")
 
 func TestRegions(t *testing.T) {
-	program, people, admin := startDev(t)
+	program, people, admin := browser.StartDev(t)
 	blocked := startNginx(t, people["carol"])
-	env := []string{linksOf(t, people), "PARLEY_PROGRAM=" + program, "PARLEY_ADMIN=" + admin, "PARLEY_BLOCKED=" + blocked}
+	env := []string{browser.LinksOf(t, people), "PARLEY_PROGRAM=" + program, "PARLEY_ADMIN=" + admin, "PARLEY_BLOCKED=" + blocked}
 	if slowtest.Enabled() { // also the cases that other tests cover with a scripted server
 		env = append(env, "PARLEY_ALL=true")
 	}
@@ -34,38 +30,38 @@ func TestRegions(t *testing.T) {
 
 func TestPublicRoomInThreeRegions(t *testing.T) {
 	slowtest.Mark(t, "check-web")
-	program, people, admin := startDev(t)
-	browser.Run(t, "rooms.test.mjs", linksOf(t, people), "PARLEY_PROGRAM="+program, "PARLEY_ADMIN="+admin)
+	program, people, admin := browser.StartDev(t)
+	browser.Run(t, "rooms.test.mjs", browser.LinksOf(t, people), "PARLEY_PROGRAM="+program, "PARLEY_ADMIN="+admin)
 }
 
 func TestLateMessagesAfterAPartition(t *testing.T) {
 	slowtest.Mark(t, "check-web")
-	program, people, admin := startDev(t)
-	browser.Run(t, "late.test.mjs", linksOf(t, people), "PARLEY_PROGRAM="+program, "PARLEY_ADMIN="+admin)
+	program, people, admin := browser.StartDev(t)
+	browser.Run(t, "late.test.mjs", browser.LinksOf(t, people), "PARLEY_PROGRAM="+program, "PARLEY_ADMIN="+admin)
 }
 
 func TestThreadInThreeRegions(t *testing.T) {
 	slowtest.Mark(t, "check-web")
-	program, people, admin := startDev(t)
-	browser.Run(t, "threads.test.mjs", linksOf(t, people), "PARLEY_PROGRAM="+program, "PARLEY_ADMIN="+admin)
+	program, people, admin := browser.StartDev(t)
+	browser.Run(t, "threads.test.mjs", browser.LinksOf(t, people), "PARLEY_PROGRAM="+program, "PARLEY_ADMIN="+admin)
 }
 
 func TestActivityInThreeRegions(t *testing.T) {
 	slowtest.Mark(t, "check-web")
-	program, people, admin := startDev(t)
-	browser.Run(t, "activity.test.mjs", linksOf(t, people), "PARLEY_PROGRAM="+program, "PARLEY_ADMIN="+admin)
+	program, people, admin := browser.StartDev(t)
+	browser.Run(t, "activity.test.mjs", browser.LinksOf(t, people), "PARLEY_PROGRAM="+program, "PARLEY_ADMIN="+admin)
 }
 
 func TestProfilesAndForwardingInThreeRegions(t *testing.T) {
 	slowtest.Mark(t, "check-web")
-	program, people, admin := startDev(t)
-	browser.Run(t, "profiles.test.mjs", linksOf(t, people), "PARLEY_PROGRAM="+program, "PARLEY_ADMIN="+admin)
+	program, people, admin := browser.StartDev(t)
+	browser.Run(t, "profiles.test.mjs", browser.LinksOf(t, people), "PARLEY_PROGRAM="+program, "PARLEY_ADMIN="+admin)
 }
 
 func TestDetailsInThreeRegions(t *testing.T) {
 	slowtest.Mark(t, "check-web")
-	_, people, _ := startDev(t)
-	browser.Run(t, "details.test.mjs", linksOf(t, people))
+	_, people, _ := browser.StartDev(t)
+	browser.Run(t, "details.test.mjs", browser.LinksOf(t, people))
 }
 
 // TestPictures writes docs/chat.png and pictures of the other screens, to look at.
@@ -73,16 +69,8 @@ func TestPictures(t *testing.T) {
 	if *pictures == "" {
 		t.Skip("without -pictures")
 	}
-	_, people, _ := startDev(t)
-	browser.Run(t, "pictures.mjs", linksOf(t, people), "PARLEY_PICTURES="+*pictures)
-}
-
-// linksOf returns the variable from which scripts read the links of the users.
-func linksOf(t *testing.T, people map[string]string) string {
-	t.Helper()
-	links, err := json.Marshal(people)
-	require.NoError(t, err)
-	return "PARLEY_LINKS=" + string(links)
+	_, people, _ := browser.StartDev(t)
+	browser.Run(t, "pictures.mjs", browser.LinksOf(t, people), "PARLEY_PICTURES="+*pictures)
 }
 
 // startNginx starts an nginx in front of the node of a link. Its configuration passes no WebSockets. It returns the link through it.
@@ -108,25 +96,4 @@ func startNginx(t *testing.T, link string) string {
 	t.Cleanup(func() { _ = nginx.Wait() }) // ends with the test's context
 	node.Host = address
 	return node.String()
-}
-
-// startDev builds the program and starts `parley dev` for as long as the test runs. It returns the program, the links that it prints, by
-// who follows them, and the admin URL of a node.
-func startDev(t *testing.T) (program string, links map[string]string, admin string) {
-	t.Helper()
-	program, err := parleytest.Build(t.TempDir())
-	require.NoError(t, err)
-	ready := filepath.Join(t.TempDir(), "ready.json")
-	links = make(map[string]string)
-	who := ""
-	for _, line := range parleytest.Start(t, "Ctrl-C", program, "dev", "--nodes", "1", "--port", "0", "--data", t.TempDir(), "--ready-file", ready) {
-		if name := regexp.MustCompile(`^(\S+) in (\S+)$`).FindStringSubmatch(line); name != nil {
-			who = name[1]
-		} else if link := strings.TrimSpace(line); strings.Contains(link, "/#token=") {
-			links[who] = link
-		}
-	}
-	nodes, err := os.ReadFile(ready)
-	require.NoError(t, err)
-	return program, links, regexp.MustCompile(`"admin": "([^"]+)"`).FindStringSubmatch(string(nodes))[1]
 }

@@ -1,0 +1,26 @@
+// Package calls tests calls between browsers in three regions, with Chromium's fake microphone and camera.
+package calls
+
+import (
+	"flag"
+	"testing"
+
+	"github.com/parley-chat/parley/config/slowtest"
+	"github.com/parley-chat/parley/edge/web/browser"
+)
+
+var pictures = flag.String("pictures", "", "write screenshots to this `folder`")
+
+func TestCallsInBrowsers(t *testing.T) {
+	slowtest.Mark(t, "check-calls")
+	program, people, admin := browser.StartDev(t)
+	output := browser.Run(t, "calls.test.mjs",
+		browser.LinksOf(t, people), "PARLEY_PROGRAM="+program, "PARLEY_ADMIN="+admin, "PARLEY_PICTURES="+*pictures)
+	t.Logf("%s", output)
+}
+
+func TestRingingWithoutAnOpenPage(t *testing.T) {
+	slowtest.Mark(t, "check-calls")
+	_, people, _ := browser.StartDev(t)
+	browser.Run(t, "push.test.mjs", browser.LinksOf(t, people))
+}
