@@ -15,6 +15,8 @@ import (
 func TestRelayHasHostPortsForItsWholeRange(t *testing.T) {
 	slowtest.Mark(t, "check-kubernetes")
 	c := startCluster(t)
+	c.kubectl("label", "--overwrite", "namespace", namespace,
+		"pod-security.kubernetes.io/enforce=privileged", "pod-security.kubernetes.io/warn=privileged")
 	said := c.helm("install", "us-east", "parley", "--no-hooks",
 		"--set", baseValues+",turn.enabled=true,turn.maxPort=61002,turn.nat[0]=10.0.0.1=203.0.113.7")
 	require.NotContains(t, said, "arning")
