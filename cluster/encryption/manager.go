@@ -39,6 +39,8 @@ type Config struct {
 	Keyring *keyring.Keyring
 	Shards  shard.Set
 	Members Members
+	// IsRestored means that this start has restored the commit log from a backup.
+	IsRestored bool
 	// VersionErrors returns the other regions that don't confirm an entry version, with the reasons.
 	VersionErrors func(ctx context.Context, version uint32) map[string]error
 	// Report collects the status of the region.
@@ -52,11 +54,12 @@ type Manager struct {
 	inUse       atomic.Pointer[logpb.KeysInUse] // nil if the region has never encrypted, or before the first read
 	waiting     atomic.Pointer[string]          // why this node's first key isn't primary
 	keysChanged chan struct{}
+	isOutdated  bool // the keys in use may be those of a backup; only sync uses it
 }
 
 // Start sets the keyring's primary key, unless shard 0 is unavailable. It fails if the node lacks a key in use.
 func Start(ctx context.Context, cfg Config) (*Manager, error) {
-	m := &Manager{cfg: cfg, keysChanged: make(chan struct{}, 1)}
+	m := &Manager{cfg: cfg, keysChanged: make(chan struct{}, 1), isOutdated: cfg.IsRestored}
 	m.waiting.Store(new(string))
 	err := m.sync(ctx)
 	if errors.Is(err, keyring.ErrMissingKey) {
@@ -150,9 +153,13 @@ func (m *Manager) sync(ctx context.Context) error {
 	read, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	inUse, err := m.cfg.Shards[0].KeysInUse(read)
+	if err == nil && m.isOutdated {
+		inUse, err = m.dropRetired(read, inUse)
+	}
 	if err != nil {
 		return err
 	}
+	m.isOutdated = false
 	m.apply(inUse)
 	keys := m.cfg.Keyring.Keys()
 	for _, id := range idsOf(inUse) {
@@ -171,6 +178,28 @@ func (m *Manager) sync(ctx context.Context) error {
 	m.cfg.Keyring.SetDisabled() // unless apply has set a primary key
 	m.waiting.Store(&waiting)
 	return nil
+}
+
+// dropRetired removes the keys that this node lacks from those in use, and returns the result. A backup names the keys
+// of its time, even after a rotation has rewritten it and they were retired. If a store still needs one of them, its
+// next count shows that.
+func (m *Manager) dropRetired(ctx context.Context, inUse *logpb.KeysInUse) (*logpb.KeysInUse, error) {
+	keys := m.cfg.Keyring.Keys()
+	ids := idsOf(inUse)
+	isRetired := func(id keyring.ID) bool { return !keys.Has(id) }
+	if len(keys) == 0 || !slices.ContainsFunc(ids, isRetired) { // a forgotten key file must not turn encryption off
+		return inUse, nil
+	}
+	next := &logpb.KeysInUse{Revision: inUse.GetRevision() + 1, Primary: uint32(keys.First())}
+	for _, id := range ids {
+		if !isRetired(id) && id != keys.First() {
+			next.Previous = append(next.Previous, uint32(id))
+		}
+	}
+	if err := m.replace(ctx, next); err != nil {
+		return nil, err
+	}
+	return m.cfg.Shards[0].KeysInUse(ctx)
 }
 
 // apply passes the keys in use, which may be nil, to the keyring.

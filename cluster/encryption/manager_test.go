@@ -28,6 +28,8 @@ type testRegion struct {
 	nodes   map[string]*gossip.Node
 	others  map[string]error // the regions that haven't finalized
 	status  *report.Encryption
+
+	isRestored bool // from a backup, by the next node that starts
 }
 
 func newTestRegion(t *testing.T, version uint32) *testRegion {
@@ -72,6 +74,7 @@ func (r *testRegion) start(node string, keys *keyring.Keyring) (*Manager, error)
 		Keyring:       keys,
 		Shards:        r.shards,
 		Members:       testMembers{r, node},
+		IsRestored:    r.isRestored,
 		VersionErrors: func(context.Context, uint32) map[string]error { return r.others },
 		Report:        func(context.Context) report.Region { return report.Region{Encryption: r.status} },
 		Logger:        slog.New(slog.DiscardHandler),
@@ -157,6 +160,23 @@ func TestKeyInUseIsRequiredUntilAllStoresAreDrainedOfIt(t *testing.T) {
 	require.Error(t, check(one, report.EncryptedStore{Settled: true}), "the count is for another primary key")
 	require.NoError(t, check(two, report.EncryptedStore{Settled: true, Objects: keyring.Counts{two: 1}}))
 	r.requirePrimary(2, r.mustStart("a", 2))
+}
+
+// The log is that of a backup which a rotation has rewritten since.
+func TestRestoredRegionNeedsNoRetiredKey(t *testing.T) {
+	r := newTestRegion(t, state.VersionEncryption)
+	r.mustStart("a", 1)
+	r.mustStart("a", 2, 1)
+
+	r.isRestored = true
+	_, err := r.start("a", keyring.New(nil))
+	require.ErrorIs(t, err, keyring.ErrMissingKey)
+	a := r.mustStart("a", 3, 1)
+	r.requirePrimary(3, a)
+	require.ErrorContains(t, a.CheckKeys(keyringtest.Keys(3), nil), "still in use")
+
+	r.isRestored = false
+	r.requirePrimary(3, r.mustStart("b", 3, 1))
 }
 
 func TestRegionGoesOnWithoutAKeyThatIsDeclaredLost(t *testing.T) {

@@ -130,7 +130,19 @@ func TestFilesAndBackupsAreMigratedRotatedAndRecovered(t *testing.T) {
 	require.ErrorContains(t, run(*cfg, []byte{3}, func(*Node) {}), keyringtest.ID(1).String())
 	require.NoError(t, run(*cfg, []byte{2, 1}, func(*Node) { await(2) }))
 
-	for backup, key := range map[string]byte{manual: 1, cfg.Backup.To: 2} {
+	// The log in this backup names key 2, which is retired before the backup is restored.
+	later := *cfg
+	later.Backup.To = t.TempDir()
+	for _, keys := range [][]byte{{2, 1}, {4, 2, 1}} {
+		require.NoError(t, run(later, keys, func(*Node) {
+			require.Eventually(t, func() bool {
+				lists, _ := fs.Glob(os.DirFS(later.Backup.To), "*.files/lists/*")
+				return len(lists) > 0 && isStoredWith(keys[0], later.Backup.To)
+			}, 2*time.Minute, 100*time.Millisecond)
+		}))
+	}
+
+	for backup, key := range map[string]byte{manual: 1, cfg.Backup.To: 2, later.Backup.To: 4} {
 		lost := withoutBackups
 		lost.DataDir, lost.Files.To = t.TempDir(), t.TempDir()
 		lost.Recover.Node, lost.Recover.Backup = cfg.Node, backup
