@@ -33,8 +33,8 @@ func (f *Files) IsInFolder() bool {
 }
 
 // BackUp copies the kept files that a sink lacks, and returns all kept files that it has then. It leaves out unsent files,
-// and those that only pinned rooms have whose zones mayHold rejects. It copies the other files before it fails
-// for one that is unreadable, which never replaces its earlier copy.
+// and those that only pinned rooms have whose zones mayHold rejects. A damaged file keeps its earlier copy, or is
+// logged and left out. If a file's key is missing, BackUp copies the others and then fails.
 func (f *Files) BackUp(ctx context.Context, to Sink, mayHold func(*logpb.Zone) bool) ([]string, error) {
 	have, err := listObjects(ctx, to)
 	if err != nil {
@@ -49,7 +49,7 @@ func (f *Files) BackUp(ctx context.Context, to Sink, mayHold func(*logpb.Zone) b
 		return nil, f.bucketError(err)
 	}
 	ids := wholeFiles(kept)
-	unreadable := make([]error, len(ids))
+	missingKeys := make([]error, len(ids))
 	copying, ctx := errgroup.WithContext(ctx)
 	copying.SetLimit(maxSettling)
 	for i, id := range ids {
@@ -68,19 +68,27 @@ func (f *Files) BackUp(ctx context.Context, to Sink, mayHold func(*logpb.Zone) b
 			if err == nil {
 				err = f.copyFile(ctx, to, d, hasContent)
 			}
-			if errors.Is(err, ErrNotFound) {
-				ids[i], err = "", nil
+			switch {
+			case errors.Is(err, ErrNotFound):
+				ids[i] = ""
+			case errors.Is(err, keyring.ErrMissingKey):
+				missingKeys[i] = f.bucketError(err)
+			case errors.Is(err, keyring.ErrCorrupt):
+				hasCopy := was.Name != "" && have[id].Name != ""
+				f.logger.Error("cannot back up a damaged file", "file", id, "has_earlier_copy", hasCopy, "err", err)
+				if !hasCopy {
+					ids[i] = ""
+				}
+			default:
+				return err
 			}
-			if isUnreadable(err) {
-				unreadable[i], err = f.bucketError(err), nil
-			}
-			return err
+			return nil
 		})
 	}
 	if err := copying.Wait(); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(unreadable...); err != nil {
+	if err := cmp.Or(missingKeys...); err != nil {
 		return nil, err
 	}
 	return slices.DeleteFunc(ids, func(id string) bool { return id == "" }), nil
@@ -124,7 +132,13 @@ func (f *Files) copyFile(ctx context.Context, to Sink, d description, hasContent
 		if err != nil {
 			return err
 		}
-		return errors.Join(putEncrypted(ctx, to, f.cfg.Keys, name, inOrder(content), content.Size()), content.Close())
+		if _, isBucket := to.(Bucket); !isBucket { // a stream can't take half an object back
+			err = content.verify()
+		}
+		if err == nil {
+			err = putEncrypted(ctx, to, f.cfg.Keys, name, inOrder(content), content.Size())
+		}
+		return errors.Join(err, content.Close())
 	}
 	v, name := f.vault(), fileDir+d.ID
 	if !hasContent {
@@ -169,10 +183,7 @@ func CheckRestore(ctx context.Context, backup, to Bucket, keys *keyring.Keyring,
 	_, err := eachMissing(ctx, to, ids, func(ctx context.Context, id string) error {
 		_, content, err := vault{backup, keys}.openBackedUp(ctx, id)
 		if err == nil {
-			if content.key != keyring.Plaintext {
-				_, err = io.Copy(io.Discard, content)
-			}
-			err = errors.Join(err, content.Close())
+			err = errors.Join(content.verify(), content.Close())
 		}
 		if isUnreadable(err) {
 			return err
@@ -198,7 +209,7 @@ func eachMissing(
 		if _, ok := slices.BinarySearch(have, id); !ok {
 			n++
 			visiting.Go(func() error {
-				if err := visit(ctx, id); isLost(err) {
+				if err := visit(ctx, id); keyring.IsLost(err) {
 					lost.Add(1)
 				} else if err != nil {
 					return fmt.Errorf("file %q: %w", id, err)

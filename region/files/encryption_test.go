@@ -368,7 +368,7 @@ func TestBackupsOfFilesAreEncrypted(t *testing.T) {
 	requireEncrypted(t, backup, 2, 4) // the copies with the lost key are replaced
 
 	putRaw(t, f.cfg.Bucket, fileDir+ids[0], []byte("damaged"))
-	require.ErrorIs(t, backUp(), keyring.ErrCorrupt)
+	require.NoError(t, backUp())
 	to, starting := newFolder(t), keyring.New(keyringtest.Keys(2))
 	require.ErrorIs(t, CheckRestore(t.Context(), backup, to, nil, ids), keyring.ErrMissingKey)
 	require.NoError(t, CheckRestore(t.Context(), backup, to, starting, ids))
@@ -381,6 +381,47 @@ func TestBackupsOfFilesAreEncrypted(t *testing.T) {
 	altered[1000] ^= 1
 	putRaw(t, backup, fileDir+ids[0], altered)
 	require.ErrorIs(t, CheckRestore(t.Context(), backup, newFolder(t), starting, ids), keyring.ErrCorrupt)
+}
+
+// streamSink is a Sink that, like an archive, fails after half an object.
+type streamSink struct{ Sink }
+
+func (s streamSink) Put(ctx context.Context, name string, content io.Reader, size int64) error {
+	if s.Sink.Put(ctx, name, content, size) != nil {
+		return io.ErrShortWrite
+	}
+	return nil
+}
+
+func TestADamagedFileFailsNoBackup(t *testing.T) {
+	f, earlier, content := newEncrypted(t, newFolder(t), 1), newFolder(t), secretText(chunkBytes+100)
+	send := func() string {
+		id := mustUpload(t, f, content)
+		require.NoError(t, f.cfg.Bucket.Remove(t.Context(), unsentDir+id))
+		return id
+	}
+	backUp := func(to Sink) []string {
+		ids, err := f.BackUp(t.Context(), to, func(*logpb.Zone) bool { return true })
+		require.NoError(t, err)
+		return ids
+	}
+	copied := send()
+	backUp(earlier)
+	good, altered := send(), send()
+	putRaw(t, f.cfg.Bucket, fileDir+copied+infoSuffix, []byte("damaged"))
+	data := rawObject(t, f.cfg.Bucket, fileDir+altered)
+	data[1000] ^= 1
+	putRaw(t, f.cfg.Bucket, fileDir+altered, data)
+
+	require.ElementsMatch(t, []string{copied, good}, backUp(earlier))
+	requireContent(t, newEncrypted(t, earlier, 1), copied, content)
+	stream := newFolder(t)
+	require.Equal(t, []string{good}, backUp(streamSink{stream}))
+	requireContent(t, newEncrypted(t, stream, 1), good, content)
+
+	keyringtest.Use(t, f.cfg.Keys, 2)
+	_, err := f.BackUp(t.Context(), newFolder(t), nil)
+	require.ErrorIs(t, err, keyring.ErrMissingKey)
 }
 
 func TestRegionsKeepAndRepairFilesWithTheirOwnKeys(t *testing.T) {

@@ -239,7 +239,7 @@ func (f *Files) read(ctx context.Context, name string, into any) (err error) {
 // readJSON reads an object with JSON and returns its key, or ErrNotFound.
 func (v vault) readJSON(ctx context.Context, name string, into any) (keyring.ID, error) {
 	object, err := v.openByHeader(ctx, name)
-	if isLost(err) {
+	if keyring.IsLost(err) {
 		return 0, fmt.Errorf("%w: %w", ErrNotFound, err)
 	}
 	if errors.Is(err, fs.ErrNotExist) {

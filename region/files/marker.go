@@ -46,7 +46,7 @@ func (f *Files) bucketMarker(ctx context.Context) (*marker, error) {
 		}
 	}
 	m, err := f.readMarker(ctx)
-	if isLost(err) { // reencryptMarker replaces it
+	if keyring.IsLost(err) { // reencryptMarker replaces it
 		err = fmt.Errorf("%w: %s is encrypted with a lost key", shard.ErrUnavailable, markerName)
 	}
 	if errors.Is(err, ErrNotFound) && known == nil {
@@ -94,7 +94,7 @@ func (v vault) reencryptMarker(ctx context.Context, primary keyring.ID, now time
 	var m marker
 	key, err := v.readJSON(ctx, markerName, &m)
 	switch {
-	case isLost(err):
+	case keyring.IsLost(err):
 		m = newMarker()
 	case errors.Is(err, ErrNotFound):
 		return nil

@@ -32,13 +32,6 @@ func isUnreadable(err error) bool {
 	return errors.Is(err, keyring.ErrCorrupt) || errors.Is(err, keyring.ErrMissingKey)
 }
 
-// isLost reports whether an error means that the operator has declared an object's key lost. Such an object counts as
-// missing, so that it can be fetched again or deleted.
-func isLost(err error) bool {
-	var missing *keyring.MissingKeyError
-	return errors.As(err, &missing) && missing.IsLost
-}
-
 // sizeError is the keyring.ErrCorrupt of content whose size doesn't fit its description.
 type sizeError struct{ got, want int64 }
 
@@ -88,6 +81,18 @@ type plaintext struct {
 	key keyring.ID // with which it is stored
 }
 
+// verify authenticates all of an encrypted object, and returns to its start.
+func (p plaintext) verify() error {
+	if p.key == keyring.Plaintext {
+		return nil
+	}
+	if _, err := io.Copy(io.Discard, p); err != nil {
+		return err
+	}
+	_, err := p.Seek(0, io.SeekStart)
+	return err
+}
+
 // open returns content of a known size, or fs.ErrNotExist. It verifies the header and the end of ciphertext at once,
 // and the rest as it is read.
 func (v vault) open(ctx context.Context, name string, size int64) (plaintext, error) {
@@ -133,7 +138,7 @@ func (v vault) openWith(ctx context.Context, name string, isEncrypted func(*sour
 	case stored.start != nil:
 		content.Object = localObject{io.NewSectionReader(stored, 0, object.Size()), object}
 	}
-	if isLost(err) {
+	if keyring.IsLost(err) { // it counts as missing, so that it can be fetched again or deleted
 		err = fmt.Errorf("%w: %w", fs.ErrNotExist, err)
 	}
 	if err != nil {
