@@ -87,7 +87,8 @@ func (f *Files) removeDeleted(ctx context.Context, shard shard.Shard) error {
 		if err != nil || len(ids) == 0 {
 			return err
 		}
-		if err := f.eachFile(ctx, ids, func(x *findings) error { return f.removeIfUnneeded(ctx, x) }); err != nil {
+		err = f.eachFile(ctx, ids, func(x *findings) error { return f.removeIfUnneeded(ctx, x) })
+		if err != nil && !isUnreadable(err) { // a sweep removes such a file once it is readable
 			return err
 		}
 		result, err := shard.AppendSync(ctx, &logpb.Command{RemovedFiles: ids})

@@ -424,6 +424,37 @@ func TestADamagedFileFailsNoBackup(t *testing.T) {
 	require.ErrorIs(t, err, keyring.ErrMissingKey)
 }
 
+func TestAnUnreadableDescriptionHoldsUpNoOtherFile(t *testing.T) {
+	w := newWorld(t)
+	home, room := w.sites[us], w.room(us)
+	damaged, other := home.upload(secretText(10)), home.upload(secretText(10))
+	messages := []event.ID{room.send(damaged), room.send(other)}
+	w.work()
+	name := fileDir + damaged.ID + infoSuffix
+	info := rawObject(t, home.store, name)
+	putRaw(t, home.store, name, []byte("damaged"))
+	for _, message := range messages {
+		room.delete(message)
+	}
+
+	require.NoError(t, home.removeDeleted(t.Context(), home.shard))
+	w.requireGone(other)
+	require.ErrorIs(t, newSweeper(home.Files).sweep(t.Context()), keyring.ErrCorrupt)
+	require.Len(t, rawObjects(t, home.store), 2)
+
+	putRaw(t, home.store, name, info)
+	require.NoError(t, newSweeper(home.Files).sweep(t.Context()))
+	w.requireGone(damaged)
+}
+
+func TestErasureContinuesAfterAnUnreadableDescription(t *testing.T) {
+	f := newEncrypted(t, newFolder(t), 1)
+	ids := []string{mustUpload(t, f, secretText(10)), mustUpload(t, f, secretText(10))}
+	putRaw(t, f.cfg.Bucket, fileDir+min(ids[0], ids[1])+infoSuffix, []byte("damaged"))
+	require.ErrorIs(t, f.EraseUploads(t.Context(), "ann"), keyring.ErrCorrupt)
+	require.NotContains(t, rawObjects(t, f.cfg.Bucket), fileDir+max(ids[0], ids[1]))
+}
+
 func TestRegionsKeepAndRepairFilesWithTheirOwnKeys(t *testing.T) {
 	slowtest.Mark(t, "check-files")
 	w, content := newWorld(t), secretText(1000)

@@ -49,8 +49,13 @@ func (f *Files) eraseKept(ctx context.Context, user string) error {
 		_, _, id := parseCharge(o.Name)
 		ids = append(ids, id)
 	}
+	var unreadable error // it may be another user's file, and must not save the remaining ones
 	for _, id := range ids {
 		d, err := f.describe(ctx, fileDir+id)
+		if isUnreadable(err) {
+			unreadable = err
+			continue
+		}
 		if err == nil && d.User == user {
 			err = f.remove(ctx, id) // Clean removes an empty marker
 		}
@@ -58,7 +63,7 @@ func (f *Files) eraseKept(ctx context.Context, user string) error {
 			return err
 		}
 	}
-	return nil
+	return unreadable
 }
 
 // eraseCached removes the cached copies of a user's files whose messages this region lacks. These messages may be lost, and

@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"hash/maphash"
@@ -210,10 +211,17 @@ func (s *sweeper) staysSettled(x *findings, owner homes) bool {
 }
 
 // eachFile locates files, and calls visit for each of them, in parallel. It continues after a failure of visit, and
-// returns the first one.
-func (f *Files) eachFile(ctx context.Context, ids []string, visit func(*findings) error) (failure error) {
+// returns the first one. It skips files with an unreadable description, and returns that error if there is no other.
+func (f *Files) eachFile(ctx context.Context, ids []string, visit func(*findings) error) error {
+	var failure, unreadable error
 	for some := range slices.Chunk(ids, maxLocated) {
 		found, err := f.locate(ctx, some...)
+		if found[0].replies[f.cfg.Region].GetStorageFailed() {
+			if readable, why := f.withoutUnreadable(ctx, some); isUnreadable(why) {
+				unreadable = why
+				found, err = f.locate(ctx, readable...)
+			}
+		}
 		if err != nil {
 			return err
 		}
@@ -226,7 +234,27 @@ func (f *Files) eachFile(ctx context.Context, ids []string, visit func(*findings
 			failure = err
 		}
 	}
-	return failure
+	return cmp.Or(failure, unreadable)
+}
+
+// withoutUnreadable returns the files that have no unreadable description, and the error of one that has. It stops at
+// any other failure, and returns that instead.
+func (f *Files) withoutUnreadable(ctx context.Context, ids []string) (readable []string, why error) {
+	for _, id := range ids {
+		_, err := f.describe(ctx, fileDir+id)
+		if err == nil || errors.Is(err, ErrNotFound) {
+			_, err = f.describe(ctx, copyDir+id)
+		}
+		switch {
+		case err == nil || errors.Is(err, ErrNotFound):
+			readable = append(readable, id)
+		case isUnreadable(err):
+			why = err
+		default:
+			return nil, err
+		}
+	}
+	return readable, why
 }
 
 // listIDs returns the files of which some folders of a bucket have any object, sorted.
