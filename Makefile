@@ -285,6 +285,7 @@ check-residency: ## check that cuts, failovers and moves leave no pinned data ou
 
 .PHONY: check-encryption
 check-encryption: ## encrypt a running region, and rotate and retire its key (1 minute)
+	go test -race -count=1 -run 'TestEncryptedDatabase|TestUnreadableRows|TestNodeWithoutThePrimaryKey|TestRotation' -v ./region/store
 	go test -count=1 -timeout 10m -run TestRunbookEncrypts -v ./cmd/parley
 
 .PHONY: check-archive

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
@@ -119,6 +120,7 @@ func (s *testRegion) waitForWriteError(st *Store, text string) {
 
 // The log is lost too, and with it the knowledge that the region encrypts.
 func TestEncryptedDatabaseRestoresALogOnlyWithItsKey(t *testing.T) {
+	slowtest.Mark(t, "check-encryption")
 	t.Parallel()
 	storetest.Each(t, func(t *testing.T, url string) {
 		migrate(t, url)
@@ -199,6 +201,7 @@ func TestRotationEncryptsRotatesAndDecryptsOneRegion(t *testing.T) {
 }
 
 func TestUnreadableRowsAreErrorsAndStayAsTheyAre(t *testing.T) {
+	slowtest.Mark(t, "check-encryption")
 	t.Parallel()
 	url := storetest.Database(t)
 	migrate(t, url)
@@ -236,6 +239,7 @@ func TestUnreadableRowsAreErrorsAndStayAsTheyAre(t *testing.T) {
 }
 
 func TestNodeWithoutThePrimaryKeyNeitherWritesNorTrims(t *testing.T) {
+	slowtest.Mark(t, "check-encryption")
 	t.Parallel()
 	url := storetest.Database(t)
 	migrate(t, url)
@@ -301,6 +305,7 @@ func insertMessages(t testing.TB, url string, n int) {
 }
 
 func TestRotationNeitherWaitsForADeletionNorUndoesIt(t *testing.T) {
+	slowtest.Mark(t, "check-encryption")
 	t.Parallel()
 	url := storetest.Database(t)
 	migrate(t, url)
