@@ -2,11 +2,14 @@ package browser
 
 import (
 	"context"
+	"encoding/json"
 	"net/http/httptest"
 	"os"
 	"os/exec"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/web"
 )
@@ -55,4 +58,12 @@ func RunWithPage(t *testing.T, script string, env ...string) (output []byte) {
 	page := httptest.NewServer(web.New(web.Config{}))
 	defer page.Close()
 	return Run(t, script, append(env, "PARLEY_PAGE="+page.URL)...)
+}
+
+// LinksOf returns the variable from which scripts read the links of the users.
+func LinksOf(t *testing.T, people map[string]string) string {
+	t.Helper()
+	links, err := json.Marshal(people)
+	require.NoError(t, err)
+	return "PARLEY_LINKS=" + string(links)
 }

@@ -5,6 +5,7 @@ import (
 	"flag"
 	"testing"
 
+	"github.com/parley-chat/parley/cmd/parley/parleytest"
 	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/edge/web/browser"
 )
@@ -13,7 +14,7 @@ var pictures = flag.String("pictures", "", "write screenshots to this `folder`")
 
 func TestCallsInBrowsers(t *testing.T) {
 	slowtest.Mark(t, "check-calls")
-	program, people, admin := browser.StartDev(t)
+	program, people, admin := parleytest.StartDev(t)
 	output := browser.Run(t, "calls.test.mjs",
 		browser.LinksOf(t, people), "PARLEY_PROGRAM="+program, "PARLEY_ADMIN="+admin, "PARLEY_PICTURES="+*pictures)
 	t.Logf("%s", output)
@@ -21,6 +22,6 @@ func TestCallsInBrowsers(t *testing.T) {
 
 func TestRingingWithoutAnOpenPage(t *testing.T) {
 	slowtest.Mark(t, "check-calls")
-	_, people, _ := browser.StartDev(t)
+	_, people, _ := parleytest.StartDev(t)
 	browser.Run(t, "push.test.mjs", browser.LinksOf(t, people))
 }

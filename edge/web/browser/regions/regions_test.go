@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/cmd/parley/parleytest"
 	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/edge/web/browser"
 )
@@ -19,9 +20,11 @@ import (
 var pictures = flag.String("pictures", "", "write pictures of the screens to this `folder`")
 
 func TestRegions(t *testing.T) {
-	program, people, admin := browser.StartDev(t)
+	program, people, admin := parleytest.StartDev(t)
 	blocked := startNginx(t, people["carol"])
-	env := []string{browser.LinksOf(t, people), "PARLEY_PROGRAM=" + program, "PARLEY_ADMIN=" + admin, "PARLEY_BLOCKED=" + blocked}
+	env := []string{
+		browser.LinksOf(t, people), "PARLEY_PROGRAM=" + program, "PARLEY_ADMIN=" + admin, "PARLEY_BLOCKED=" + blocked,
+	}
 	if slowtest.Enabled() { // also the cases that other tests cover with a scripted server
 		env = append(env, "PARLEY_ALL=true")
 	}
@@ -30,37 +33,37 @@ func TestRegions(t *testing.T) {
 
 func TestPublicRoomInThreeRegions(t *testing.T) {
 	slowtest.Mark(t, "check-web")
-	program, people, admin := browser.StartDev(t)
+	program, people, admin := parleytest.StartDev(t)
 	browser.Run(t, "rooms.test.mjs", browser.LinksOf(t, people), "PARLEY_PROGRAM="+program, "PARLEY_ADMIN="+admin)
 }
 
 func TestLateMessagesAfterAPartition(t *testing.T) {
 	slowtest.Mark(t, "check-web")
-	program, people, admin := browser.StartDev(t)
+	program, people, admin := parleytest.StartDev(t)
 	browser.Run(t, "late.test.mjs", browser.LinksOf(t, people), "PARLEY_PROGRAM="+program, "PARLEY_ADMIN="+admin)
 }
 
 func TestThreadInThreeRegions(t *testing.T) {
 	slowtest.Mark(t, "check-web")
-	program, people, admin := browser.StartDev(t)
+	program, people, admin := parleytest.StartDev(t)
 	browser.Run(t, "threads.test.mjs", browser.LinksOf(t, people), "PARLEY_PROGRAM="+program, "PARLEY_ADMIN="+admin)
 }
 
 func TestActivityInThreeRegions(t *testing.T) {
 	slowtest.Mark(t, "check-web")
-	program, people, admin := browser.StartDev(t)
+	program, people, admin := parleytest.StartDev(t)
 	browser.Run(t, "activity.test.mjs", browser.LinksOf(t, people), "PARLEY_PROGRAM="+program, "PARLEY_ADMIN="+admin)
 }
 
 func TestProfilesAndForwardingInThreeRegions(t *testing.T) {
 	slowtest.Mark(t, "check-web")
-	program, people, admin := browser.StartDev(t)
+	program, people, admin := parleytest.StartDev(t)
 	browser.Run(t, "profiles.test.mjs", browser.LinksOf(t, people), "PARLEY_PROGRAM="+program, "PARLEY_ADMIN="+admin)
 }
 
 func TestDetailsInThreeRegions(t *testing.T) {
 	slowtest.Mark(t, "check-web")
-	_, people, _ := browser.StartDev(t)
+	_, people, _ := parleytest.StartDev(t)
 	browser.Run(t, "details.test.mjs", browser.LinksOf(t, people))
 }
 
@@ -69,7 +72,7 @@ func TestPictures(t *testing.T) {
 	if *pictures == "" {
 		t.Skip("without -pictures")
 	}
-	_, people, _ := browser.StartDev(t)
+	_, people, _ := parleytest.StartDev(t)
 	browser.Run(t, "pictures.mjs", browser.LinksOf(t, people), "PARLEY_PICTURES="+*pictures)
 }
 

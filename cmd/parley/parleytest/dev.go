@@ -1,7 +1,6 @@
-package browser
+package parleytest
 
 import (
-	"encoding/json"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -9,21 +8,19 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/parley-chat/parley/cmd/parley/parleytest"
 )
 
 // StartDev builds the program and starts `parley dev` for as long as the test runs. It returns the program, the links
 // that it prints, by who follows them, and the admin URL of a node.
 func StartDev(t *testing.T) (program string, links map[string]string, admin string) {
 	t.Helper()
-	program, err := parleytest.Build(t.TempDir())
+	program, err := Build(t.TempDir())
 	require.NoError(t, err)
 	ready := filepath.Join(t.TempDir(), "ready.json")
 	links = make(map[string]string)
 	who := ""
 	args := []string{"dev", "--nodes", "1", "--port", "0", "--data", t.TempDir(), "--ready-file", ready}
-	for _, line := range parleytest.Start(t, "Ctrl-C", program, args...) {
+	for _, line := range Start(t, "Ctrl-C", program, args...) {
 		if name := regexp.MustCompile(`^(\S+) in (\S+)$`).FindStringSubmatch(line); name != nil {
 			who = name[1]
 		} else if link := strings.TrimSpace(line); strings.Contains(link, "/#token=") {
@@ -33,12 +30,4 @@ func StartDev(t *testing.T) (program string, links map[string]string, admin stri
 	nodes, err := os.ReadFile(ready) //nolint:gosec // in a folder of the test
 	require.NoError(t, err)
 	return program, links, regexp.MustCompile(`"admin": "([^"]+)"`).FindStringSubmatch(string(nodes))[1]
-}
-
-// LinksOf returns the variable from which scripts read the links of the users.
-func LinksOf(t *testing.T, people map[string]string) string {
-	t.Helper()
-	links, err := json.Marshal(people)
-	require.NoError(t, err)
-	return "PARLEY_LINKS=" + string(links)
 }
