@@ -151,7 +151,9 @@ func TestMethodsAndPaths(t *testing.T) {
 	} {
 		res, _ := do(t, h, c.method, c.path)
 		assert.Equal(t, c.want, res.StatusCode, "%s %s", c.method, c.path)
-		for _, name := range []string{"Content-Security-Policy", "Permissions-Policy", "X-Content-Type-Options", "Referrer-Policy"} {
+		for _, name := range []string{
+			"Content-Security-Policy", "Permissions-Policy", "X-Content-Type-Options", "Referrer-Policy",
+		} {
 			assert.NotEmpty(t, res.Header.Get(name), "%s %s: %s", c.method, c.path, name)
 		}
 	}

@@ -175,7 +175,8 @@ test('"always relay" without a relay neither calls nor answers', async () => {
 test('a microphone that fails says why, and nobody is called', async () => {
   const { network, alice } = await setUp();
   for (const [name, sentence] of [
-    ['NotAllowedError', 'Parley can’t access your microphone. Allow it for this site in your browser settings, and try again.'],
+    ['NotAllowedError',
+      'Parley can’t access your microphone. Allow it for this site in your browser settings, and try again.'],
     ['NotFoundError', 'No microphone was found. Connect one and try again.'],
     ['NotReadableError', 'Couldn’t start your microphone. Close other apps that use it, and try again.'],
   ]) {

@@ -74,9 +74,8 @@ async function iconUrl() {
 async function ring({ conv, event, title = 'Parley', text = 'Incoming call' }) {
   const options = { icon: await iconUrl(), tag: conv };
   const ringsUntil = Date.now() + RING_FOR;
-  await registration.showNotification(title, {
-    ...options, body: text, renotify: true, requireInteraction: true, vibrate: [400, 200, 400], data: { conv, event, ringsUntil },
-  });
+  const urgent = { renotify: true, requireInteraction: true, vibrate: [400, 200, 400] };
+  await registration.showNotification(title, { ...options, ...urgent, body: text, data: { conv, event, ringsUntil } });
   await new Promise((resolve) => { setTimeout(resolve, RING_FOR); });
   const [shown] = await registration.getNotifications({ tag: conv });
   if (shown?.data.ringsUntil !== ringsUntil) return;
@@ -91,7 +90,8 @@ async function show({ conv, read, title, from, text, event, thread, count, call 
   }
   const more = count > 1 ? ` (${count} new messages)` : '';
   const by = thread ? `${from} replied in a thread: ` : from === title ? '' : `${from}: `;
-  const body = text ? `${by}${text}${more}` : count > 1 ? `${count} new messages` : call ? 'Missed call' : 'New message';
+  const withoutText = count > 1 ? `${count} new messages` : call ? 'Missed call' : 'New message';
+  const body = text ? `${by}${text}${more}` : withoutText;
   const icon = await iconUrl();
   const isRepeat = event !== undefined && shown.some(({ data }) => data.event === event); // a page has shown it, or the server repeats it
   const data = { conv, event, ...(thread && { thread }) };

@@ -5,7 +5,7 @@ import { eventually, launch, Person } from '../person.mjs';
 
 export const LINKS = JSON.parse(process.env.PARLEY_LINKS); // {name: url}
 
-/** Starts a browser with fake devices. Unless it allows them, it refuses every permission that a test hasn't granted. */
+/** Starts a browser with fake devices. Unless it allows them, it refuses permissions that a test hasn't granted. */
 export const launchForCalls = ({ allows = true, notifies = false } = {}) => launch({
   notifies,
   args: [

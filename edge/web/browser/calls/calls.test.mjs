@@ -112,6 +112,7 @@ test('the call outlasts a cut between the regions, and hanging up needs no signa
 test('a video call shows both cameras and a shared screen', async () => {
   await alice.press('Start video call');
   await bob.incoming.waitFor();
+  assert.equal(await bob.page.getByText('Call ended.').count(), 0, 'that was the call before');
   await review(bob, 'incoming');
   await bob.press('Audio only');
   await bob.watches('.call-main');

@@ -1,5 +1,5 @@
-// A callee without an open page, in a browser that has notifications and refuses the microphone. Browsers for tests have
-// no push service, so DevTools delivers the push.
+// A callee without an open page, in a browser that has notifications and refuses the microphone. Browsers for tests
+// have no push service, so DevTools delivers the push.
 
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
@@ -25,6 +25,23 @@ const notifications = () => blank.evaluate(async () => (await (await navigator.s
   .map(({ title, body, requireInteraction }) => [title, body, requireInteraction]));
 const shows = (...all) => eventually(async () => assert.deepEqual(await notifications(), all));
 
+/**
+ * Returns a function that waits until a page or worker has shown n notifications. Chromium can lose track of one that
+ * is listed while it is being shown.
+ */
+async function countShown(target) {
+  await target.evaluate(() => {
+    const { prototype } = ServiceWorkerRegistration;
+    const { showNotification } = prototype;
+    self.shownCount = 0;
+    prototype.showNotification = async function count(...args) {
+      await showNotification.apply(this, args);
+      self.shownCount++;
+    };
+  });
+  return (n) => eventually(async () => assert.ok(await target.evaluate(() => self.shownCount) >= n));
+}
+
 test('a caller whose microphone is blocked learns what to do', async () => {
   await alice.press('Start voice call');
   await alice.page.getByRole('dialog', { name: 'Call failed' }).getByText(DENIED).waitFor();
@@ -39,9 +56,12 @@ test('a page in the background notifies of the call, and then that it was missed
     localStorage.setItem('parley.notify', 'on');
     document.hasFocus = () => false;
   });
+  const hasShown = await countShown(bob.page);
   await alice.press('Start voice call');
+  await hasShown(1);
   await shows(['alice', 'Incoming voice call', true]);
   await alice.press('End call');
+  await hasShown(2);
   await shows(['alice', 'Missed voice call', false]);
   await bob.leave();
 });
@@ -54,7 +74,9 @@ test('a push rings, and so does the page that is opened from it', async () => {
   await devTools.send('ServiceWorker.enable');
   const [{ registrationId }] = (await updated).registrations;
   const data = JSON.stringify({ conv, title: 'alice', text: 'Incoming voice call', event: 'x/1', call: 'ringing' });
+  const hasShown = await countShown(context.serviceWorkers()[0]);
   await devTools.send('ServiceWorker.deliverPushMessage', { origin, registrationId, data });
+  await hasShown(1);
   await shows(['alice', 'Incoming voice call', true]);
 
   bob = await Caller.enter(browser, 'bob', { context, url: `${origin}/#conv=${conv}`, enter() {} });

@@ -63,6 +63,7 @@ function notice(message) {
   notices.append(el);
   while (notices.children.length > 3) notices.firstChild.remove();
   setTimeout(() => el.remove(), NOTICE_FOR);
+  return el;
 }
 
 // nextScreen cancels what the page is about to show, and returns the signal for what it shows next.
@@ -341,7 +342,9 @@ function start(token) {
   // Calls are downloaded early too: after an upgrade, this page's files are no longer served, and it couldn't ring.
   const calls = new CallLink(client, () => import('./call/view.mjs').catch(failedToLoad)
     .then(({ CallView }) => new CallView(client, open)));
-  client.onFrame('welcome', (welcome) => welcome.calls && setTimeout(() => calls.load().catch(() => {}), PRELOAD_AFTER));
+  client.onFrame('welcome', (welcome) => {
+    if (welcome.calls) setTimeout(() => calls.load().catch(() => {}), PRELOAD_AFTER);
+  });
 
   // The admin console takes the place of the chat while the address names it.
   let admin = null;

@@ -107,7 +107,8 @@ export class ActiveView {
   /** Plays the other person on the chosen speaker, or on the default one if that is gone. */
   useSpeaker() {
     const audio = this.#audio;
-    audio.setSinkId?.(this.#client.store.get(choiceOf('speaker')) ?? '').catch(() => audio.setSinkId('')).catch(() => {});
+    const chosen = this.#client.store.get(choiceOf('speaker')) ?? '';
+    audio.setSinkId?.(chosen).catch(() => audio.setSinkId('')).catch(() => {});
   }
 
   update() {
@@ -131,8 +132,9 @@ export class ActiveView {
     this.#el.classList.toggle('has-video', Boolean(screen ?? camera));
 
     this.#mute.show(isMuted ? 'microphoneOff' : 'microphone', isMuted ? 'Unmute' : 'Mute microphone', isMuted);
-    this.#camera.show(tracks.camera ? 'video' : 'videoOff', `Turn ${tracks.camera ? 'off' : 'on'} camera`, !!tracks.camera);
-    this.#screen.show('screen', tracks.screen ? 'Stop sharing' : 'Share screen', !!tracks.screen);
+    if (tracks.camera) this.#camera.show('video', 'Turn off camera', true);
+    else this.#camera.show('videoOff', 'Turn on camera');
+    this.#screen.show('screen', tracks.screen ? 'Stop sharing' : 'Share screen', Boolean(tracks.screen));
     this.#size.show(this.#isExpanded ? 'minimize' : 'expand', this.#isExpanded ? 'Minimize call' : 'Expand call');
     this.#ringBack(state === 'calling' || state === 'ringing');
   }

@@ -183,8 +183,9 @@ export class Call {
       if (this.peer?.state === 'connected') this.#connectedAt ??= this.#client.now();
       this.#changed();
     };
+    const config = /** @type {RTCConfiguration} */ (this.#config);
     try {
-      this.peer = new Peer(this.#client, invitation, /** @type {RTCConfiguration} */ (this.#config), { setUp, changed });
+      this.peer = new Peer(this.#client, invitation, config, { setUp, changed });
     } catch {
       invitation.end('failed'); // the browser rejects the relay's address
     }

@@ -17,7 +17,7 @@ export class IncomingView {
   #call;
   #portrait;
   #name = h('h2', { id: 'caller', dir: 'auto', tabindex: -1, autofocus: true });
-  #problem = h('p', { class: 'problem', role: 'alert' });
+  #problem = h('p', { id: 'call-problem', class: 'problem', role: 'alert' });
   #ringing = new AbortController();
   /** @type {HTMLDialogElement} */
   #el;
@@ -43,6 +43,7 @@ export class IncomingView {
         call.isVideo && answer('videoOff', 'Audio only', '', () => call.join(false)),
         answer(call.isVideo ? 'video' : 'phone', 'Accept', 'accept', () => call.join(call.isVideo))),
       iconButton('close', 'Ignore', ignore));
+    this.#el.setAttribute('aria-describedby', 'call-problem');
     this.#el.addEventListener('close', () => {
       if (this.#el.isConnected) ignore(); // by Escape
     });
@@ -89,5 +90,6 @@ export class IncomingView {
  * @param {() => void} onclick
  */
 function answer(symbol, label, className, onclick) {
-  return h('button', { type: 'button', onclick }, h('span', { class: `call-control ${className}` }, callIcon(symbol)), label);
+  const circle = h('span', { class: `call-control ${className}` }, callIcon(symbol));
+  return h('button', { type: 'button', onclick }, circle, label);
 }

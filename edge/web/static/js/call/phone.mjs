@@ -82,7 +82,8 @@ export function outcomeOf({ invitation, problem, wasConnected }, name) {
   if (reason === 'failed') {
     const text = wasConnected
       ? 'The connection was lost. Check your network and call again.'
-      : `Couldn’t connect to ${name}. A firewall may be blocking calls. Try another network, or contact your administrator.`;
+      : `Couldn’t connect to ${name}. A firewall may be blocking calls. `
+        + 'Try another network, or contact your administrator.';
     return { text, isFailure: true };
   }
   if (reason === 'hangup') return { text: 'Call ended.' };

@@ -16,7 +16,8 @@ export function record(client, invitation, secondsOf) {
   let latest = '';
   const report = async (/** @type {string} */ state, seconds = 0) => {
     latest = state;
-    const frame = { t: 'call', conv: c.id, call: id, state, video: Boolean(details.video), seconds: seconds || undefined };
+    const video = Boolean(details.video);
+    const frame = { t: 'call', conv: c.id, call: id, state, video, seconds: seconds || undefined };
     while (latest === state && client.connection.state !== 'closed') { // a late start would ring for nothing
       const error = await client.connection.request(frame).then(() => null, (/** @type {any} */ failure) => failure);
       if (!['lost', 'unavailable', 'rate_limited'].includes(error?.code)) return;

@@ -4,7 +4,9 @@ const PATTERN_SECONDS = 3;
 
 /** Each note has its start and length in seconds, its frequency, and its volume. */
 const PATTERNS = {
-  incoming: [[0, 0.2, 784, 0.2], [0.2, 0.2, 988, 0.2], [0.4, 0.5, 1175, 0.2], [1, 0.2, 988, 0.2], [1.2, 0.6, 1175, 0.2]],
+  incoming: [
+    [0, 0.2, 784, 0.2], [0.2, 0.2, 988, 0.2], [0.4, 0.5, 1175, 0.2], [1, 0.2, 988, 0.2], [1.2, 0.6, 1175, 0.2],
+  ],
   outgoing: [[0, 1.2, 440, 0.05], [0, 1.2, 480, 0.05]],
 };
 

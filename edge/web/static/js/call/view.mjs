@@ -20,6 +20,8 @@ export class CallView {
   #phone;
   /** @type {IncomingView | ActiveView | null} */
   #shown = null;
+  /** @type {HTMLElement | null} says how the last call has ended */
+  #toast = null;
   #stopped = new AbortController();
 
   /**
@@ -82,6 +84,7 @@ export class CallView {
       return;
     }
     this.#shown?.remove();
+    this.#toast?.remove();
     const open = () => this.#open(call.c.id);
     const settings = () => dialog('Call settings', this.settings());
     this.#shown = isIncoming
@@ -96,7 +99,7 @@ export class CallView {
     const { text, isFailure } = outcomeOf(call, this.#client.profiles.name(call.user));
     if (!text || this.#stopped.signal.aborted) return;
     if (!isFailure) {
-      this.#client.on.notice(text);
+      this.#toast = this.#client.on.notice(text);
       return;
     }
     const box = dialog('Call failed', h('p', { id: 'call-failure' }, text),

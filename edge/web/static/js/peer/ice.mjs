@@ -20,7 +20,8 @@ export async function iceConfig(client) {
   if (mustRelay && !iceServers.some(({ urls }) => [urls].flat().some((url) => url.startsWith('turn')))) {
     throw new Error(isForced
       ? 'Calls must go through a relay, but none is available. Contact your administrator for help.'
-      : 'No relay is available to hide your IP address. To connect directly, turn off “Always relay calls” in Settings.');
+      : 'No relay is available to hide your IP address. '
+        + 'To connect directly, turn off “Always relay calls” in Settings.');
   }
   return { iceServers, iceTransportPolicy: mustRelay ? 'relay' : 'all', bundlePolicy: 'max-bundle' };
 }

@@ -33,7 +33,7 @@ export class Peer {
   #steps = Promise.resolve();
 
   /**
-   * Starts to gather addresses. Call it from the `change` event that opens the invitation, so that it gets all messages.
+   * Starts to gather addresses. Call it from the `change` event that opens the invitation, so that it misses nothing.
    * @param {Client} client
    * @param {Invitation} invitation
    * @param {RTCConfiguration} config from iceConfig

@@ -194,7 +194,9 @@ export function contentOf({ files, data }) {
 export function lastWords(event, me, direct, nameOf = (user) => user) {
   if (isCall(event)) return describeCall(event, me);
   // In a list, the server presents a call as a message.
-  if (event.key?.startsWith('call/') && event.text) return event.from === me ? event.text.replace(/^Missed/, 'Unanswered') : event.text;
+  if (event.key?.startsWith('call/') && event.text) {
+    return event.from === me ? event.text.replace(/^Missed/, 'Unanswered') : event.text;
+  }
   if (event.kind !== 'message') return notice(event, nameOf, direct);
   const text = event.text ? withNames(plain(event.text, event.forwarded || event.from), event.mentions, nameOf) : contentOf(event) || 'Message deleted';
   const isolated = `\u2068${text}\u2069`; // its direction is its own, whatever that of the name is

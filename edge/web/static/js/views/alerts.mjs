@@ -75,7 +75,8 @@ export class Alerts {
     const nameOf = (user) => this.client.profiles.name(user);
     if (settings.get('sound') === 'on') chime();
     if (settings.get('notify') !== 'on' || !allowed()) return;
-    const words = isCall(event) ? describeCall(event, this.client.me) : clip(text ? withNames(plain(text, event.forwarded || from), mentions, nameOf) : contentOf(event), 200);
+    const words = isCall(event) ? describeCall(event, this.client.me)
+      : clip(text ? withNames(plain(text, event.forwarded || from), mentions, nameOf) : contentOf(event), 200);
     const title = this.client.title(c);
     const thread = event.in_thread && rootOf(event);
     const body = c.direct && !thread ? words : `${nameOf(from)}${thread ? ' replied in a thread' : ''}: ${words}`;

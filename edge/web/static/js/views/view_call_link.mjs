@@ -33,7 +33,10 @@ export class CallLink {
     this.#client = client;
     this.#create = create;
     client.onFrame('signal', (/** @type {{from: string}} */ frame) => {
-      if (frame.from !== client.me) this.load().then((view) => view.receive(frame), () => {}); // signals are repeated
+      if (frame.from === client.me) return;
+      this.load().then((view) => {
+        if (client.connection.state !== 'closed') view.receive(frame);
+      }, () => {}); // signals are repeated
     });
   }
 

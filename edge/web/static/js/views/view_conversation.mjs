@@ -46,7 +46,7 @@ export class ConversationView {
     this.mute = iconButton('bell', 'Mute', () => chooseLevel(client, this.conversation, this.mute), { class: 'mute' });
     this.unreadThreads = new UnreadThreadsView(client, onThread);
     this.find = iconButton('search', 'Search this conversation', onSearch);
-    this.pins = iconButton('pin', 'Pinned messages', () => onDetails('pins'));
+    this.pins = iconButton('pin', 'Pinned messages', () => onDetails('pins'), { class: 'show-pins' });
     this.places = new Map(); // conversation -> {id, top}: the message at which the user has left it
     this.wanted = null; // what is to be brought into view: {new: true}, {id, top} or {message}
     this.edge = h('div', { class: 'edge', role: 'status' });

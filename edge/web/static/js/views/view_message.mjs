@@ -20,7 +20,10 @@ export function face(item, { me, room, users, seenId, online, thread, threads, s
   const { type, key, event } = item;
   if (type === 'day') return { type, key, text: day(item.ts) };
   if (type === 'new') return { type, key };
-  if (type === 'notice' && isCall(event)) return { type: 'call', key, text: item.text, at: time(item.ts), isVideo: event.text.startsWith('video'), isMissed: event.kind === 'call_missed' && event.from !== me };
+  if (type === 'notice' && isCall(event)) {
+    const isMissed = event.kind === 'call_missed' && event.from !== me;
+    return { type: 'call', key, text: item.text, at: time(item.ts), isVideo: event.text.startsWith('video'), isMissed };
+  }
   if (type === 'notice') return { type, key, text: item.text, at: time(item.ts), region: regionOf(event.origin), pinned: event.kind === 'pin' ? event.text : null };
   if (type === 'failed') return { type, key, ...failed(event) };
   const mine = event.from === me;
@@ -60,7 +63,10 @@ export function draw(f, on) {
   if (f.type === 'new') return h('li', { class: 'new' }, 'New messages');
   if (f.type === 'notice') return h('li', { class: 'notice' }, f.text, f.pinned && [' ', h('button', { class: 'link', type: 'button', tabindex: -1, onclick: () => on.jump(f.pinned) }, 'View')],
     h('span', { class: 'meta' }, h('time', {}, f.at), h('span', { class: 'net' }, region(f.region))));
-  if (f.type === 'call') return h('li', { class: `notice call-event${f.isMissed ? ' missed-call' : ''}` }, icon(f.isVideo ? 'video' : 'phone'), f.text, h('span', { class: 'meta' }, h('time', {}, f.at)));
+  if (f.type === 'call') {
+    return h('li', { class: `notice call-event${f.isMissed ? ' missed-call' : ''}` },
+      icon(f.isVideo ? 'video' : 'phone'), f.text, h('span', { class: 'meta' }, h('time', {}, f.at)));
+  }
   if (f.type === 'failed') return h('li', { class: 'notice' }, refused(f, on, `Couldn’t ${f.what}${f.text ? ` “${f.text}”` : ''}.`));
   const { mine, unsent } = f;
   const classes = ['msg', mine && 'mine', !f.room && 'direct', f.group && 'group', f.followed && 'followed', f.calls && 'calls', (unsent || f.changing) && 'pale', unsent?.state === 'failed' && 'refused'];
