@@ -273,7 +273,7 @@ check-notifications: ## send digests to a real mail server (mailpit), and pushes
 	go test -count=1 -timeout 10m -run TestPushArrivesOnce -v ./cmd/parley
 
 .PHONY: check-calls
-check-calls: ## pass the signals of calls between regions, across a cut link and a failover (1 minute)
+check-calls: ## test calls between regions, across a cut link and a failover, and in browsers (2 minutes)
 	go test -count=1 -timeout 10m -run 'TestCalls' -v ./cmd/parley
 	@.ci/deps
 	go test -count=1 -timeout 10m ./edge/web/browser/calls
