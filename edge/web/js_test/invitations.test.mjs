@@ -147,3 +147,37 @@ test('a stream splits what does not fit one signal', () => {
   }
   assert.deepEqual(batches, [['a', 'b'], ['c']]);
 });
+
+const inviteWith = (id) => ({ payload: JSON.stringify({ v: 1, id, device: 'b', type: 'invite', purpose: 'test' }) });
+
+test('an inviter who never gives up cannot keep a device ringing, or waiting after it has accepted', async () => {
+  const [network, alice, ...bobs] = await setUp({}, 'alice', 'bob', 'bob');
+  for (let seconds = 0; seconds < 100; seconds += 10) {
+    network.signal(alice, inviteWith('a'));
+    await network.pass(10_000);
+    bobs[1].latest.accept();
+  }
+  assert.deepEqual(bobs.map(({ all }) => all.map(({ reason }) => reason)), [['dismissed'], ['failed']]);
+});
+
+test('a flood of invitations does not multiply the signals of a device that is busy', async () => {
+  const [network, alice, bob] = await setUp({}, 'alice', 'bob');
+  bob.invitations.listen('test', (invitation) => invitation.end('busy'));
+  for (let i = 0; i < 50; i++) network.signal(alice, inviteWith(`id-${i}`));
+  await network.pass(500);
+  const { length } = network.signals;
+  await network.pass(5000);
+  assert.equal(network.signals.length - length, 5);
+});
+
+test('an invitation ends if its messages pile up without an acknowledgment', async () => {
+  const [network, alice, bob] = await setUp({}, 'alice', 'bob');
+  alice.invite();
+  await network.until(() => bob.latest);
+  bob.latest.accept();
+  await network.until(() => alice.latest.state === 'open');
+  for (let n = 0; n < 1000; n++) alice.latest.send({ type: 'n', n });
+  assert.equal(alice.latest.state, 'open');
+  alice.latest.send({ type: 'n' });
+  assert.equal(alice.latest.reason, 'failed');
+});

@@ -66,7 +66,11 @@ export class Invitation extends EventTarget {
     this.#timers = new Timers(client);
     this.#device = client.env.uuid();
     this.#other = inviter;
-    if (inviter) return;
+    if (inviter) {
+      const giveUp = () => (this.state === 'ringing' ? this.dismiss() : this.end('failed'));
+      this.#timers.set('deadline', RING_FOR + SILENCE, giveUp); // even if the inviter never does
+      return;
+    }
     this.#timers.set('limit', RING_FOR, () => this.end('unanswered'));
     this.#say();
   }
@@ -95,11 +99,15 @@ export class Invitation extends EventTarget {
   }
 
   /**
-   * Delivers a message to the other side, once and in order.
+   * Delivers a message to the other side, once and in order. It ends the invitation if too many are unacknowledged.
    * @param {Message} message
    */
   send(message) {
     if (this.state !== 'open') return;
+    if (this.#stream.isFull) {
+      this.end('failed');
+      return;
+    }
     this.#stream.add(message);
     this.#saySoon();
   }

@@ -83,6 +83,10 @@ class Invitations {
     const listener = this.#listeners.get(purpose);
     const own = [...this.#kept.values()].find((i) => i.state === 'inviting' && i.c === c && i.purpose === purpose);
     if (!listener || (own && own.id < id)) return; // on glare, the lesser ID wins
+    // Repeating the ends of all earlier ones would let the inviter use up this user's rate limit.
+    for (const old of this.#kept.values()) {
+      if (old.c === c && old.purpose === purpose && !old.isOutgoing && old.state === 'ended') old.forget();
+    }
     const fields = { id, user, purpose, details: details ?? {}, inviter: device };
     const invitation = this.#keep(new Invitation(this.#client, c, fields));
     invitation.replaces = own ?? null;

@@ -6,6 +6,7 @@
 /** @typedef {{first: number, messages: Message[], received: number}} Batch */
 
 const BATCH_SIZE = 20_000; // characters of JSON, unless one message is longer. A signal holds 32 KiB
+const MAX_UNACKNOWLEDGED = 1000; // messages. The other side can cause them, because each offer gets an answer
 
 export class Stream {
   /** @type {Message[]} */
@@ -16,6 +17,11 @@ export class Stream {
   /** Whether the other side has acknowledged all messages. */
   get isIdle() {
     return this.#unacknowledged.length === 0;
+  }
+
+  /** Whether no more messages should be added. */
+  get isFull() {
+    return this.#unacknowledged.length >= MAX_UNACKNOWLEDGED;
   }
 
   /** @param {Message} message */
