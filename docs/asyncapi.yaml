@@ -62,6 +62,8 @@ channels:
       client.profile: { $ref: '#/components/messages/client.profile' }
       client.users: { $ref: '#/components/messages/client.users' }
       client.find: { $ref: '#/components/messages/client.find' }
+      client.add_records: { $ref: '#/components/messages/client.add_records' }
+      client.records: { $ref: '#/components/messages/client.records' }
       client.activity: { $ref: '#/components/messages/client.activity' }
       client.search: { $ref: '#/components/messages/client.search' }
       client.invite: { $ref: '#/components/messages/client.invite' }
@@ -103,6 +105,8 @@ channels:
       server.bots: { $ref: '#/components/messages/server.bots' }
       server.profile: { $ref: '#/components/messages/server.profile' }
       server.profiles: { $ref: '#/components/messages/server.profiles' }
+      server.records: { $ref: '#/components/messages/server.records' }
+      server.records_changed: { $ref: '#/components/messages/server.records_changed' }
       server.invitation: { $ref: '#/components/messages/server.invitation' }
       server.invitations: { $ref: '#/components/messages/server.invitations' }
       server.activity: { $ref: '#/components/messages/server.activity' }
@@ -388,6 +392,22 @@ operations:
     reply:
       channel: { $ref: '#/channels/socket' }
       messages: [{ $ref: '#/channels/socket/messages/server.profiles' }, { $ref: '#/channels/socket/messages/server.error' }]
+  add_records:
+    action: receive
+    summary: Adds signed records to the set of the user or of an encrypted conversation.
+    channel: { $ref: '#/channels/socket' }
+    messages: [{ $ref: '#/channels/socket/messages/client.add_records' }]
+    reply:
+      channel: { $ref: '#/channels/socket' }
+      messages: [{ $ref: '#/channels/socket/messages/server.ok' }, { $ref: '#/channels/socket/messages/server.error' }]
+  records:
+    action: receive
+    summary: Requests sets of signed records.
+    channel: { $ref: '#/channels/socket' }
+    messages: [{ $ref: '#/channels/socket/messages/client.records' }]
+    reply:
+      channel: { $ref: '#/channels/socket' }
+      messages: [{ $ref: '#/channels/socket/messages/server.records' }, { $ref: '#/channels/socket/messages/server.error' }]
   activity:
     action: receive
     summary: Lists mentions, thread replies and reactions.
@@ -548,6 +568,7 @@ operations:
       - $ref: '#/channels/socket/messages/server.signal'
       - $ref: '#/channels/socket/messages/server.presence'
       - $ref: '#/channels/socket/messages/server.profile'
+      - $ref: '#/channels/socket/messages/server.records_changed'
       - $ref: '#/channels/socket/messages/server.error'
       - $ref: '#/channels/socket/messages/server.outage'
       - $ref: '#/channels/socket/messages/server.goaway'
@@ -690,6 +711,14 @@ components:
       name: find
       summary: Searches for users by name.
       payload: { $ref: '#/components/schemas/client.find' }
+    client.add_records:
+      name: add_records
+      summary: Adds signed records to the set of the user or of an encrypted conversation.
+      payload: { $ref: '#/components/schemas/client.add_records' }
+    client.records:
+      name: records
+      summary: Requests sets of signed records.
+      payload: { $ref: '#/components/schemas/client.records' }
     client.activity:
       name: activity
       summary: Lists mentions, thread replies and reactions.
@@ -854,6 +883,14 @@ components:
       name: profiles
       summary: The response to `users` or `find`.
       payload: { $ref: '#/components/schemas/server.profiles' }
+    server.records:
+      name: records
+      summary: The response to `records`.
+      payload: { $ref: '#/components/schemas/server.records' }
+    server.records_changed:
+      name: records_changed
+      summary: A watched set of signed records has changed.
+      payload: { $ref: '#/components/schemas/server.records_changed' }
     server.invitation:
       name: invitation
       summary: The response to `invite`.
@@ -1065,6 +1102,7 @@ components:
         zone: { type: string, pattern: '^[a-z][a-z0-9-]{0,31}$', description: Permanently pins the room to one of the `zones` in `welcome`. }
         public: { type: boolean, description: Everyone can find and join the room. }
         announcement: { type: boolean, description: Only owners can post. }
+        encrypted: { type: boolean, description: 'Makes it end-to-end encrypted, for good. A room then needs a `key`.' }
     client.members:
       type: object
       required: [t, id, conv]
@@ -1133,6 +1171,33 @@ components:
         conv: { $ref: '#/components/schemas/conv' }
         ref: { $ref: '#/components/schemas/eventId' }
         reason: { type: string, enum: [spam, harassment, inappropriate, other] }
+        text: { type: string, maxLength: 16384, description: What the reporter has decrypted. Only in an encrypted conversation. }
+    client.add_records:
+      type: object
+      required: [t, id, records]
+      properties:
+        t: { const: add_records }
+        id: { $ref: '#/components/schemas/id' }
+        conv: { $ref: '#/components/schemas/conv', description: Omit it for the user's own set. }
+        records: { type: array, minItems: 1, maxItems: 100, items: { $ref: '#/components/schemas/signedRecord' }, description: Up to 192 KiB in all. }
+        replace: { type: boolean, description: 'Empties the user''s set first, if the records don''t fit otherwise.' }
+    client.records:
+      type: object
+      required: [t, id, sets]
+      properties:
+        t: { const: records }
+        id: { $ref: '#/components/schemas/id' }
+        sets: { type: array, minItems: 1, maxItems: 200, items: { $ref: '#/components/schemas/recordQuery' } }
+        watch: { type: boolean, description: Subscribes the session to `records_changed` for these sets. }
+    signedRecord: { type: string, pattern: '^[A-Za-z0-9_.-]+$', maxLength: 65536, description: A JWS in compact form. }
+    recordQuery:
+      type: object
+      description: Has either `user` or `conv`.
+      properties:
+        user: { $ref: '#/components/schemas/user' }
+        conv: { $ref: '#/components/schemas/conv' }
+        digest: { type: string, description: The `digest` of the copy that the client has. }
+        after: { type: string, description: The `after` of the previous page. }
     client.ban:
       type: object
       required: [t, id, conv, user]
@@ -1487,6 +1552,7 @@ components:
         better: { $ref: '#/components/schemas/place' }
         push_key: { type: string, description: 'The public key for `PushManager.subscribe`, in base64url. Omitted if notifications are disabled on the server.' }
         zones: { type: array, items: { type: string }, description: The zones that the user can pin a new room to. }
+        encryption: { type: boolean, description: End-to-end encrypted conversations are available. }
         incomplete: { type: boolean, description: 'Conversations may be missing, because a part of the region is unavailable. A `goaway` follows when they are back.' }
         now: { $ref: '#/components/schemas/ms' }
     server.conversations:
@@ -1514,6 +1580,8 @@ components:
         public: { type: boolean, description: Everyone can find and join the room. }
         announcement: { type: boolean, description: Only owners can post. }
         archived: { type: boolean, description: The room is read-only. }
+        encrypted: { type: boolean, description: It is end-to-end encrypted. }
+        direct: { type: boolean, description: 'It is the encrypted direct conversation of its `members`, although its `kind` is `room`.' }
         members: { type: array, items: { $ref: '#/components/schemas/member' } }
         member_count: { $ref: '#/components/schemas/count' }
         head: { $ref: '#/components/schemas/cursor' }
@@ -1780,6 +1848,30 @@ components:
         status_until: { type: integer, description: 'When the status expires, in Unix milliseconds. No frame announces the expiry.' }
         time_zone: { type: string, description: 'An IANA time zone, for showing the user''s local time.' }
         hide_time: { type: boolean, description: The user doesn't share their local time. }
+    server.records:
+      type: object
+      required: [t, re, sets]
+      properties:
+        t: { const: records }
+        re: { $ref: '#/components/schemas/id' }
+        sets: { type: array, items: { $ref: '#/components/schemas/recordSet' }, description: 'One for each requested set, in the same order.' }
+    recordSet:
+      type: object
+      properties:
+        user: { $ref: '#/components/schemas/user' }
+        conv: { $ref: '#/components/schemas/conv' }
+        digest: { type: string, description: Changes with the set. Absent if it is empty. }
+        records: { type: array, items: { $ref: '#/components/schemas/signedRecord' }, description: Absent if `digest` is that of the request. }
+        more: { type: boolean, description: 'Request the set again, with `after` if there is one.' }
+        after: { type: string }
+        watched: { type: boolean, description: The session receives `records_changed` for this set. }
+    server.records_changed:
+      type: object
+      required: [t]
+      properties:
+        t: { const: records_changed }
+        user: { $ref: '#/components/schemas/user' }
+        conv: { $ref: '#/components/schemas/conv' }
     server.profiles:
       type: object
       required: [t, re, users]

@@ -25,6 +25,8 @@ type Create struct {
 	Zone    string   // pins the room to one of Welcome.Zones, for good; "" for none
 	// Public and Announcement are the first settings of a room: see Configure.
 	Public, Announcement bool
+	// Encrypted makes it end-to-end encrypted, for good. A room then needs a Key. See Welcome.Encryption.
+	Encrypted bool
 	// DisplayNames means that a person has typed Members, so they may be display names too.
 	DisplayNames bool
 }
@@ -45,6 +47,7 @@ func (f *Create) appendTo(dst []byte) []byte {
 	dst = optStrField(dst, "zone", f.Zone)
 	dst = optBoolField(dst, "public", f.Public)
 	dst = optBoolField(dst, "announcement", f.Announcement)
+	dst = optBoolField(dst, "encrypted", f.Encrypted)
 	dst = optBoolField(dst, "display_names", f.DisplayNames)
 	return append(dst, '}')
 }
@@ -57,6 +60,7 @@ func (f *Create) decode(r reader) *Error {
 	f.Zone = r.checked("zone", event.CheckZone)
 	f.Public = r.boolean("public")
 	f.Announcement = r.boolean("announcement")
+	f.Encrypted = r.boolean("encrypted")
 	f.DisplayNames = r.boolean("display_names")
 	switch f.Kind {
 	case event.ConvDM:
@@ -69,6 +73,9 @@ func (f *Create) decode(r reader) *Error {
 		}
 	case event.ConvRoom:
 		f.Members = r.names("members", 0, MaxUsers, f.DisplayNames)
+		if f.Encrypted && f.Key == "" {
+			r.fail("key", CodeBadRequest, "missing: want a random key, from which an encrypted room gets its ID")
+		}
 	default:
 		r.fail("kind", CodeBadRequest, `%.80q: want "dm" or "room"`, f.Kind)
 	}
@@ -126,6 +133,10 @@ type Conversation struct {
 
 	// The settings of a room: see Configure.
 	Public, Announcement, Archived bool
+
+	// Encrypted and Direct repeat what ID says. An encrypted direct conversation has the Kind of a room, so that
+	// earlier clients keep their plain one.
+	Encrypted, Direct bool
 }
 
 // Type returns "conversation".
@@ -145,6 +156,8 @@ func (f *Conversation) appendTo(dst []byte) []byte {
 	dst = optBoolField(dst, "public", f.Public)
 	dst = optBoolField(dst, "announcement", f.Announcement)
 	dst = optBoolField(dst, "archived", f.Archived)
+	dst = optBoolField(dst, "encrypted", f.Encrypted)
+	dst = optBoolField(dst, "direct", f.Direct)
 	if len(f.Members) > 0 {
 		dst = listField(dst, "members", f.Members, appendMember)
 	}
@@ -177,6 +190,8 @@ func (f *Conversation) decode(r reader) *Error {
 	f.Public = r.boolean("public")
 	f.Announcement = r.boolean("announcement")
 	f.Archived = r.boolean("archived")
+	f.Encrypted = r.boolean("encrypted")
+	f.Direct = r.boolean("direct")
 	f.Members = objects(&r, "members", (*reader).member)
 	f.MemberCount = int(r.number("member_count"))
 	f.Head = r.cursor("head")

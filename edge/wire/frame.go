@@ -32,6 +32,7 @@ var clientTypes = map[string]func() ClientFrame{
 	TypeActivity:    func() ClientFrame { return new(ListActivity) },
 	TypeAdd:         func() ClientFrame { return new(Add) },
 	TypeAddBot:      func() ClientFrame { return new(AddBot) },
+	TypeAddRecords:  func() ClientFrame { return new(AddRecords) },
 	TypeBan:         func() ClientFrame { return new(Ban) },
 	TypeBans:        func() ClientFrame { return new(ListBans) },
 	TypeBlock:       func() ClientFrame { return new(Block) },
@@ -59,6 +60,7 @@ var clientTypes = map[string]func() ClientFrame{
 	TypePins:        func() ClientFrame { return new(ListPins) },
 	TypeProfile:     func() ClientFrame { return new(SetProfile) },
 	TypePush:        func() ClientFrame { return new(Push) },
+	TypeRecords:     func() ClientFrame { return new(GetRecords) },
 	TypeRemove:      func() ClientFrame { return new(Remove) },
 	TypeRoomBots:    func() ClientFrame { return new(RoomBots) },
 	TypeRevokeBot:   func() ClientFrame { return new(RevokeBot) },
@@ -110,6 +112,7 @@ var serverTypes = map[string]func() ServerFrame{
 	TypePresence:      func() ServerFrame { return new(Presence) },
 	TypeProfile:       func() ServerFrame { return new(Profile) },
 	TypeProfiles:      func() ServerFrame { return new(Profiles) },
+	TypeRecords:       func() ServerFrame { return new(Records) },
 	TypeRooms:         func() ServerFrame { return new(Rooms) },
 	TypeSent:          func() ServerFrame { return new(Sent) },
 	TypeSignal:        func() ServerFrame { return new(SignalNotice) },
@@ -118,6 +121,8 @@ var serverTypes = map[string]func() ServerFrame{
 	TypeThreads:       func() ServerFrame { return new(Threads) },
 	TypeTyping:        func() ServerFrame { return new(TypingNotice) },
 	TypeWelcome:       func() ServerFrame { return new(Welcome) },
+
+	TypeRecordsChanged: func() ServerFrame { return new(RecordsChanged) },
 }
 
 // AppendClient appends the message of a client's frame.

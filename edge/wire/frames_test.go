@@ -28,6 +28,8 @@ func sampleEvent() *event.Event {
 		Text: "Grüße, <b>\"Bob\"</b>\\\n\u2028\x01 \U0001F600"}
 }
 
+const digest = "47DEQpj8HBSa-_TImW-5JCeuQeRkm5NMpJWZG3hSuFU"
+
 // clientFrames holds every frame that clients send, in the order of its golden file.
 func clientFrames() []ClientFrame {
 	return []ClientFrame{
@@ -65,6 +67,11 @@ func clientFrames() []ClientFrame {
 		&Configure{ID: 10, Conv: convB, Public: new(true), Announcement: new(false), Archived: new(true)},
 		&DeleteRoom{ID: 10, Conv: convB},
 		&Report{ID: 10, Conv: convB, Ref: event.ID{Origin: "us-east.k1", Seq: 17}, Reason: event.ReasonSpam},
+		&Report{ID: 10, Conv: convB, Ref: sampleEvent().ID(), Reason: event.ReasonSpam, Text: "Buy now"},
+		&Create{ID: 10, Kind: event.ConvRoom, Name: "Board", Key: "k", Encrypted: true},
+		&AddRecords{ID: 10, Records: []string{"eyJ.e30.c2ln"}, Replace: true},
+		&AddRecords{ID: 10, Conv: convB, Records: []string{"eyJ.e30.c2ln", "eyJ.e30.-_"}},
+		&GetRecords{ID: 10, Sets: []RecordQuery{{User: "bob", Digest: digest}, {Conv: convB, After: digest}}, Watch: true},
 		&Ban{ID: 10, Conv: convB, User: "dan"},
 		&Unban{ID: 10, Conv: convB, User: "dan"},
 		&ListBans{ID: 10, Conv: convB, After: "bob", Limit: 50},
@@ -175,6 +182,14 @@ func serverFrames() []ServerFrame {
 			Limits: Limits{FrameBytes: FrameBytes, TextBytes: event.MaxText, DataBytes: event.MaxData, SendsPerSecond: 50, SendBurst: 200, FileBytes: 100 << 20}, PushKey: "BP4z9KsN6nGRTbVYI"},
 		&Welcome{Re: 1, User: "alice", Session: "s-1", Region: "eu-west", Home: "eu-west", Node: "eu-west-1", HeartbeatMS: 25000,
 			Conversations: []*Conversation{{ID: convB, Kind: event.ConvRoom, Name: "Legal", Zone: "eu", MemberCount: 2}}, Zones: []string{"de", "eu"}},
+		&Welcome{Re: 1, User: "alice", Region: "eu-west", Home: "eu-west", HeartbeatMS: 25000, Encryption: true},
+		&Conversation{ID: event.EncryptedDirect("alice", "bob"), Kind: event.ConvRoom, Encrypted: true, Direct: true},
+		&Records{Re: 10, Sets: []RecordSet{
+			{User: "bob", Watched: true},
+			{Conv: convB, Digest: digest, Records: []string{"eyJ.e30.c2ln"}, More: true, After: digest},
+		}},
+		&RecordsChanged{User: "bob"},
+		&RecordsChanged{Conv: convB},
 		&Conversations{Re: 5, Conversations: []*Conversation{listed}, More: true},
 		dm,
 		room,

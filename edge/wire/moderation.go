@@ -16,6 +16,7 @@ type Report struct {
 	Conv   event.Conv
 	Ref    event.ID
 	Reason string // such as event.ReasonSpam
+	Text   string // what the reporter has decrypted; only in an encrypted conversation
 }
 
 // Type returns "report".
@@ -30,6 +31,7 @@ func (f *Report) appendTo(dst []byte) []byte {
 	dst = convField(dst, "conv", f.Conv)
 	dst = idField(dst, "ref", f.Ref)
 	dst = strField(dst, "reason", f.Reason)
+	dst = optStrField(dst, "text", f.Text)
 	return append(dst, '}')
 }
 
@@ -39,6 +41,7 @@ func (f *Report) decode(r reader) *Error {
 	f.Ref = r.ref()
 	r.need("reason")
 	f.Reason = r.checked("reason", event.CheckReason)
+	f.Text = r.optStr("text", event.MaxText)
 	return r.err
 }
 

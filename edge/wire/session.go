@@ -144,6 +144,7 @@ type Welcome struct {
 	Better        *Place   // a region that is closer to the client, or nil
 	PushKey       string   // the server's public key for Web Push, in base64url; "" without notifications
 	Zones         []string // those to which this user can pin a new room
+	Encryption    bool     // end-to-end encrypted conversations are available
 	// Incomplete means that conversations may be missing, because a part of the region is unavailable. The session
 	// receives nothing of them, and ends with a Goaway when they are back.
 	Incomplete bool
@@ -173,6 +174,7 @@ func (f *Welcome) appendTo(dst []byte) []byte {
 		dst = listField(dst, "zones", f.Zones, appendString)
 	}
 	dst = optBoolField(dst, "calls", f.Calls)
+	dst = optBoolField(dst, "encryption", f.Encryption)
 	if f.Better != nil {
 		dst = appendPlace(appendName(dst, "better"), *f.Better)
 	}
@@ -195,6 +197,7 @@ func (f *Welcome) decode(r reader) *Error {
 	f.PushKey = r.optStr("push_key", anySize)
 	f.Zones = r.strings("zones")
 	f.Calls = r.boolean("calls")
+	f.Encryption = r.boolean("encryption")
 	f.Better = optObject(&r, "better", (*reader).place)
 	f.Incomplete = r.boolean("incomplete")
 	f.Now = r.number("now")

@@ -61,6 +61,9 @@ func (c Conv) IsZero() bool { return c == Conv{} }
 
 // Shard returns the shard of the log that contains c, in a region with the given number of shards.
 func (c Conv) Shard(shards int) int {
+	if c.IsEncryptedDirect() { // a block in either conversation of two users holds in both
+		c, _ = c.DirectPair()
+	}
 	return int(xxhash.Sum64(c[:]) % uint64(shards)) //nolint:gosec // shards is at least 1
 }
 

@@ -71,6 +71,8 @@ type FromClient struct {
 	//	*FromClient_Profile
 	//	*FromClient_Users
 	//	*FromClient_Find
+	//	*FromClient_AddRecords
+	//	*FromClient_Records
 	//	*FromClient_Invite
 	//	*FromClient_Invitations
 	//	*FromClient_Uninvite
@@ -486,6 +488,24 @@ func (x *FromClient) GetFind() *Find {
 	return nil
 }
 
+func (x *FromClient) GetAddRecords() *AddRecords {
+	if x != nil {
+		if x, ok := x.Frame.(*FromClient_AddRecords); ok {
+			return x.AddRecords
+		}
+	}
+	return nil
+}
+
+func (x *FromClient) GetRecords() *GetRecords {
+	if x != nil {
+		if x, ok := x.Frame.(*FromClient_Records); ok {
+			return x.Records
+		}
+	}
+	return nil
+}
+
 func (x *FromClient) GetInvite() *Invite {
 	if x != nil {
 		if x, ok := x.Frame.(*FromClient_Invite); ok {
@@ -767,6 +787,14 @@ type FromClient_Find struct {
 	Find *Find `protobuf:"bytes,382,opt,name=find,proto3,oneof"`
 }
 
+type FromClient_AddRecords struct {
+	AddRecords *AddRecords `protobuf:"bytes,2000,opt,name=add_records,json=addRecords,proto3,oneof"`
+}
+
+type FromClient_Records struct {
+	Records *GetRecords `protobuf:"bytes,2001,opt,name=records,proto3,oneof"`
+}
+
 type FromClient_Invite struct {
 	Invite *Invite `protobuf:"bytes,383,opt,name=invite,proto3,oneof"`
 }
@@ -899,6 +927,10 @@ func (*FromClient_Users) isFromClient_Frame() {}
 
 func (*FromClient_Find) isFromClient_Frame() {}
 
+func (*FromClient_AddRecords) isFromClient_Frame() {}
+
+func (*FromClient_Records) isFromClient_Frame() {}
+
 func (*FromClient_Invite) isFromClient_Frame() {}
 
 func (*FromClient_Invitations) isFromClient_Frame() {}
@@ -956,6 +988,8 @@ type FromServer struct {
 	//	*FromServer_Bots
 	//	*FromServer_Profile
 	//	*FromServer_Profiles
+	//	*FromServer_Records
+	//	*FromServer_RecordsChanged
 	//	*FromServer_Invitation
 	//	*FromServer_Invitations
 	//	*FromServer_Found
@@ -1246,6 +1280,24 @@ func (x *FromServer) GetProfiles() *Profiles {
 	return nil
 }
 
+func (x *FromServer) GetRecords() *Records {
+	if x != nil {
+		if x, ok := x.Frame.(*FromServer_Records); ok {
+			return x.Records
+		}
+	}
+	return nil
+}
+
+func (x *FromServer) GetRecordsChanged() *RecordsChanged {
+	if x != nil {
+		if x, ok := x.Frame.(*FromServer_RecordsChanged); ok {
+			return x.RecordsChanged
+		}
+	}
+	return nil
+}
+
 func (x *FromServer) GetInvitation() *Invitation {
 	if x != nil {
 		if x, ok := x.Frame.(*FromServer_Invitation); ok {
@@ -1403,6 +1455,14 @@ type FromServer_Profiles struct {
 	Profiles *Profiles `protobuf:"bytes,381,opt,name=profiles,proto3,oneof"`
 }
 
+type FromServer_Records struct {
+	Records *Records `protobuf:"bytes,2000,opt,name=records,proto3,oneof"`
+}
+
+type FromServer_RecordsChanged struct {
+	RecordsChanged *RecordsChanged `protobuf:"bytes,2001,opt,name=records_changed,json=recordsChanged,proto3,oneof"`
+}
+
 type FromServer_Invitation struct {
 	Invitation *Invitation `protobuf:"bytes,382,opt,name=invitation,proto3,oneof"`
 }
@@ -1476,6 +1536,10 @@ func (*FromServer_Bots) isFromServer_Frame() {}
 func (*FromServer_Profile) isFromServer_Frame() {}
 
 func (*FromServer_Profiles) isFromServer_Frame() {}
+
+func (*FromServer_Records) isFromServer_Frame() {}
+
+func (*FromServer_RecordsChanged) isFromServer_Frame() {}
 
 func (*FromServer_Invitation) isFromServer_Frame() {}
 
@@ -2150,6 +2214,7 @@ type Create struct {
 	Zone          *string                `protobuf:"bytes,1000,opt,name=zone,proto3,oneof" json:"zone,omitempty"`
 	Public        *bool                  `protobuf:"varint,1400,opt,name=public,proto3,oneof" json:"public,omitempty"`
 	Announcement  *bool                  `protobuf:"varint,1401,opt,name=announcement,proto3,oneof" json:"announcement,omitempty"`
+	Encrypted     *bool                  `protobuf:"varint,2000,opt,name=encrypted,proto3,oneof" json:"encrypted,omitempty"`
 	DisplayNames  *bool                  `protobuf:"varint,1210,opt,name=display_names,json=displayNames,proto3,oneof" json:"display_names,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2237,6 +2302,13 @@ func (x *Create) GetPublic() bool {
 func (x *Create) GetAnnouncement() bool {
 	if x != nil && x.Announcement != nil {
 		return *x.Announcement
+	}
+	return false
+}
+
+func (x *Create) GetEncrypted() bool {
+	if x != nil && x.Encrypted != nil {
+		return *x.Encrypted
 	}
 	return false
 }
@@ -2646,6 +2718,7 @@ type Report struct {
 	Conv          string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
 	Ref           string                 `protobuf:"bytes,3,opt,name=ref,proto3" json:"ref,omitempty"`
 	Reason        string                 `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
+	Text          *string                `protobuf:"bytes,2000,opt,name=text,proto3,oneof" json:"text,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2708,6 +2781,209 @@ func (x *Report) GetReason() string {
 	return ""
 }
 
+func (x *Report) GetText() string {
+	if x != nil && x.Text != nil {
+		return *x.Text
+	}
+	return ""
+}
+
+type AddRecords struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Conv          *string                `protobuf:"bytes,2,opt,name=conv,proto3,oneof" json:"conv,omitempty"`
+	Records       []string               `protobuf:"bytes,3,rep,name=records,proto3" json:"records,omitempty"`
+	Replace       *bool                  `protobuf:"varint,4,opt,name=replace,proto3,oneof" json:"replace,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AddRecords) Reset() {
+	*x = AddRecords{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AddRecords) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AddRecords) ProtoMessage() {}
+
+func (x *AddRecords) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AddRecords.ProtoReflect.Descriptor instead.
+func (*AddRecords) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{19}
+}
+
+func (x *AddRecords) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *AddRecords) GetConv() string {
+	if x != nil && x.Conv != nil {
+		return *x.Conv
+	}
+	return ""
+}
+
+func (x *AddRecords) GetRecords() []string {
+	if x != nil {
+		return x.Records
+	}
+	return nil
+}
+
+func (x *AddRecords) GetReplace() bool {
+	if x != nil && x.Replace != nil {
+		return *x.Replace
+	}
+	return false
+}
+
+type GetRecords struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Sets          []*RecordQuery         `protobuf:"bytes,2,rep,name=sets,proto3" json:"sets,omitempty"`
+	Watch         *bool                  `protobuf:"varint,3,opt,name=watch,proto3,oneof" json:"watch,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetRecords) Reset() {
+	*x = GetRecords{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[20]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetRecords) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetRecords) ProtoMessage() {}
+
+func (x *GetRecords) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[20]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GetRecords.ProtoReflect.Descriptor instead.
+func (*GetRecords) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{20}
+}
+
+func (x *GetRecords) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *GetRecords) GetSets() []*RecordQuery {
+	if x != nil {
+		return x.Sets
+	}
+	return nil
+}
+
+func (x *GetRecords) GetWatch() bool {
+	if x != nil && x.Watch != nil {
+		return *x.Watch
+	}
+	return false
+}
+
+type RecordQuery struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          *string                `protobuf:"bytes,1,opt,name=user,proto3,oneof" json:"user,omitempty"`
+	Conv          *string                `protobuf:"bytes,2,opt,name=conv,proto3,oneof" json:"conv,omitempty"`
+	Digest        *string                `protobuf:"bytes,3,opt,name=digest,proto3,oneof" json:"digest,omitempty"`
+	After         *string                `protobuf:"bytes,4,opt,name=after,proto3,oneof" json:"after,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RecordQuery) Reset() {
+	*x = RecordQuery{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RecordQuery) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RecordQuery) ProtoMessage() {}
+
+func (x *RecordQuery) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RecordQuery.ProtoReflect.Descriptor instead.
+func (*RecordQuery) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *RecordQuery) GetUser() string {
+	if x != nil && x.User != nil {
+		return *x.User
+	}
+	return ""
+}
+
+func (x *RecordQuery) GetConv() string {
+	if x != nil && x.Conv != nil {
+		return *x.Conv
+	}
+	return ""
+}
+
+func (x *RecordQuery) GetDigest() string {
+	if x != nil && x.Digest != nil {
+		return *x.Digest
+	}
+	return ""
+}
+
+func (x *RecordQuery) GetAfter() string {
+	if x != nil && x.After != nil {
+		return *x.After
+	}
+	return ""
+}
+
 type Ban struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -2719,7 +2995,7 @@ type Ban struct {
 
 func (x *Ban) Reset() {
 	*x = Ban{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[19]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2731,7 +3007,7 @@ func (x *Ban) String() string {
 func (*Ban) ProtoMessage() {}
 
 func (x *Ban) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[19]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2744,7 +3020,7 @@ func (x *Ban) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ban.ProtoReflect.Descriptor instead.
 func (*Ban) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{19}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Ban) GetId() uint64 {
@@ -2780,7 +3056,7 @@ type ListRooms struct {
 
 func (x *ListRooms) Reset() {
 	*x = ListRooms{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[20]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2792,7 +3068,7 @@ func (x *ListRooms) String() string {
 func (*ListRooms) ProtoMessage() {}
 
 func (x *ListRooms) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[20]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2805,7 +3081,7 @@ func (x *ListRooms) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRooms.ProtoReflect.Descriptor instead.
 func (*ListRooms) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{20}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ListRooms) GetId() uint64 {
@@ -2847,7 +3123,7 @@ type Pin struct {
 
 func (x *Pin) Reset() {
 	*x = Pin{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[21]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2859,7 +3135,7 @@ func (x *Pin) String() string {
 func (*Pin) ProtoMessage() {}
 
 func (x *Pin) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[21]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2872,7 +3148,7 @@ func (x *Pin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pin.ProtoReflect.Descriptor instead.
 func (*Pin) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{21}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Pin) GetId() uint64 {
@@ -2908,7 +3184,7 @@ type Pins struct {
 
 func (x *Pins) Reset() {
 	*x = Pins{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[22]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2920,7 +3196,7 @@ func (x *Pins) String() string {
 func (*Pins) ProtoMessage() {}
 
 func (x *Pins) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[22]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2933,7 +3209,7 @@ func (x *Pins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pins.ProtoReflect.Descriptor instead.
 func (*Pins) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{22}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Pins) GetId() uint64 {
@@ -2976,7 +3252,7 @@ type Role struct {
 
 func (x *Role) Reset() {
 	*x = Role{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2988,7 +3264,7 @@ func (x *Role) String() string {
 func (*Role) ProtoMessage() {}
 
 func (x *Role) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3001,7 +3277,7 @@ func (x *Role) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Role.ProtoReflect.Descriptor instead.
 func (*Role) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{23}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Role) GetId() uint64 {
@@ -3043,7 +3319,7 @@ type Mark struct {
 
 func (x *Mark) Reset() {
 	*x = Mark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3055,7 +3331,7 @@ func (x *Mark) String() string {
 func (*Mark) ProtoMessage() {}
 
 func (x *Mark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3068,7 +3344,7 @@ func (x *Mark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mark.ProtoReflect.Descriptor instead.
 func (*Mark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{24}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Mark) GetConv() string {
@@ -3105,7 +3381,7 @@ type UpdateThread struct {
 
 func (x *UpdateThread) Reset() {
 	*x = UpdateThread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3117,7 +3393,7 @@ func (x *UpdateThread) String() string {
 func (*UpdateThread) ProtoMessage() {}
 
 func (x *UpdateThread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3130,7 +3406,7 @@ func (x *UpdateThread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateThread.ProtoReflect.Descriptor instead.
 func (*UpdateThread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{25}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *UpdateThread) GetId() uint64 {
@@ -3180,7 +3456,7 @@ type ListThreads struct {
 
 func (x *ListThreads) Reset() {
 	*x = ListThreads{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3192,7 +3468,7 @@ func (x *ListThreads) String() string {
 func (*ListThreads) ProtoMessage() {}
 
 func (x *ListThreads) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3205,7 +3481,7 @@ func (x *ListThreads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListThreads.ProtoReflect.Descriptor instead.
 func (*ListThreads) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{26}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *ListThreads) GetId() uint64 {
@@ -3245,7 +3521,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3257,7 +3533,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3270,7 +3546,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{27}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Typing) GetConv() string {
@@ -3292,7 +3568,7 @@ type Signal struct {
 
 func (x *Signal) Reset() {
 	*x = Signal{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3304,7 +3580,7 @@ func (x *Signal) String() string {
 func (*Signal) ProtoMessage() {}
 
 func (x *Signal) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3317,7 +3593,7 @@ func (x *Signal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signal.ProtoReflect.Descriptor instead.
 func (*Signal) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{28}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Signal) GetId() uint64 {
@@ -3362,7 +3638,7 @@ type ReportCall struct {
 
 func (x *ReportCall) Reset() {
 	*x = ReportCall{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3374,7 +3650,7 @@ func (x *ReportCall) String() string {
 func (*ReportCall) ProtoMessage() {}
 
 func (x *ReportCall) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3387,7 +3663,7 @@ func (x *ReportCall) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportCall.ProtoReflect.Descriptor instead.
 func (*ReportCall) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{29}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *ReportCall) GetId() uint64 {
@@ -3441,7 +3717,7 @@ type GetICE struct {
 
 func (x *GetICE) Reset() {
 	*x = GetICE{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3453,7 +3729,7 @@ func (x *GetICE) String() string {
 func (*GetICE) ProtoMessage() {}
 
 func (x *GetICE) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3466,7 +3742,7 @@ func (x *GetICE) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetICE.ProtoReflect.Descriptor instead.
 func (*GetICE) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{30}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *GetICE) GetId() uint64 {
@@ -3486,7 +3762,7 @@ type Watch struct {
 
 func (x *Watch) Reset() {
 	*x = Watch{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3498,7 +3774,7 @@ func (x *Watch) String() string {
 func (*Watch) ProtoMessage() {}
 
 func (x *Watch) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3511,7 +3787,7 @@ func (x *Watch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Watch.ProtoReflect.Descriptor instead.
 func (*Watch) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{31}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Watch) GetId() uint64 {
@@ -3540,7 +3816,7 @@ type Ping struct {
 
 func (x *Ping) Reset() {
 	*x = Ping{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3552,7 +3828,7 @@ func (x *Ping) String() string {
 func (*Ping) ProtoMessage() {}
 
 func (x *Ping) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3565,7 +3841,7 @@ func (x *Ping) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ping.ProtoReflect.Descriptor instead.
 func (*Ping) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{32}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Ping) GetId() uint64 {
@@ -3606,7 +3882,7 @@ type Wait struct {
 
 func (x *Wait) Reset() {
 	*x = Wait{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3618,7 +3894,7 @@ func (x *Wait) String() string {
 func (*Wait) ProtoMessage() {}
 
 func (x *Wait) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3631,7 +3907,7 @@ func (x *Wait) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Wait.ProtoReflect.Descriptor instead.
 func (*Wait) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{33}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Wait) GetMs() uint64 {
@@ -3659,7 +3935,7 @@ type RegionRTT struct {
 
 func (x *RegionRTT) Reset() {
 	*x = RegionRTT{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3671,7 +3947,7 @@ func (x *RegionRTT) String() string {
 func (*RegionRTT) ProtoMessage() {}
 
 func (x *RegionRTT) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3684,7 +3960,7 @@ func (x *RegionRTT) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionRTT.ProtoReflect.Descriptor instead.
 func (*RegionRTT) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{34}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *RegionRTT) GetRegion() string {
@@ -3714,7 +3990,7 @@ type AddBot struct {
 
 func (x *AddBot) Reset() {
 	*x = AddBot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3726,7 +4002,7 @@ func (x *AddBot) String() string {
 func (*AddBot) ProtoMessage() {}
 
 func (x *AddBot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3739,7 +4015,7 @@ func (x *AddBot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddBot.ProtoReflect.Descriptor instead.
 func (*AddBot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{35}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *AddBot) GetId() uint64 {
@@ -3786,7 +4062,7 @@ type ListBots struct {
 
 func (x *ListBots) Reset() {
 	*x = ListBots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3798,7 +4074,7 @@ func (x *ListBots) String() string {
 func (*ListBots) ProtoMessage() {}
 
 func (x *ListBots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3811,7 +4087,7 @@ func (x *ListBots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListBots.ProtoReflect.Descriptor instead.
 func (*ListBots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{36}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ListBots) GetId() uint64 {
@@ -3831,7 +4107,7 @@ type RemoveBot struct {
 
 func (x *RemoveBot) Reset() {
 	*x = RemoveBot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3843,7 +4119,7 @@ func (x *RemoveBot) String() string {
 func (*RemoveBot) ProtoMessage() {}
 
 func (x *RemoveBot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3856,7 +4132,7 @@ func (x *RemoveBot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveBot.ProtoReflect.Descriptor instead.
 func (*RemoveBot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{37}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *RemoveBot) GetId() uint64 {
@@ -3884,7 +4160,7 @@ type RoomBots struct {
 
 func (x *RoomBots) Reset() {
 	*x = RoomBots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3896,7 +4172,7 @@ func (x *RoomBots) String() string {
 func (*RoomBots) ProtoMessage() {}
 
 func (x *RoomBots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3909,7 +4185,7 @@ func (x *RoomBots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomBots.ProtoReflect.Descriptor instead.
 func (*RoomBots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{38}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *RoomBots) GetId() uint64 {
@@ -3944,7 +4220,7 @@ type RevokeBot struct {
 
 func (x *RevokeBot) Reset() {
 	*x = RevokeBot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3956,7 +4232,7 @@ func (x *RevokeBot) String() string {
 func (*RevokeBot) ProtoMessage() {}
 
 func (x *RevokeBot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3969,7 +4245,7 @@ func (x *RevokeBot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeBot.ProtoReflect.Descriptor instead.
 func (*RevokeBot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{39}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *RevokeBot) GetId() uint64 {
@@ -4008,7 +4284,7 @@ type SetProfile struct {
 
 func (x *SetProfile) Reset() {
 	*x = SetProfile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4020,7 +4296,7 @@ func (x *SetProfile) String() string {
 func (*SetProfile) ProtoMessage() {}
 
 func (x *SetProfile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4033,7 +4309,7 @@ func (x *SetProfile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetProfile.ProtoReflect.Descriptor instead.
 func (*SetProfile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{40}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *SetProfile) GetId() uint64 {
@@ -4096,7 +4372,7 @@ type Find struct {
 
 func (x *Find) Reset() {
 	*x = Find{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4108,7 +4384,7 @@ func (x *Find) String() string {
 func (*Find) ProtoMessage() {}
 
 func (x *Find) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4121,7 +4397,7 @@ func (x *Find) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Find.ProtoReflect.Descriptor instead.
 func (*Find) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{41}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Find) GetId() uint64 {
@@ -4157,7 +4433,7 @@ type Invite struct {
 
 func (x *Invite) Reset() {
 	*x = Invite{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4169,7 +4445,7 @@ func (x *Invite) String() string {
 func (*Invite) ProtoMessage() {}
 
 func (x *Invite) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4182,7 +4458,7 @@ func (x *Invite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invite.ProtoReflect.Descriptor instead.
 func (*Invite) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{42}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Invite) GetId() uint64 {
@@ -4224,7 +4500,7 @@ type Uninvite struct {
 
 func (x *Uninvite) Reset() {
 	*x = Uninvite{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4236,7 +4512,7 @@ func (x *Uninvite) String() string {
 func (*Uninvite) ProtoMessage() {}
 
 func (x *Uninvite) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4249,7 +4525,7 @@ func (x *Uninvite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Uninvite.ProtoReflect.Descriptor instead.
 func (*Uninvite) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{43}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Uninvite) GetId() uint64 {
@@ -4283,7 +4559,7 @@ type Join struct {
 
 func (x *Join) Reset() {
 	*x = Join{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4295,7 +4571,7 @@ func (x *Join) String() string {
 func (*Join) ProtoMessage() {}
 
 func (x *Join) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4308,7 +4584,7 @@ func (x *Join) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Join.ProtoReflect.Descriptor instead.
 func (*Join) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{44}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Join) GetId() uint64 {
@@ -4340,7 +4616,7 @@ type Search struct {
 
 func (x *Search) Reset() {
 	*x = Search{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4352,7 +4628,7 @@ func (x *Search) String() string {
 func (*Search) ProtoMessage() {}
 
 func (x *Search) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4365,7 +4641,7 @@ func (x *Search) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Search.ProtoReflect.Descriptor instead.
 func (*Search) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{45}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Search) GetId() uint64 {
@@ -4430,7 +4706,7 @@ type ListActivity struct {
 
 func (x *ListActivity) Reset() {
 	*x = ListActivity{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4442,7 +4718,7 @@ func (x *ListActivity) String() string {
 func (*ListActivity) ProtoMessage() {}
 
 func (x *ListActivity) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4455,7 +4731,7 @@ func (x *ListActivity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActivity.ProtoReflect.Descriptor instead.
 func (*ListActivity) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{46}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *ListActivity) GetId() uint64 {
@@ -4504,7 +4780,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4516,7 +4792,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4529,7 +4805,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Push) GetId() uint64 {
@@ -4563,7 +4839,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4575,7 +4851,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4588,7 +4864,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -4615,7 +4891,7 @@ type PushKeys struct {
 
 func (x *PushKeys) Reset() {
 	*x = PushKeys{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4627,7 +4903,7 @@ func (x *PushKeys) String() string {
 func (*PushKeys) ProtoMessage() {}
 
 func (x *PushKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4640,7 +4916,7 @@ func (x *PushKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushKeys.ProtoReflect.Descriptor instead.
 func (*PushKeys) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *PushKeys) GetP256Dh() string {
@@ -4667,7 +4943,7 @@ type Unpush struct {
 
 func (x *Unpush) Reset() {
 	*x = Unpush{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4679,7 +4955,7 @@ func (x *Unpush) String() string {
 func (*Unpush) ProtoMessage() {}
 
 func (x *Unpush) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4692,7 +4968,7 @@ func (x *Unpush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unpush.ProtoReflect.Descriptor instead.
 func (*Unpush) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Unpush) GetId() uint64 {
@@ -4725,7 +5001,7 @@ type Notify struct {
 
 func (x *Notify) Reset() {
 	*x = Notify{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4737,7 +5013,7 @@ func (x *Notify) String() string {
 func (*Notify) ProtoMessage() {}
 
 func (x *Notify) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4750,7 +5026,7 @@ func (x *Notify) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notify.ProtoReflect.Descriptor instead.
 func (*Notify) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Notify) GetId() uint64 {
@@ -4820,7 +5096,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4832,7 +5108,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4845,7 +5121,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *QuietHours) GetFrom() string {
@@ -4881,7 +5157,7 @@ type Activity struct {
 
 func (x *Activity) Reset() {
 	*x = Activity{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4893,7 +5169,7 @@ func (x *Activity) String() string {
 func (*Activity) ProtoMessage() {}
 
 func (x *Activity) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4906,7 +5182,7 @@ func (x *Activity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Activity.ProtoReflect.Descriptor instead.
 func (*Activity) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Activity) GetRe() uint64 {
@@ -4950,7 +5226,7 @@ type ActivityItem struct {
 
 func (x *ActivityItem) Reset() {
 	*x = ActivityItem{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4962,7 +5238,7 @@ func (x *ActivityItem) String() string {
 func (*ActivityItem) ProtoMessage() {}
 
 func (x *ActivityItem) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4975,7 +5251,7 @@ func (x *ActivityItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityItem.ProtoReflect.Descriptor instead.
 func (*ActivityItem) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *ActivityItem) GetKind() string {
@@ -5026,7 +5302,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5038,7 +5314,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5051,7 +5327,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Found) GetRe() uint64 {
@@ -5099,7 +5375,7 @@ type FoundMessage struct {
 
 func (x *FoundMessage) Reset() {
 	*x = FoundMessage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5111,7 +5387,7 @@ func (x *FoundMessage) String() string {
 func (*FoundMessage) ProtoMessage() {}
 
 func (x *FoundMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5124,7 +5400,7 @@ func (x *FoundMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundMessage.ProtoReflect.Descriptor instead.
 func (*FoundMessage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *FoundMessage) GetEvent() *Event {
@@ -5152,7 +5428,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5164,7 +5440,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5177,7 +5453,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Span) GetStart() uint64 {
@@ -5211,7 +5487,7 @@ type Notifications struct {
 
 func (x *Notifications) Reset() {
 	*x = Notifications{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5223,7 +5499,7 @@ func (x *Notifications) String() string {
 func (*Notifications) ProtoMessage() {}
 
 func (x *Notifications) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5236,7 +5512,7 @@ func (x *Notifications) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notifications.ProtoReflect.Descriptor instead.
 func (*Notifications) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Notifications) GetRe() uint64 {
@@ -5313,7 +5589,7 @@ type LevelOfConv struct {
 
 func (x *LevelOfConv) Reset() {
 	*x = LevelOfConv{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5325,7 +5601,7 @@ func (x *LevelOfConv) String() string {
 func (*LevelOfConv) ProtoMessage() {}
 
 func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5338,7 +5614,7 @@ func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LevelOfConv.ProtoReflect.Descriptor instead.
 func (*LevelOfConv) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *LevelOfConv) GetConv() string {
@@ -5371,7 +5647,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5383,7 +5659,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5396,7 +5672,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Profile) GetUser() string {
@@ -5466,7 +5742,7 @@ type Profiles struct {
 
 func (x *Profiles) Reset() {
 	*x = Profiles{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5478,7 +5754,7 @@ func (x *Profiles) String() string {
 func (*Profiles) ProtoMessage() {}
 
 func (x *Profiles) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5491,7 +5767,7 @@ func (x *Profiles) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profiles.ProtoReflect.Descriptor instead.
 func (*Profiles) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Profiles) GetRe() uint64 {
@@ -5531,7 +5807,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5543,7 +5819,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5556,7 +5832,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Invitation) GetRe() uint64 {
@@ -5626,7 +5902,7 @@ type Invitations struct {
 
 func (x *Invitations) Reset() {
 	*x = Invitations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5638,7 +5914,7 @@ func (x *Invitations) String() string {
 func (*Invitations) ProtoMessage() {}
 
 func (x *Invitations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5651,7 +5927,7 @@ func (x *Invitations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitations.ProtoReflect.Descriptor instead.
 func (*Invitations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Invitations) GetRe() uint64 {
@@ -5691,7 +5967,7 @@ type Bot struct {
 
 func (x *Bot) Reset() {
 	*x = Bot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5703,7 +5979,7 @@ func (x *Bot) String() string {
 func (*Bot) ProtoMessage() {}
 
 func (x *Bot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5716,7 +5992,7 @@ func (x *Bot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bot.ProtoReflect.Descriptor instead.
 func (*Bot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Bot) GetRe() uint64 {
@@ -5786,7 +6062,7 @@ type Bots struct {
 
 func (x *Bots) Reset() {
 	*x = Bots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5798,7 +6074,7 @@ func (x *Bots) String() string {
 func (*Bots) ProtoMessage() {}
 
 func (x *Bots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5811,7 +6087,7 @@ func (x *Bots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bots.ProtoReflect.Descriptor instead.
 func (*Bots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Bots) GetRe() uint64 {
@@ -5851,6 +6127,7 @@ type Welcome struct {
 	Better        *Place                 `protobuf:"bytes,11,opt,name=better,proto3,oneof" json:"better,omitempty"`
 	PushKey       *string                `protobuf:"bytes,520,opt,name=push_key,json=pushKey,proto3,oneof" json:"push_key,omitempty"`
 	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`
+	Encryption    *bool                  `protobuf:"varint,2000,opt,name=encryption,proto3,oneof" json:"encryption,omitempty"`
 	Incomplete    *bool                  `protobuf:"varint,1100,opt,name=incomplete,proto3,oneof" json:"incomplete,omitempty"`
 	Now           *uint64                `protobuf:"varint,1101,opt,name=now,proto3,oneof" json:"now,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -5859,7 +6136,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5871,7 +6148,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5884,7 +6161,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Welcome) GetRe() uint64 {
@@ -5985,6 +6262,13 @@ func (x *Welcome) GetZones() []string {
 	return nil
 }
 
+func (x *Welcome) GetEncryption() bool {
+	if x != nil && x.Encryption != nil {
+		return *x.Encryption
+	}
+	return false
+}
+
 func (x *Welcome) GetIncomplete() bool {
 	if x != nil && x.Incomplete != nil {
 		return *x.Incomplete
@@ -6013,7 +6297,7 @@ type Limits struct {
 
 func (x *Limits) Reset() {
 	*x = Limits{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6025,7 +6309,7 @@ func (x *Limits) String() string {
 func (*Limits) ProtoMessage() {}
 
 func (x *Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6038,7 +6322,7 @@ func (x *Limits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limits.ProtoReflect.Descriptor instead.
 func (*Limits) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Limits) GetFrameBytes() uint64 {
@@ -6093,7 +6377,7 @@ type Place struct {
 
 func (x *Place) Reset() {
 	*x = Place{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6105,7 +6389,7 @@ func (x *Place) String() string {
 func (*Place) ProtoMessage() {}
 
 func (x *Place) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6118,7 +6402,7 @@ func (x *Place) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Place.ProtoReflect.Descriptor instead.
 func (*Place) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Place) GetName() string {
@@ -6147,7 +6431,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6159,7 +6443,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6172,7 +6456,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Conversations) GetRe() uint64 {
@@ -6225,13 +6509,15 @@ type Conversation struct {
 	Public        *bool                  `protobuf:"varint,1400,opt,name=public,proto3,oneof" json:"public,omitempty"`
 	Announcement  *bool                  `protobuf:"varint,1401,opt,name=announcement,proto3,oneof" json:"announcement,omitempty"`
 	Archived      *bool                  `protobuf:"varint,1402,opt,name=archived,proto3,oneof" json:"archived,omitempty"`
+	Encrypted     *bool                  `protobuf:"varint,2000,opt,name=encrypted,proto3,oneof" json:"encrypted,omitempty"`
+	Direct        *bool                  `protobuf:"varint,2001,opt,name=direct,proto3,oneof" json:"direct,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6243,7 +6529,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6256,7 +6542,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Conversation) GetRe() uint64 {
@@ -6399,6 +6685,216 @@ func (x *Conversation) GetArchived() bool {
 	return false
 }
 
+func (x *Conversation) GetEncrypted() bool {
+	if x != nil && x.Encrypted != nil {
+		return *x.Encrypted
+	}
+	return false
+}
+
+func (x *Conversation) GetDirect() bool {
+	if x != nil && x.Direct != nil {
+		return *x.Direct
+	}
+	return false
+}
+
+type Records struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Re            uint64                 `protobuf:"varint,1,opt,name=re,proto3" json:"re,omitempty"`
+	Sets          []*RecordSet           `protobuf:"bytes,2,rep,name=sets,proto3" json:"sets,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Records) Reset() {
+	*x = Records{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Records) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Records) ProtoMessage() {}
+
+func (x *Records) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Records.ProtoReflect.Descriptor instead.
+func (*Records) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{74}
+}
+
+func (x *Records) GetRe() uint64 {
+	if x != nil {
+		return x.Re
+	}
+	return 0
+}
+
+func (x *Records) GetSets() []*RecordSet {
+	if x != nil {
+		return x.Sets
+	}
+	return nil
+}
+
+type RecordSet struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          *string                `protobuf:"bytes,1,opt,name=user,proto3,oneof" json:"user,omitempty"`
+	Conv          *string                `protobuf:"bytes,2,opt,name=conv,proto3,oneof" json:"conv,omitempty"`
+	Digest        *string                `protobuf:"bytes,3,opt,name=digest,proto3,oneof" json:"digest,omitempty"`
+	Records       []string               `protobuf:"bytes,4,rep,name=records,proto3" json:"records,omitempty"`
+	More          *bool                  `protobuf:"varint,5,opt,name=more,proto3,oneof" json:"more,omitempty"`
+	After         *string                `protobuf:"bytes,6,opt,name=after,proto3,oneof" json:"after,omitempty"`
+	Watched       *bool                  `protobuf:"varint,7,opt,name=watched,proto3,oneof" json:"watched,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RecordSet) Reset() {
+	*x = RecordSet{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RecordSet) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RecordSet) ProtoMessage() {}
+
+func (x *RecordSet) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RecordSet.ProtoReflect.Descriptor instead.
+func (*RecordSet) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{75}
+}
+
+func (x *RecordSet) GetUser() string {
+	if x != nil && x.User != nil {
+		return *x.User
+	}
+	return ""
+}
+
+func (x *RecordSet) GetConv() string {
+	if x != nil && x.Conv != nil {
+		return *x.Conv
+	}
+	return ""
+}
+
+func (x *RecordSet) GetDigest() string {
+	if x != nil && x.Digest != nil {
+		return *x.Digest
+	}
+	return ""
+}
+
+func (x *RecordSet) GetRecords() []string {
+	if x != nil {
+		return x.Records
+	}
+	return nil
+}
+
+func (x *RecordSet) GetMore() bool {
+	if x != nil && x.More != nil {
+		return *x.More
+	}
+	return false
+}
+
+func (x *RecordSet) GetAfter() string {
+	if x != nil && x.After != nil {
+		return *x.After
+	}
+	return ""
+}
+
+func (x *RecordSet) GetWatched() bool {
+	if x != nil && x.Watched != nil {
+		return *x.Watched
+	}
+	return false
+}
+
+type RecordsChanged struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          *string                `protobuf:"bytes,1,opt,name=user,proto3,oneof" json:"user,omitempty"`
+	Conv          *string                `protobuf:"bytes,2,opt,name=conv,proto3,oneof" json:"conv,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RecordsChanged) Reset() {
+	*x = RecordsChanged{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RecordsChanged) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RecordsChanged) ProtoMessage() {}
+
+func (x *RecordsChanged) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RecordsChanged.ProtoReflect.Descriptor instead.
+func (*RecordsChanged) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{76}
+}
+
+func (x *RecordsChanged) GetUser() string {
+	if x != nil && x.User != nil {
+		return *x.User
+	}
+	return ""
+}
+
+func (x *RecordsChanged) GetConv() string {
+	if x != nil && x.Conv != nil {
+		return *x.Conv
+	}
+	return ""
+}
+
 type Bans struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Re            uint64                 `protobuf:"varint,1,opt,name=re,proto3" json:"re,omitempty"`
@@ -6411,7 +6907,7 @@ type Bans struct {
 
 func (x *Bans) Reset() {
 	*x = Bans{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6423,7 +6919,7 @@ func (x *Bans) String() string {
 func (*Bans) ProtoMessage() {}
 
 func (x *Bans) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6436,7 +6932,7 @@ func (x *Bans) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bans.ProtoReflect.Descriptor instead.
 func (*Bans) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Bans) GetRe() uint64 {
@@ -6478,7 +6974,7 @@ type BannedUser struct {
 
 func (x *BannedUser) Reset() {
 	*x = BannedUser{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6490,7 +6986,7 @@ func (x *BannedUser) String() string {
 func (*BannedUser) ProtoMessage() {}
 
 func (x *BannedUser) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6503,7 +6999,7 @@ func (x *BannedUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BannedUser.ProtoReflect.Descriptor instead.
 func (*BannedUser) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *BannedUser) GetUser() string {
@@ -6539,7 +7035,7 @@ type Rooms struct {
 
 func (x *Rooms) Reset() {
 	*x = Rooms{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6551,7 +7047,7 @@ func (x *Rooms) String() string {
 func (*Rooms) ProtoMessage() {}
 
 func (x *Rooms) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6564,7 +7060,7 @@ func (x *Rooms) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rooms.ProtoReflect.Descriptor instead.
 func (*Rooms) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Rooms) GetRe() uint64 {
@@ -6610,7 +7106,7 @@ type Room struct {
 
 func (x *Room) Reset() {
 	*x = Room{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6622,7 +7118,7 @@ func (x *Room) String() string {
 func (*Room) ProtoMessage() {}
 
 func (x *Room) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6635,7 +7131,7 @@ func (x *Room) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Room.ProtoReflect.Descriptor instead.
 func (*Room) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{74}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Room) GetId() string {
@@ -6701,7 +7197,7 @@ type Unread struct {
 
 func (x *Unread) Reset() {
 	*x = Unread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6713,7 +7209,7 @@ func (x *Unread) String() string {
 func (*Unread) ProtoMessage() {}
 
 func (x *Unread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6726,7 +7222,7 @@ func (x *Unread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unread.ProtoReflect.Descriptor instead.
 func (*Unread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{75}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Unread) GetMessages() uint64 {
@@ -6782,7 +7278,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6794,7 +7290,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6807,7 +7303,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{76}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Member) GetUser() string {
@@ -6843,7 +7339,7 @@ type Members struct {
 
 func (x *Members) Reset() {
 	*x = Members{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6855,7 +7351,7 @@ func (x *Members) String() string {
 func (*Members) ProtoMessage() {}
 
 func (x *Members) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6868,7 +7364,7 @@ func (x *Members) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Members.ProtoReflect.Descriptor instead.
 func (*Members) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{77}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Members) GetRe() uint64 {
@@ -6925,7 +7421,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6937,7 +7433,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6950,7 +7446,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{78}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Event) GetConv() string {
@@ -7094,7 +7590,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7106,7 +7602,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7119,7 +7615,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{79}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *File) GetId() string {
@@ -7187,7 +7683,7 @@ type Sent struct {
 
 func (x *Sent) Reset() {
 	*x = Sent{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7199,7 +7695,7 @@ func (x *Sent) String() string {
 func (*Sent) ProtoMessage() {}
 
 func (x *Sent) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7212,7 +7708,7 @@ func (x *Sent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sent.ProtoReflect.Descriptor instead.
 func (*Sent) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{80}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Sent) GetRe() uint64 {
@@ -7284,7 +7780,7 @@ type Page struct {
 
 func (x *Page) Reset() {
 	*x = Page{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7296,7 +7792,7 @@ func (x *Page) String() string {
 func (*Page) ProtoMessage() {}
 
 func (x *Page) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7309,7 +7805,7 @@ func (x *Page) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Page.ProtoReflect.Descriptor instead.
 func (*Page) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{81}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Page) GetRe() uint64 {
@@ -7367,7 +7863,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7379,7 +7875,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7392,7 +7888,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{82}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Thread) GetRe() uint64 {
@@ -7491,7 +7987,7 @@ type Preview struct {
 
 func (x *Preview) Reset() {
 	*x = Preview{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7503,7 +7999,7 @@ func (x *Preview) String() string {
 func (*Preview) ProtoMessage() {}
 
 func (x *Preview) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7516,7 +8012,7 @@ func (x *Preview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Preview.ProtoReflect.Descriptor instead.
 func (*Preview) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{83}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Preview) GetId() string {
@@ -7559,7 +8055,7 @@ type Threads struct {
 
 func (x *Threads) Reset() {
 	*x = Threads{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7571,7 +8067,7 @@ func (x *Threads) String() string {
 func (*Threads) ProtoMessage() {}
 
 func (x *Threads) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7584,7 +8080,7 @@ func (x *Threads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Threads.ProtoReflect.Descriptor instead.
 func (*Threads) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{84}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Threads) GetRe() uint64 {
@@ -7627,7 +8123,7 @@ type ThreadMark struct {
 
 func (x *ThreadMark) Reset() {
 	*x = ThreadMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7639,7 +8135,7 @@ func (x *ThreadMark) String() string {
 func (*ThreadMark) ProtoMessage() {}
 
 func (x *ThreadMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7652,7 +8148,7 @@ func (x *ThreadMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadMark.ProtoReflect.Descriptor instead.
 func (*ThreadMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{85}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *ThreadMark) GetConv() string {
@@ -7693,7 +8189,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7705,7 +8201,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7718,7 +8214,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{86}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Gap) GetConv() string {
@@ -7748,7 +8244,7 @@ type MarkNotice struct {
 
 func (x *MarkNotice) Reset() {
 	*x = MarkNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7760,7 +8256,7 @@ func (x *MarkNotice) String() string {
 func (*MarkNotice) ProtoMessage() {}
 
 func (x *MarkNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7773,7 +8269,7 @@ func (x *MarkNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MarkNotice.ProtoReflect.Descriptor instead.
 func (*MarkNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{87}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *MarkNotice) GetConv() string {
@@ -7821,7 +8317,7 @@ type DmSettings struct {
 
 func (x *DmSettings) Reset() {
 	*x = DmSettings{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7833,7 +8329,7 @@ func (x *DmSettings) String() string {
 func (*DmSettings) ProtoMessage() {}
 
 func (x *DmSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7846,7 +8342,7 @@ func (x *DmSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DmSettings.ProtoReflect.Descriptor instead.
 func (*DmSettings) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{88}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *DmSettings) GetLeft() bool {
@@ -7873,7 +8369,7 @@ type MemberMark struct {
 
 func (x *MemberMark) Reset() {
 	*x = MemberMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7885,7 +8381,7 @@ func (x *MemberMark) String() string {
 func (*MemberMark) ProtoMessage() {}
 
 func (x *MemberMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7898,7 +8394,7 @@ func (x *MemberMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberMark.ProtoReflect.Descriptor instead.
 func (*MemberMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{89}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *MemberMark) GetFrom() string {
@@ -7925,7 +8421,7 @@ type TypingNotice struct {
 
 func (x *TypingNotice) Reset() {
 	*x = TypingNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7937,7 +8433,7 @@ func (x *TypingNotice) String() string {
 func (*TypingNotice) ProtoMessage() {}
 
 func (x *TypingNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7950,7 +8446,7 @@ func (x *TypingNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingNotice.ProtoReflect.Descriptor instead.
 func (*TypingNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{90}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *TypingNotice) GetConv() string {
@@ -7980,7 +8476,7 @@ type SignalNotice struct {
 
 func (x *SignalNotice) Reset() {
 	*x = SignalNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7992,7 +8488,7 @@ func (x *SignalNotice) String() string {
 func (*SignalNotice) ProtoMessage() {}
 
 func (x *SignalNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8005,7 +8501,7 @@ func (x *SignalNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignalNotice.ProtoReflect.Descriptor instead.
 func (*SignalNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{91}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *SignalNotice) GetConv() string {
@@ -8055,7 +8551,7 @@ type ICE struct {
 
 func (x *ICE) Reset() {
 	*x = ICE{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8067,7 +8563,7 @@ func (x *ICE) String() string {
 func (*ICE) ProtoMessage() {}
 
 func (x *ICE) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8080,7 +8576,7 @@ func (x *ICE) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ICE.ProtoReflect.Descriptor instead.
 func (*ICE) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{92}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *ICE) GetRe() uint64 {
@@ -8122,7 +8618,7 @@ type ICEServer struct {
 
 func (x *ICEServer) Reset() {
 	*x = ICEServer{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8134,7 +8630,7 @@ func (x *ICEServer) String() string {
 func (*ICEServer) ProtoMessage() {}
 
 func (x *ICEServer) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8147,7 +8643,7 @@ func (x *ICEServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ICEServer.ProtoReflect.Descriptor instead.
 func (*ICEServer) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{93}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *ICEServer) GetUsername() string {
@@ -8183,7 +8679,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8195,7 +8691,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8208,7 +8704,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{94}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Presence) GetUser() string {
@@ -8249,7 +8745,7 @@ type OK struct {
 
 func (x *OK) Reset() {
 	*x = OK{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8261,7 +8757,7 @@ func (x *OK) String() string {
 func (*OK) ProtoMessage() {}
 
 func (x *OK) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8274,7 +8770,7 @@ func (x *OK) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OK.ProtoReflect.Descriptor instead.
 func (*OK) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{95}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *OK) GetRe() uint64 {
@@ -8304,7 +8800,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8316,7 +8812,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8329,7 +8825,7 @@ func (x *Error) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Error.ProtoReflect.Descriptor instead.
 func (*Error) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{96}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Error) GetRe() uint64 {
@@ -8378,7 +8874,7 @@ type Goaway struct {
 
 func (x *Goaway) Reset() {
 	*x = Goaway{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8390,7 +8886,7 @@ func (x *Goaway) String() string {
 func (*Goaway) ProtoMessage() {}
 
 func (x *Goaway) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8403,7 +8899,7 @@ func (x *Goaway) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goaway.ProtoReflect.Descriptor instead.
 func (*Goaway) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{97}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Goaway) GetReason() string {
@@ -8436,7 +8932,7 @@ type Outage struct {
 
 func (x *Outage) Reset() {
 	*x = Outage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8448,7 +8944,7 @@ func (x *Outage) String() string {
 func (*Outage) ProtoMessage() {}
 
 func (x *Outage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8461,7 +8957,7 @@ func (x *Outage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outage.ProtoReflect.Descriptor instead.
 func (*Outage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{98}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Outage) GetConvs() []string {
@@ -8475,7 +8971,7 @@ var File_edge_wire_wirepb_wire_proto protoreflect.FileDescriptor
 
 const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
-	"\x1bedge/wire/wirepb/wire.proto\x12\x10parley.client.v1\"\xf6\x15\n" +
+	"\x1bedge/wire/wirepb/wire.proto\x12\x10parley.client.v1\"\xf3\x16\n" +
 	"\n" +
 	"FromClient\x12/\n" +
 	"\x05hello\x18\x01 \x01(\v2\x17.parley.client.v1.HelloH\x00R\x05hello\x12,\n" +
@@ -8525,7 +9021,10 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x04file\x18\xf2\x02 \x01(\v2\x1a.parley.client.v1.OpenFileH\x00R\x04file\x129\n" +
 	"\aprofile\x18\xfc\x02 \x01(\v2\x1c.parley.client.v1.SetProfileH\x00R\aprofile\x120\n" +
 	"\x05users\x18\xfd\x02 \x01(\v2\x17.parley.client.v1.WatchH\x00R\x05users\x12-\n" +
-	"\x04find\x18\xfe\x02 \x01(\v2\x16.parley.client.v1.FindH\x00R\x04find\x123\n" +
+	"\x04find\x18\xfe\x02 \x01(\v2\x16.parley.client.v1.FindH\x00R\x04find\x12@\n" +
+	"\vadd_records\x18\xd0\x0f \x01(\v2\x1c.parley.client.v1.AddRecordsH\x00R\n" +
+	"addRecords\x129\n" +
+	"\arecords\x18\xd1\x0f \x01(\v2\x1c.parley.client.v1.GetRecordsH\x00R\arecords\x123\n" +
 	"\x06invite\x18\xff\x02 \x01(\v2\x18.parley.client.v1.InviteH\x00R\x06invite\x12;\n" +
 	"\vinvitations\x18\x80\x03 \x01(\v2\x16.parley.client.v1.InfoH\x00R\vinvitations\x129\n" +
 	"\buninvite\x18\x81\x03 \x01(\v2\x1a.parley.client.v1.UninviteH\x00R\buninvite\x12-\n" +
@@ -8539,7 +9038,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x03pin\x18\xbf\x06 \x01(\v2\x15.parley.client.v1.PinH\x00R\x03pin\x12.\n" +
 	"\x05unpin\x18\xc0\x06 \x01(\v2\x15.parley.client.v1.PinH\x00R\x05unpin\x12-\n" +
 	"\x04pins\x18\xc1\x06 \x01(\v2\x16.parley.client.v1.PinsH\x00R\x04pinsB\a\n" +
-	"\x05frame\"\xd3\r\n" +
+	"\x05frame\"\xd9\x0e\n" +
 	"\n" +
 	"FromServer\x125\n" +
 	"\awelcome\x18\x01 \x01(\v2\x19.parley.client.v1.WelcomeH\x00R\awelcome\x12G\n" +
@@ -8571,7 +9070,9 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x03bot\x18\xca\x02 \x01(\v2\x15.parley.client.v1.BotH\x00R\x03bot\x12-\n" +
 	"\x04bots\x18\xcb\x02 \x01(\v2\x16.parley.client.v1.BotsH\x00R\x04bots\x126\n" +
 	"\aprofile\x18\xfc\x02 \x01(\v2\x19.parley.client.v1.ProfileH\x00R\aprofile\x129\n" +
-	"\bprofiles\x18\xfd\x02 \x01(\v2\x1a.parley.client.v1.ProfilesH\x00R\bprofiles\x12?\n" +
+	"\bprofiles\x18\xfd\x02 \x01(\v2\x1a.parley.client.v1.ProfilesH\x00R\bprofiles\x126\n" +
+	"\arecords\x18\xd0\x0f \x01(\v2\x19.parley.client.v1.RecordsH\x00R\arecords\x12L\n" +
+	"\x0frecords_changed\x18\xd1\x0f \x01(\v2 .parley.client.v1.RecordsChangedH\x00R\x0erecordsChanged\x12?\n" +
 	"\n" +
 	"invitation\x18\xfe\x02 \x01(\v2\x1c.parley.client.v1.InvitationH\x00R\n" +
 	"invitation\x12B\n" +
@@ -8655,7 +9156,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\b_partial\"*\n" +
 	"\x04Info\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
-	"\x04conv\x18\x02 \x01(\tR\x04conv\"\xcb\x02\n" +
+	"\x04conv\x18\x02 \x01(\tR\x04conv\"\xfd\x02\n" +
 	"\x06Create\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x17\n" +
@@ -8666,13 +9167,16 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x06public\x18\xf8\n" +
 	" \x01(\bH\x03R\x06public\x88\x01\x01\x12(\n" +
 	"\fannouncement\x18\xf9\n" +
-	" \x01(\bH\x04R\fannouncement\x88\x01\x01\x12)\n" +
-	"\rdisplay_names\x18\xba\t \x01(\bH\x05R\fdisplayNames\x88\x01\x01B\a\n" +
+	" \x01(\bH\x04R\fannouncement\x88\x01\x01\x12\"\n" +
+	"\tencrypted\x18\xd0\x0f \x01(\bH\x05R\tencrypted\x88\x01\x01\x12)\n" +
+	"\rdisplay_names\x18\xba\t \x01(\bH\x06R\fdisplayNames\x88\x01\x01B\a\n" +
 	"\x05_nameB\x06\n" +
 	"\x04_keyB\a\n" +
 	"\x05_zoneB\t\n" +
 	"\a_publicB\x0f\n" +
-	"\r_announcementB\x10\n" +
+	"\r_announcementB\f\n" +
+	"\n" +
+	"_encryptedB\x10\n" +
 	"\x0e_display_names\"~\n" +
 	"\x0eMembersRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
@@ -8707,12 +9211,38 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\barchived\x18\x05 \x01(\bH\x02R\barchived\x88\x01\x01B\t\n" +
 	"\a_publicB\x0f\n" +
 	"\r_announcementB\v\n" +
-	"\t_archived\"V\n" +
+	"\t_archived\"y\n" +
 	"\x06Report\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x10\n" +
 	"\x03ref\x18\x03 \x01(\tR\x03ref\x12\x16\n" +
-	"\x06reason\x18\x04 \x01(\tR\x06reason\"=\n" +
+	"\x06reason\x18\x04 \x01(\tR\x06reason\x12\x18\n" +
+	"\x04text\x18\xd0\x0f \x01(\tH\x00R\x04text\x88\x01\x01B\a\n" +
+	"\x05_text\"\x83\x01\n" +
+	"\n" +
+	"AddRecords\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x17\n" +
+	"\x04conv\x18\x02 \x01(\tH\x00R\x04conv\x88\x01\x01\x12\x18\n" +
+	"\arecords\x18\x03 \x03(\tR\arecords\x12\x1d\n" +
+	"\areplace\x18\x04 \x01(\bH\x01R\areplace\x88\x01\x01B\a\n" +
+	"\x05_convB\n" +
+	"\n" +
+	"\b_replace\"t\n" +
+	"\n" +
+	"GetRecords\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x121\n" +
+	"\x04sets\x18\x02 \x03(\v2\x1d.parley.client.v1.RecordQueryR\x04sets\x12\x19\n" +
+	"\x05watch\x18\x03 \x01(\bH\x00R\x05watch\x88\x01\x01B\b\n" +
+	"\x06_watch\"\x9e\x01\n" +
+	"\vRecordQuery\x12\x17\n" +
+	"\x04user\x18\x01 \x01(\tH\x00R\x04user\x88\x01\x01\x12\x17\n" +
+	"\x04conv\x18\x02 \x01(\tH\x01R\x04conv\x88\x01\x01\x12\x1b\n" +
+	"\x06digest\x18\x03 \x01(\tH\x02R\x06digest\x88\x01\x01\x12\x19\n" +
+	"\x05after\x18\x04 \x01(\tH\x03R\x05after\x88\x01\x01B\a\n" +
+	"\x05_userB\a\n" +
+	"\x05_convB\t\n" +
+	"\a_digestB\b\n" +
+	"\x06_after\"=\n" +
 	"\x03Ban\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x12\n" +
@@ -9035,7 +9565,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12)\n" +
 	"\x04bots\x18\x02 \x03(\v2\x15.parley.client.v1.BotR\x04bots\x12\x18\n" +
 	"\x04next\x18\xf4\r \x01(\tH\x00R\x04next\x88\x01\x01B\a\n" +
-	"\x05_next\"\xb7\x04\n" +
+	"\x05_next\"\xec\x04\n" +
 	"\aWelcome\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x18\n" +
@@ -9053,12 +9583,16 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\bpush_key\x18\x88\x04 \x01(\tH\x02R\apushKey\x88\x01\x01\x12\x15\n" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12$\n" +
 	"\n" +
-	"incomplete\x18\xcc\b \x01(\bH\x03R\n" +
+	"encryption\x18\xd0\x0f \x01(\bH\x03R\n" +
+	"encryption\x88\x01\x01\x12$\n" +
+	"\n" +
+	"incomplete\x18\xcc\b \x01(\bH\x04R\n" +
 	"incomplete\x88\x01\x01\x12\x16\n" +
-	"\x03now\x18\xcd\b \x01(\x04H\x04R\x03now\x88\x01\x01B\b\n" +
+	"\x03now\x18\xcd\b \x01(\x04H\x05R\x03now\x88\x01\x01B\b\n" +
 	"\x06_callsB\t\n" +
 	"\a_betterB\v\n" +
 	"\t_push_keyB\r\n" +
+	"\v_encryptionB\r\n" +
 	"\v_incompleteB\x06\n" +
 	"\x04_now\"\xe4\x01\n" +
 	"\x06Limits\x12\x1f\n" +
@@ -9084,7 +9618,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
 	"incomplete\x18\xcc\b \x01(\bH\x00R\n" +
 	"incomplete\x88\x01\x01B\r\n" +
-	"\v_incomplete\"\xda\x06\n" +
+	"\v_incomplete\"\xb5\a\n" +
 	"\fConversation\x12\x13\n" +
 	"\x02re\x18\x01 \x01(\x04H\x00R\x02re\x88\x01\x01\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x12\n" +
@@ -9110,7 +9644,9 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\fannouncement\x18\xf9\n" +
 	" \x01(\bH\vR\fannouncement\x88\x01\x01\x12 \n" +
 	"\barchived\x18\xfa\n" +
-	" \x01(\bH\fR\barchived\x88\x01\x01B\x05\n" +
+	" \x01(\bH\fR\barchived\x88\x01\x01\x12\"\n" +
+	"\tencrypted\x18\xd0\x0f \x01(\bH\rR\tencrypted\x88\x01\x01\x12\x1c\n" +
+	"\x06direct\x18\xd1\x0f \x01(\bH\x0eR\x06direct\x88\x01\x01B\x05\n" +
 	"\x03_reB\x11\n" +
 	"\x0f_retention_daysB\x11\n" +
 	"\x0f_expired_beforeB\a\n" +
@@ -9124,7 +9660,33 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x05_zoneB\t\n" +
 	"\a_publicB\x0f\n" +
 	"\r_announcementB\v\n" +
-	"\t_archived\"p\n" +
+	"\t_archivedB\f\n" +
+	"\n" +
+	"_encryptedB\t\n" +
+	"\a_direct\"J\n" +
+	"\aRecords\x12\x0e\n" +
+	"\x02re\x18\x01 \x01(\x04R\x02re\x12/\n" +
+	"\x04sets\x18\x02 \x03(\v2\x1b.parley.client.v1.RecordSetR\x04sets\"\x83\x02\n" +
+	"\tRecordSet\x12\x17\n" +
+	"\x04user\x18\x01 \x01(\tH\x00R\x04user\x88\x01\x01\x12\x17\n" +
+	"\x04conv\x18\x02 \x01(\tH\x01R\x04conv\x88\x01\x01\x12\x1b\n" +
+	"\x06digest\x18\x03 \x01(\tH\x02R\x06digest\x88\x01\x01\x12\x18\n" +
+	"\arecords\x18\x04 \x03(\tR\arecords\x12\x17\n" +
+	"\x04more\x18\x05 \x01(\bH\x03R\x04more\x88\x01\x01\x12\x19\n" +
+	"\x05after\x18\x06 \x01(\tH\x04R\x05after\x88\x01\x01\x12\x1d\n" +
+	"\awatched\x18\a \x01(\bH\x05R\awatched\x88\x01\x01B\a\n" +
+	"\x05_userB\a\n" +
+	"\x05_convB\t\n" +
+	"\a_digestB\a\n" +
+	"\x05_moreB\b\n" +
+	"\x06_afterB\n" +
+	"\n" +
+	"\b_watched\"T\n" +
+	"\x0eRecordsChanged\x12\x17\n" +
+	"\x04user\x18\x01 \x01(\tH\x00R\x04user\x88\x01\x01\x12\x17\n" +
+	"\x04conv\x18\x02 \x01(\tH\x01R\x04conv\x88\x01\x01B\a\n" +
+	"\x05_userB\a\n" +
+	"\x05_conv\"p\n" +
 	"\x04Bans\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x120\n" +
@@ -9369,7 +9931,7 @@ func file_edge_wire_wirepb_wire_proto_rawDescGZIP() []byte {
 	return file_edge_wire_wirepb_wire_proto_rawDescData
 }
 
-var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 99)
+var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 105)
 var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*FromClient)(nil),       // 0: parley.client.v1.FromClient
 	(*FromServer)(nil),       // 1: parley.client.v1.FromServer
@@ -9390,86 +9952,92 @@ var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*Topic)(nil),            // 16: parley.client.v1.Topic
 	(*Configure)(nil),        // 17: parley.client.v1.Configure
 	(*Report)(nil),           // 18: parley.client.v1.Report
-	(*Ban)(nil),              // 19: parley.client.v1.Ban
-	(*ListRooms)(nil),        // 20: parley.client.v1.ListRooms
-	(*Pin)(nil),              // 21: parley.client.v1.Pin
-	(*Pins)(nil),             // 22: parley.client.v1.Pins
-	(*Role)(nil),             // 23: parley.client.v1.Role
-	(*Mark)(nil),             // 24: parley.client.v1.Mark
-	(*UpdateThread)(nil),     // 25: parley.client.v1.UpdateThread
-	(*ListThreads)(nil),      // 26: parley.client.v1.ListThreads
-	(*Typing)(nil),           // 27: parley.client.v1.Typing
-	(*Signal)(nil),           // 28: parley.client.v1.Signal
-	(*ReportCall)(nil),       // 29: parley.client.v1.ReportCall
-	(*GetICE)(nil),           // 30: parley.client.v1.GetICE
-	(*Watch)(nil),            // 31: parley.client.v1.Watch
-	(*Ping)(nil),             // 32: parley.client.v1.Ping
-	(*Wait)(nil),             // 33: parley.client.v1.Wait
-	(*RegionRTT)(nil),        // 34: parley.client.v1.RegionRTT
-	(*AddBot)(nil),           // 35: parley.client.v1.AddBot
-	(*ListBots)(nil),         // 36: parley.client.v1.ListBots
-	(*RemoveBot)(nil),        // 37: parley.client.v1.RemoveBot
-	(*RoomBots)(nil),         // 38: parley.client.v1.RoomBots
-	(*RevokeBot)(nil),        // 39: parley.client.v1.RevokeBot
-	(*SetProfile)(nil),       // 40: parley.client.v1.SetProfile
-	(*Find)(nil),             // 41: parley.client.v1.Find
-	(*Invite)(nil),           // 42: parley.client.v1.Invite
-	(*Uninvite)(nil),         // 43: parley.client.v1.Uninvite
-	(*Join)(nil),             // 44: parley.client.v1.Join
-	(*Search)(nil),           // 45: parley.client.v1.Search
-	(*ListActivity)(nil),     // 46: parley.client.v1.ListActivity
-	(*Push)(nil),             // 47: parley.client.v1.Push
-	(*PushSubscription)(nil), // 48: parley.client.v1.PushSubscription
-	(*PushKeys)(nil),         // 49: parley.client.v1.PushKeys
-	(*Unpush)(nil),           // 50: parley.client.v1.Unpush
-	(*Notify)(nil),           // 51: parley.client.v1.Notify
-	(*QuietHours)(nil),       // 52: parley.client.v1.QuietHours
-	(*Activity)(nil),         // 53: parley.client.v1.Activity
-	(*ActivityItem)(nil),     // 54: parley.client.v1.ActivityItem
-	(*Found)(nil),            // 55: parley.client.v1.Found
-	(*FoundMessage)(nil),     // 56: parley.client.v1.FoundMessage
-	(*Span)(nil),             // 57: parley.client.v1.Span
-	(*Notifications)(nil),    // 58: parley.client.v1.Notifications
-	(*LevelOfConv)(nil),      // 59: parley.client.v1.LevelOfConv
-	(*Profile)(nil),          // 60: parley.client.v1.Profile
-	(*Profiles)(nil),         // 61: parley.client.v1.Profiles
-	(*Invitation)(nil),       // 62: parley.client.v1.Invitation
-	(*Invitations)(nil),      // 63: parley.client.v1.Invitations
-	(*Bot)(nil),              // 64: parley.client.v1.Bot
-	(*Bots)(nil),             // 65: parley.client.v1.Bots
-	(*Welcome)(nil),          // 66: parley.client.v1.Welcome
-	(*Limits)(nil),           // 67: parley.client.v1.Limits
-	(*Place)(nil),            // 68: parley.client.v1.Place
-	(*Conversations)(nil),    // 69: parley.client.v1.Conversations
-	(*Conversation)(nil),     // 70: parley.client.v1.Conversation
-	(*Bans)(nil),             // 71: parley.client.v1.Bans
-	(*BannedUser)(nil),       // 72: parley.client.v1.BannedUser
-	(*Rooms)(nil),            // 73: parley.client.v1.Rooms
-	(*Room)(nil),             // 74: parley.client.v1.Room
-	(*Unread)(nil),           // 75: parley.client.v1.Unread
-	(*Member)(nil),           // 76: parley.client.v1.Member
-	(*Members)(nil),          // 77: parley.client.v1.Members
-	(*Event)(nil),            // 78: parley.client.v1.Event
-	(*File)(nil),             // 79: parley.client.v1.File
-	(*Sent)(nil),             // 80: parley.client.v1.Sent
-	(*Page)(nil),             // 81: parley.client.v1.Page
-	(*Thread)(nil),           // 82: parley.client.v1.Thread
-	(*Preview)(nil),          // 83: parley.client.v1.Preview
-	(*Threads)(nil),          // 84: parley.client.v1.Threads
-	(*ThreadMark)(nil),       // 85: parley.client.v1.ThreadMark
-	(*Gap)(nil),              // 86: parley.client.v1.Gap
-	(*MarkNotice)(nil),       // 87: parley.client.v1.MarkNotice
-	(*DmSettings)(nil),       // 88: parley.client.v1.DmSettings
-	(*MemberMark)(nil),       // 89: parley.client.v1.MemberMark
-	(*TypingNotice)(nil),     // 90: parley.client.v1.TypingNotice
-	(*SignalNotice)(nil),     // 91: parley.client.v1.SignalNotice
-	(*ICE)(nil),              // 92: parley.client.v1.ICE
-	(*ICEServer)(nil),        // 93: parley.client.v1.ICEServer
-	(*Presence)(nil),         // 94: parley.client.v1.Presence
-	(*OK)(nil),               // 95: parley.client.v1.OK
-	(*Error)(nil),            // 96: parley.client.v1.Error
-	(*Goaway)(nil),           // 97: parley.client.v1.Goaway
-	(*Outage)(nil),           // 98: parley.client.v1.Outage
+	(*AddRecords)(nil),       // 19: parley.client.v1.AddRecords
+	(*GetRecords)(nil),       // 20: parley.client.v1.GetRecords
+	(*RecordQuery)(nil),      // 21: parley.client.v1.RecordQuery
+	(*Ban)(nil),              // 22: parley.client.v1.Ban
+	(*ListRooms)(nil),        // 23: parley.client.v1.ListRooms
+	(*Pin)(nil),              // 24: parley.client.v1.Pin
+	(*Pins)(nil),             // 25: parley.client.v1.Pins
+	(*Role)(nil),             // 26: parley.client.v1.Role
+	(*Mark)(nil),             // 27: parley.client.v1.Mark
+	(*UpdateThread)(nil),     // 28: parley.client.v1.UpdateThread
+	(*ListThreads)(nil),      // 29: parley.client.v1.ListThreads
+	(*Typing)(nil),           // 30: parley.client.v1.Typing
+	(*Signal)(nil),           // 31: parley.client.v1.Signal
+	(*ReportCall)(nil),       // 32: parley.client.v1.ReportCall
+	(*GetICE)(nil),           // 33: parley.client.v1.GetICE
+	(*Watch)(nil),            // 34: parley.client.v1.Watch
+	(*Ping)(nil),             // 35: parley.client.v1.Ping
+	(*Wait)(nil),             // 36: parley.client.v1.Wait
+	(*RegionRTT)(nil),        // 37: parley.client.v1.RegionRTT
+	(*AddBot)(nil),           // 38: parley.client.v1.AddBot
+	(*ListBots)(nil),         // 39: parley.client.v1.ListBots
+	(*RemoveBot)(nil),        // 40: parley.client.v1.RemoveBot
+	(*RoomBots)(nil),         // 41: parley.client.v1.RoomBots
+	(*RevokeBot)(nil),        // 42: parley.client.v1.RevokeBot
+	(*SetProfile)(nil),       // 43: parley.client.v1.SetProfile
+	(*Find)(nil),             // 44: parley.client.v1.Find
+	(*Invite)(nil),           // 45: parley.client.v1.Invite
+	(*Uninvite)(nil),         // 46: parley.client.v1.Uninvite
+	(*Join)(nil),             // 47: parley.client.v1.Join
+	(*Search)(nil),           // 48: parley.client.v1.Search
+	(*ListActivity)(nil),     // 49: parley.client.v1.ListActivity
+	(*Push)(nil),             // 50: parley.client.v1.Push
+	(*PushSubscription)(nil), // 51: parley.client.v1.PushSubscription
+	(*PushKeys)(nil),         // 52: parley.client.v1.PushKeys
+	(*Unpush)(nil),           // 53: parley.client.v1.Unpush
+	(*Notify)(nil),           // 54: parley.client.v1.Notify
+	(*QuietHours)(nil),       // 55: parley.client.v1.QuietHours
+	(*Activity)(nil),         // 56: parley.client.v1.Activity
+	(*ActivityItem)(nil),     // 57: parley.client.v1.ActivityItem
+	(*Found)(nil),            // 58: parley.client.v1.Found
+	(*FoundMessage)(nil),     // 59: parley.client.v1.FoundMessage
+	(*Span)(nil),             // 60: parley.client.v1.Span
+	(*Notifications)(nil),    // 61: parley.client.v1.Notifications
+	(*LevelOfConv)(nil),      // 62: parley.client.v1.LevelOfConv
+	(*Profile)(nil),          // 63: parley.client.v1.Profile
+	(*Profiles)(nil),         // 64: parley.client.v1.Profiles
+	(*Invitation)(nil),       // 65: parley.client.v1.Invitation
+	(*Invitations)(nil),      // 66: parley.client.v1.Invitations
+	(*Bot)(nil),              // 67: parley.client.v1.Bot
+	(*Bots)(nil),             // 68: parley.client.v1.Bots
+	(*Welcome)(nil),          // 69: parley.client.v1.Welcome
+	(*Limits)(nil),           // 70: parley.client.v1.Limits
+	(*Place)(nil),            // 71: parley.client.v1.Place
+	(*Conversations)(nil),    // 72: parley.client.v1.Conversations
+	(*Conversation)(nil),     // 73: parley.client.v1.Conversation
+	(*Records)(nil),          // 74: parley.client.v1.Records
+	(*RecordSet)(nil),        // 75: parley.client.v1.RecordSet
+	(*RecordsChanged)(nil),   // 76: parley.client.v1.RecordsChanged
+	(*Bans)(nil),             // 77: parley.client.v1.Bans
+	(*BannedUser)(nil),       // 78: parley.client.v1.BannedUser
+	(*Rooms)(nil),            // 79: parley.client.v1.Rooms
+	(*Room)(nil),             // 80: parley.client.v1.Room
+	(*Unread)(nil),           // 81: parley.client.v1.Unread
+	(*Member)(nil),           // 82: parley.client.v1.Member
+	(*Members)(nil),          // 83: parley.client.v1.Members
+	(*Event)(nil),            // 84: parley.client.v1.Event
+	(*File)(nil),             // 85: parley.client.v1.File
+	(*Sent)(nil),             // 86: parley.client.v1.Sent
+	(*Page)(nil),             // 87: parley.client.v1.Page
+	(*Thread)(nil),           // 88: parley.client.v1.Thread
+	(*Preview)(nil),          // 89: parley.client.v1.Preview
+	(*Threads)(nil),          // 90: parley.client.v1.Threads
+	(*ThreadMark)(nil),       // 91: parley.client.v1.ThreadMark
+	(*Gap)(nil),              // 92: parley.client.v1.Gap
+	(*MarkNotice)(nil),       // 93: parley.client.v1.MarkNotice
+	(*DmSettings)(nil),       // 94: parley.client.v1.DmSettings
+	(*MemberMark)(nil),       // 95: parley.client.v1.MemberMark
+	(*TypingNotice)(nil),     // 96: parley.client.v1.TypingNotice
+	(*SignalNotice)(nil),     // 97: parley.client.v1.SignalNotice
+	(*ICE)(nil),              // 98: parley.client.v1.ICE
+	(*ICEServer)(nil),        // 99: parley.client.v1.ICEServer
+	(*Presence)(nil),         // 100: parley.client.v1.Presence
+	(*OK)(nil),               // 101: parley.client.v1.OK
+	(*Error)(nil),            // 102: parley.client.v1.Error
+	(*Goaway)(nil),           // 103: parley.client.v1.Goaway
+	(*Outage)(nil),           // 104: parley.client.v1.Outage
 }
 var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	2,   // 0: parley.client.v1.FromClient.hello:type_name -> parley.client.v1.Hello
@@ -9481,127 +10049,133 @@ var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	12,  // 6: parley.client.v1.FromClient.members:type_name -> parley.client.v1.MembersRequest
 	13,  // 7: parley.client.v1.FromClient.add:type_name -> parley.client.v1.Add
 	14,  // 8: parley.client.v1.FromClient.remove:type_name -> parley.client.v1.Users
-	24,  // 9: parley.client.v1.FromClient.mark:type_name -> parley.client.v1.Mark
-	25,  // 10: parley.client.v1.FromClient.thread:type_name -> parley.client.v1.UpdateThread
-	26,  // 11: parley.client.v1.FromClient.threads:type_name -> parley.client.v1.ListThreads
-	27,  // 12: parley.client.v1.FromClient.typing:type_name -> parley.client.v1.Typing
-	28,  // 13: parley.client.v1.FromClient.signal:type_name -> parley.client.v1.Signal
-	29,  // 14: parley.client.v1.FromClient.call:type_name -> parley.client.v1.ReportCall
-	30,  // 15: parley.client.v1.FromClient.ice:type_name -> parley.client.v1.GetICE
-	31,  // 16: parley.client.v1.FromClient.watch:type_name -> parley.client.v1.Watch
-	31,  // 17: parley.client.v1.FromClient.unwatch:type_name -> parley.client.v1.Watch
-	32,  // 18: parley.client.v1.FromClient.ping:type_name -> parley.client.v1.Ping
+	27,  // 9: parley.client.v1.FromClient.mark:type_name -> parley.client.v1.Mark
+	28,  // 10: parley.client.v1.FromClient.thread:type_name -> parley.client.v1.UpdateThread
+	29,  // 11: parley.client.v1.FromClient.threads:type_name -> parley.client.v1.ListThreads
+	30,  // 12: parley.client.v1.FromClient.typing:type_name -> parley.client.v1.Typing
+	31,  // 13: parley.client.v1.FromClient.signal:type_name -> parley.client.v1.Signal
+	32,  // 14: parley.client.v1.FromClient.call:type_name -> parley.client.v1.ReportCall
+	33,  // 15: parley.client.v1.FromClient.ice:type_name -> parley.client.v1.GetICE
+	34,  // 16: parley.client.v1.FromClient.watch:type_name -> parley.client.v1.Watch
+	34,  // 17: parley.client.v1.FromClient.unwatch:type_name -> parley.client.v1.Watch
+	35,  // 18: parley.client.v1.FromClient.ping:type_name -> parley.client.v1.Ping
 	15,  // 19: parley.client.v1.FromClient.rename:type_name -> parley.client.v1.Rename
-	23,  // 20: parley.client.v1.FromClient.role:type_name -> parley.client.v1.Role
-	20,  // 21: parley.client.v1.FromClient.rooms:type_name -> parley.client.v1.ListRooms
+	26,  // 20: parley.client.v1.FromClient.role:type_name -> parley.client.v1.Role
+	23,  // 21: parley.client.v1.FromClient.rooms:type_name -> parley.client.v1.ListRooms
 	10,  // 22: parley.client.v1.FromClient.join_room:type_name -> parley.client.v1.Info
 	17,  // 23: parley.client.v1.FromClient.configure:type_name -> parley.client.v1.Configure
 	10,  // 24: parley.client.v1.FromClient.delete_room:type_name -> parley.client.v1.Info
 	18,  // 25: parley.client.v1.FromClient.report:type_name -> parley.client.v1.Report
-	19,  // 26: parley.client.v1.FromClient.ban:type_name -> parley.client.v1.Ban
-	19,  // 27: parley.client.v1.FromClient.unban:type_name -> parley.client.v1.Ban
+	22,  // 26: parley.client.v1.FromClient.ban:type_name -> parley.client.v1.Ban
+	22,  // 27: parley.client.v1.FromClient.unban:type_name -> parley.client.v1.Ban
 	12,  // 28: parley.client.v1.FromClient.bans:type_name -> parley.client.v1.MembersRequest
 	10,  // 29: parley.client.v1.FromClient.block:type_name -> parley.client.v1.Info
 	10,  // 30: parley.client.v1.FromClient.unblock:type_name -> parley.client.v1.Info
-	35,  // 31: parley.client.v1.FromClient.add_bot:type_name -> parley.client.v1.AddBot
-	36,  // 32: parley.client.v1.FromClient.list_bots:type_name -> parley.client.v1.ListBots
-	37,  // 33: parley.client.v1.FromClient.remove_bot:type_name -> parley.client.v1.RemoveBot
-	38,  // 34: parley.client.v1.FromClient.room_bots:type_name -> parley.client.v1.RoomBots
-	39,  // 35: parley.client.v1.FromClient.revoke_bot:type_name -> parley.client.v1.RevokeBot
+	38,  // 31: parley.client.v1.FromClient.add_bot:type_name -> parley.client.v1.AddBot
+	39,  // 32: parley.client.v1.FromClient.list_bots:type_name -> parley.client.v1.ListBots
+	40,  // 33: parley.client.v1.FromClient.remove_bot:type_name -> parley.client.v1.RemoveBot
+	41,  // 34: parley.client.v1.FromClient.room_bots:type_name -> parley.client.v1.RoomBots
+	42,  // 35: parley.client.v1.FromClient.revoke_bot:type_name -> parley.client.v1.RevokeBot
 	7,   // 36: parley.client.v1.FromClient.file:type_name -> parley.client.v1.OpenFile
-	40,  // 37: parley.client.v1.FromClient.profile:type_name -> parley.client.v1.SetProfile
-	31,  // 38: parley.client.v1.FromClient.users:type_name -> parley.client.v1.Watch
-	41,  // 39: parley.client.v1.FromClient.find:type_name -> parley.client.v1.Find
-	42,  // 40: parley.client.v1.FromClient.invite:type_name -> parley.client.v1.Invite
-	10,  // 41: parley.client.v1.FromClient.invitations:type_name -> parley.client.v1.Info
-	43,  // 42: parley.client.v1.FromClient.uninvite:type_name -> parley.client.v1.Uninvite
-	44,  // 43: parley.client.v1.FromClient.join:type_name -> parley.client.v1.Join
-	45,  // 44: parley.client.v1.FromClient.search:type_name -> parley.client.v1.Search
-	46,  // 45: parley.client.v1.FromClient.activity:type_name -> parley.client.v1.ListActivity
-	47,  // 46: parley.client.v1.FromClient.push:type_name -> parley.client.v1.Push
-	50,  // 47: parley.client.v1.FromClient.unpush:type_name -> parley.client.v1.Unpush
-	51,  // 48: parley.client.v1.FromClient.notify:type_name -> parley.client.v1.Notify
-	16,  // 49: parley.client.v1.FromClient.topic:type_name -> parley.client.v1.Topic
-	21,  // 50: parley.client.v1.FromClient.pin:type_name -> parley.client.v1.Pin
-	21,  // 51: parley.client.v1.FromClient.unpin:type_name -> parley.client.v1.Pin
-	22,  // 52: parley.client.v1.FromClient.pins:type_name -> parley.client.v1.Pins
-	66,  // 53: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
-	69,  // 54: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
-	70,  // 55: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
-	77,  // 56: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
-	71,  // 57: parley.client.v1.FromServer.bans:type_name -> parley.client.v1.Bans
-	73,  // 58: parley.client.v1.FromServer.rooms:type_name -> parley.client.v1.Rooms
-	78,  // 59: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
-	80,  // 60: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
-	81,  // 61: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
-	86,  // 62: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
-	87,  // 63: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
-	82,  // 64: parley.client.v1.FromServer.thread:type_name -> parley.client.v1.Thread
-	84,  // 65: parley.client.v1.FromServer.threads:type_name -> parley.client.v1.Threads
-	85,  // 66: parley.client.v1.FromServer.thread_mark:type_name -> parley.client.v1.ThreadMark
-	90,  // 67: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
-	91,  // 68: parley.client.v1.FromServer.signal:type_name -> parley.client.v1.SignalNotice
-	92,  // 69: parley.client.v1.FromServer.ice:type_name -> parley.client.v1.ICE
-	94,  // 70: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
-	95,  // 71: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
-	95,  // 72: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
-	96,  // 73: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
-	97,  // 74: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
-	98,  // 75: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
-	64,  // 76: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
-	65,  // 77: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
-	60,  // 78: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
-	61,  // 79: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
-	62,  // 80: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
-	63,  // 81: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
-	55,  // 82: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
-	53,  // 83: parley.client.v1.FromServer.activity:type_name -> parley.client.v1.Activity
-	58,  // 84: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
-	3,   // 85: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
-	6,   // 86: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
-	5,   // 87: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
-	34,  // 88: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
-	33,  // 89: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
-	48,  // 90: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
-	49,  // 91: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
-	52,  // 92: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
-	54,  // 93: parley.client.v1.Activity.items:type_name -> parley.client.v1.ActivityItem
-	78,  // 94: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
-	78,  // 95: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
-	56,  // 96: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
-	78,  // 97: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
-	57,  // 98: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
-	59,  // 99: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
-	52,  // 100: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
-	60,  // 101: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
-	62,  // 102: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
-	64,  // 103: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
-	70,  // 104: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
-	67,  // 105: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
-	68,  // 106: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
-	70,  // 107: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
-	76,  // 108: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
-	78,  // 109: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
-	78,  // 110: parley.client.v1.Conversation.last_in_room:type_name -> parley.client.v1.Event
-	75,  // 111: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
-	72,  // 112: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
-	74,  // 113: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
-	76,  // 114: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
-	79,  // 115: parley.client.v1.Event.files:type_name -> parley.client.v1.File
-	78,  // 116: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
-	82,  // 117: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
-	83,  // 118: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
-	83,  // 119: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
-	82,  // 120: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
-	89,  // 121: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
-	88,  // 122: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
-	93,  // 123: parley.client.v1.ICE.servers:type_name -> parley.client.v1.ICEServer
-	68,  // 124: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
-	125, // [125:125] is the sub-list for method output_type
-	125, // [125:125] is the sub-list for method input_type
-	125, // [125:125] is the sub-list for extension type_name
-	125, // [125:125] is the sub-list for extension extendee
-	0,   // [0:125] is the sub-list for field type_name
+	43,  // 37: parley.client.v1.FromClient.profile:type_name -> parley.client.v1.SetProfile
+	34,  // 38: parley.client.v1.FromClient.users:type_name -> parley.client.v1.Watch
+	44,  // 39: parley.client.v1.FromClient.find:type_name -> parley.client.v1.Find
+	19,  // 40: parley.client.v1.FromClient.add_records:type_name -> parley.client.v1.AddRecords
+	20,  // 41: parley.client.v1.FromClient.records:type_name -> parley.client.v1.GetRecords
+	45,  // 42: parley.client.v1.FromClient.invite:type_name -> parley.client.v1.Invite
+	10,  // 43: parley.client.v1.FromClient.invitations:type_name -> parley.client.v1.Info
+	46,  // 44: parley.client.v1.FromClient.uninvite:type_name -> parley.client.v1.Uninvite
+	47,  // 45: parley.client.v1.FromClient.join:type_name -> parley.client.v1.Join
+	48,  // 46: parley.client.v1.FromClient.search:type_name -> parley.client.v1.Search
+	49,  // 47: parley.client.v1.FromClient.activity:type_name -> parley.client.v1.ListActivity
+	50,  // 48: parley.client.v1.FromClient.push:type_name -> parley.client.v1.Push
+	53,  // 49: parley.client.v1.FromClient.unpush:type_name -> parley.client.v1.Unpush
+	54,  // 50: parley.client.v1.FromClient.notify:type_name -> parley.client.v1.Notify
+	16,  // 51: parley.client.v1.FromClient.topic:type_name -> parley.client.v1.Topic
+	24,  // 52: parley.client.v1.FromClient.pin:type_name -> parley.client.v1.Pin
+	24,  // 53: parley.client.v1.FromClient.unpin:type_name -> parley.client.v1.Pin
+	25,  // 54: parley.client.v1.FromClient.pins:type_name -> parley.client.v1.Pins
+	69,  // 55: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
+	72,  // 56: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
+	73,  // 57: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
+	83,  // 58: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
+	77,  // 59: parley.client.v1.FromServer.bans:type_name -> parley.client.v1.Bans
+	79,  // 60: parley.client.v1.FromServer.rooms:type_name -> parley.client.v1.Rooms
+	84,  // 61: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
+	86,  // 62: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
+	87,  // 63: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
+	92,  // 64: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
+	93,  // 65: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
+	88,  // 66: parley.client.v1.FromServer.thread:type_name -> parley.client.v1.Thread
+	90,  // 67: parley.client.v1.FromServer.threads:type_name -> parley.client.v1.Threads
+	91,  // 68: parley.client.v1.FromServer.thread_mark:type_name -> parley.client.v1.ThreadMark
+	96,  // 69: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
+	97,  // 70: parley.client.v1.FromServer.signal:type_name -> parley.client.v1.SignalNotice
+	98,  // 71: parley.client.v1.FromServer.ice:type_name -> parley.client.v1.ICE
+	100, // 72: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
+	101, // 73: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
+	101, // 74: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
+	102, // 75: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
+	103, // 76: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
+	104, // 77: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
+	67,  // 78: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
+	68,  // 79: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
+	63,  // 80: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
+	64,  // 81: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
+	74,  // 82: parley.client.v1.FromServer.records:type_name -> parley.client.v1.Records
+	76,  // 83: parley.client.v1.FromServer.records_changed:type_name -> parley.client.v1.RecordsChanged
+	65,  // 84: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
+	66,  // 85: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
+	58,  // 86: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
+	56,  // 87: parley.client.v1.FromServer.activity:type_name -> parley.client.v1.Activity
+	61,  // 88: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
+	3,   // 89: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
+	6,   // 90: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
+	5,   // 91: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
+	21,  // 92: parley.client.v1.GetRecords.sets:type_name -> parley.client.v1.RecordQuery
+	37,  // 93: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
+	36,  // 94: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
+	51,  // 95: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
+	52,  // 96: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
+	55,  // 97: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
+	57,  // 98: parley.client.v1.Activity.items:type_name -> parley.client.v1.ActivityItem
+	84,  // 99: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
+	84,  // 100: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
+	59,  // 101: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
+	84,  // 102: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
+	60,  // 103: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
+	62,  // 104: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
+	55,  // 105: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
+	63,  // 106: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
+	65,  // 107: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
+	67,  // 108: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
+	73,  // 109: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
+	70,  // 110: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
+	71,  // 111: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
+	73,  // 112: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
+	82,  // 113: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
+	84,  // 114: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
+	84,  // 115: parley.client.v1.Conversation.last_in_room:type_name -> parley.client.v1.Event
+	81,  // 116: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
+	75,  // 117: parley.client.v1.Records.sets:type_name -> parley.client.v1.RecordSet
+	78,  // 118: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
+	80,  // 119: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
+	82,  // 120: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
+	85,  // 121: parley.client.v1.Event.files:type_name -> parley.client.v1.File
+	84,  // 122: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
+	88,  // 123: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
+	89,  // 124: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
+	89,  // 125: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
+	88,  // 126: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
+	95,  // 127: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
+	94,  // 128: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
+	99,  // 129: parley.client.v1.ICE.servers:type_name -> parley.client.v1.ICEServer
+	71,  // 130: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
+	131, // [131:131] is the sub-list for method output_type
+	131, // [131:131] is the sub-list for method input_type
+	131, // [131:131] is the sub-list for extension type_name
+	131, // [131:131] is the sub-list for extension extendee
+	0,   // [0:131] is the sub-list for field type_name
 }
 
 func init() { file_edge_wire_wirepb_wire_proto_init() }
@@ -9650,6 +10224,8 @@ func file_edge_wire_wirepb_wire_proto_init() {
 		(*FromClient_Profile)(nil),
 		(*FromClient_Users)(nil),
 		(*FromClient_Find)(nil),
+		(*FromClient_AddRecords)(nil),
+		(*FromClient_Records)(nil),
 		(*FromClient_Invite)(nil),
 		(*FromClient_Invitations)(nil),
 		(*FromClient_Uninvite)(nil),
@@ -9692,6 +10268,8 @@ func file_edge_wire_wirepb_wire_proto_init() {
 		(*FromServer_Bots)(nil),
 		(*FromServer_Profile)(nil),
 		(*FromServer_Profiles)(nil),
+		(*FromServer_Records)(nil),
+		(*FromServer_RecordsChanged)(nil),
 		(*FromServer_Invitation)(nil),
 		(*FromServer_Invitations)(nil),
 		(*FromServer_Found)(nil),
@@ -9706,62 +10284,68 @@ func file_edge_wire_wirepb_wire_proto_init() {
 	file_edge_wire_wirepb_wire_proto_msgTypes[12].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[13].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[17].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[18].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[19].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[20].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[22].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[24].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[21].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[23].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[25].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[26].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[27].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[28].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[29].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[31].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[32].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[33].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[35].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[36].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[38].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[40].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[41].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[42].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[43].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[44].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[45].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[46].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[47].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[51].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[52].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[53].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[48].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[49].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[50].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[54].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[55].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[56].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[57].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[58].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[60].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[61].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[62].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[63].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[64].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[65].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[66].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[67].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[68].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[69].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[70].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[72].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[73].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[74].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[75].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[76].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[78].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[79].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[80].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[81].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[82].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[83].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[84].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[85].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[87].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[86].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[88].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[89].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[90].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[91].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[92].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[94].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[95].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[96].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[93].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[97].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[98].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[100].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[101].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[102].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_edge_wire_wirepb_wire_proto_rawDesc), len(file_edge_wire_wirepb_wire_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   99,
+			NumMessages:   105,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
