@@ -13,6 +13,9 @@ import { newFiles } from './files.mjs';
 /** Matches tests and their helpers. */
 const TEST = /\.test\.[cm]?js$|^edge\/web\/(browser|js_test)\//;
 
+/** The modules of the JavaScript client that browsers don't load. */
+const NODE_ONLY = ['edge/client/js/e2e/file_store.mjs'];
+
 /** As tsc --checkJs --strict. */
 const OPTIONS = {
   allowJs: true,
@@ -59,7 +62,7 @@ function checkTypes(root, files, environment) {
 }
 
 /** @param {string} file */
-const isForBrowsers = (file) => browserFiles.some((folder) => file.startsWith(folder));
+const isForBrowsers = (file) => browserFiles.some((folder) => file.startsWith(folder)) && !NODE_ONLY.includes(file);
 
 const root = process.cwd();
 const files = newFiles(root, process.argv[2]);

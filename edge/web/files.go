@@ -42,13 +42,16 @@ var fixed = []string{"manifest.webmanifest", "reload.js", "worker.js"}
 // lazyFolders have the modules that the page imports on demand. It doesn't preload them, and so the service worker
 // doesn't either.
 var lazyFolders = []string{
+	clientFolder + "e2e",
 	pageFolder + "js/account",
 	pageFolder + "js/activity",
 	pageFolder + "js/admin",
 	pageFolder + "js/call",
 	pageFolder + "js/code",
+	pageFolder + "js/e2e",
 	pageFolder + "js/panel",
 	pageFolder + "js/peer",
+	pageFolder + "lib/e2e",
 	pageFolder + "lib/highlight",
 }
 

@@ -1,6 +1,9 @@
-// Writes ../static/lib from the packages that package.json names: `node vendor.mjs` after a change of their versions.
+// Writes ../static/lib from the packages that package.json names, here and in the JavaScript client: `node vendor.mjs`
+// after a change of their versions.
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { buildSync } from 'esbuild';
 import { reactionOf } from '../static/js/state/items.mjs';
 
 const read = (path) => readFileSync(new URL(`node_modules/${path}`, import.meta.url), 'utf8');
@@ -42,9 +45,33 @@ function emoji() {
   }).join('');
 }
 
+// cryptography bundles what end-to-end encryption uses of age and jose, with the license of each package in the result.
+function cryptography() {
+  const client = fileURLToPath(new URL('../../client/js/', import.meta.url));
+  const { outputFiles, metafile } = buildSync({
+    absWorkingDir: client,
+    entryPoints: ['e2e/libraries.mjs'],
+    bundle: true,
+    minify: true,
+    format: 'esm',
+    legalComments: 'none',
+    metafile: true,
+    write: false,
+  });
+  const [{ inputs }] = Object.values(metafile.outputs);
+  const folders = new Set(Object.keys(inputs).flatMap((path) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []));
+  const licenses = [...folders].sort().map((folder) => {
+    const text = (name) => readFileSync(`${client}${folder}/${name}`, 'utf8').trim();
+    const { name, version } = JSON.parse(text('package.json'));
+    return `${name} ${version}\n\n${text(readdirSync(client + folder).find((file) => file.startsWith('LICENSE')))}\n`;
+  });
+  return `/*!\nThis file contains these packages:\n\n${licenses.join('\n')}*/\n${outputFiles[0].text}`;
+}
+
 // vendored are the files of static/lib, by name.
 export const vendored = () => ({
   'linkify-it.mjs': linkifyIt(), 'highlight/highlight.mjs': highlightJs(), 'emoji.txt': emoji(),
+  'e2e/libraries.mjs': cryptography(),
 });
 
 if (process.argv[1] === new URL(import.meta.url).pathname) {

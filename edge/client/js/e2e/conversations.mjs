@@ -1,0 +1,316 @@
+// Who reads a conversation: those whom members have signed in and whom the server lists. The server can only shrink
+// that set.
+
+import { EncryptionError } from './errors.mjs';
+import { directID, isDirect, isEncrypted, roomID } from './ids.mjs';
+import { Membership, nameOf } from './membership.mjs';
+import { base64url, randomBytes } from './primitives.mjs';
+import { parseRecord } from './records.mjs';
+
+/** @import { Account } from './account.mjs' */
+/** @import { Directory } from './directory.mjs' */
+/** @import { MemberState, NewRoom, Request } from './index.js' */
+/** @import { Retries } from './retries.mjs' */
+/** @import { Member, SignedRecord } from './records.mjs' */
+
+/** How long the server may take to list a member whose addition has arrived from another region. */
+export const REPLICATION_GRACE_MS = 60_000;
+
+/** @param {string[]} users */
+const setsOf = (users) => [...new Set(users)].map((user) => ({ user }));
+
+export class Conversations {
+  #user;
+  #request;
+  #directory;
+  #account;
+  #retries;
+  #now;
+  /** @type {Map<string, Promise<string[]>>} */
+  #lists = new Map();
+  /** @type {Map<string, {version: number, membership: Membership}>} */
+  #memberships = new Map();
+
+  /**
+   * @param {string} user
+   * @param {Request} request
+   * @param {Directory} directory
+   * @param {Account} account
+   * @param {Retries} retries
+   * @param {() => number} now
+   */
+  constructor(user, request, directory, account, retries, now) {
+    this.#user = user;
+    this.#request = request;
+    this.#directory = directory;
+    this.#account = account;
+    this.#retries = retries;
+    this.#now = now;
+  }
+
+  /** @param {string} [conv] the conversation whose members may have changed, or nothing for all */
+  invalidate(conv) {
+    if (conv) this.#lists.delete(conv);
+    else this.#lists.clear();
+  }
+
+  /**
+   * Gets the records that decide who is in a conversation, and those of some users.
+   * @param {string} conv
+   * @param {string[]} users
+   * @param {'sync' | 'load'} how from the server, or only from the store
+   */
+  async fetch(conv, users, how = 'sync') {
+    const sets = setsOf([this.#user, ...users]);
+    await this.#directory[how](isDirect(conv) ? sets : [{ conv }, ...sets]);
+    if (isDirect(conv)) return;
+    await this.#directory[how](setsOf(this.#directory.get({ conv }).records.map(({ user }) => user)));
+  }
+
+  /**
+   * Evaluates a room's records, after `fetch`.
+   * @param {string} conv
+   */
+  membership(conv) {
+    const { version } = this.#directory;
+    const cached = this.#memberships.get(conv);
+    if (cached?.version === version) return cached.membership;
+    const membership = new Membership(this.#directory.get({ conv }).records, ({ user, root }) => {
+      const set = this.#directory.get({ user });
+      return set.hasRoot(root) ? set.devices(root) : undefined;
+    });
+    this.#memberships.set(conv, { version, membership });
+    return membership;
+  }
+
+  /**
+   * Returns the server's list, which is cached for as long as the server announces changes.
+   * @param {string} conv
+   */
+  #listed(conv) {
+    const isCurrent = isDirect(conv) || this.#directory.isFresh({ conv });
+    let list = isCurrent ? this.#lists.get(conv) : undefined;
+    if (!list) {
+      list = this.#list(conv);
+      this.#lists.set(conv, list);
+      list.catch(() => this.#lists.delete(conv));
+    }
+    return list;
+  }
+
+  /** @param {string} conv */
+  async #list(conv) {
+    if (isDirect(conv)) {
+      for (const { user } of (await this.#request({ t: 'info', conv })).members ?? []) {
+        if (await directID(this.#user, user) === conv) return [...new Set([this.#user, user])].sort();
+      }
+      throw new EncryptionError('not_encrypted');
+    }
+    /** @type {{user: string}[]} */
+    const listed = [];
+    for (let more = true; more;) {
+      const page = await this.#request({ t: 'members', conv, after: listed.at(-1)?.user, limit: 200 });
+      listed.push(...page.members);
+      more = page.more && page.members.length > 0;
+    }
+    return [...new Set([this.#user, ...listed.map(({ user }) => user)])].sort();
+  }
+
+  /**
+   * Returns everyone whom the server lists, and whether they can read new messages.
+   * @param {string} conv
+   */
+  async members(conv) {
+    if (!isEncrypted(conv)) throw new EncryptionError('not_encrypted');
+    await this.fetch(conv, []);
+    const listed = await this.#listed(conv);
+    await this.#directory.sync(setsOf(listed));
+    return listed.map((user) => ({ user, state: this.#stateOf(conv, user) }));
+  }
+
+  /**
+   * @param {string} conv
+   * @param {string} user
+   * @returns {MemberState}
+   */
+  #stateOf(conv, user) {
+    const set = this.#directory.get({ user });
+    if (!set.root) return 'no_keys';
+    if (set.hasKeyChanged && user !== this.#user) return 'key_changed';
+    if (!isDirect(conv) && !this.membership(conv).members.has(nameOf({ user, root: set.root }))) return 'pending';
+    return set.devices().best ? 'member' : 'no_generation';
+  }
+
+  /**
+   * Returns the listed users of a conversation in which this device may write. It signs the removal of members whom the
+   * server has removed, and of keys that were reset, so that neither can add readers or return without being admitted.
+   * @param {string} conv
+   */
+  async #enter(conv) {
+    let listed = (await this.members(conv)).map(({ user }) => user);
+    if (!this.#account.set.devices().best) await this.#account.heal();
+    this.#account.signer();
+    if (isDirect(conv)) return listed;
+    if (!this.#isMember(conv)) throw new EncryptionError('not_admitted');
+    const suspects = this.#departed(conv, listed).map(nameOf);
+    if (suspects.length === 0) return listed;
+    // A user is listed before their addition is signed, so only a list that is newer than the records proves anything.
+    this.invalidate(conv);
+    listed = (await this.members(conv)).map(({ user }) => user);
+    await this.#signRemovals(conv, this.#departed(conv, listed).filter((member) => suspects.includes(nameOf(member))));
+    return listed;
+  }
+
+  /**
+   * Returns the age recipients of a new message, and the users who are left out.
+   * @param {string} conv
+   */
+  async recipients(conv) {
+    const listed = await this.#enter(conv);
+    const changed = listed.filter((user) => this.#stateOf(conv, user) === 'key_changed');
+    if (changed.length > 0) throw new EncryptionError('key_changed', changed);
+    const skipped = listed.filter((user) => this.#stateOf(conv, user) !== 'member');
+    if (skipped.includes(this.#user)) throw new EncryptionError('not_ready');
+    if (isDirect(conv) && skipped.length > 0) throw new EncryptionError('no_keys', skipped);
+    const readers = listed.filter((user) => !skipped.includes(user));
+    return { recipients: readers.flatMap((user) => this.#directory.get({ user }).devices().best?.recipient ?? []), skipped };
+  }
+
+  /**
+   * Returns the signed members whom the server doesn't list, or whose key was replaced by an accepted one.
+   * @param {string} conv
+   * @param {string[]} listed
+   */
+  #departed(conv, listed) {
+    return [...this.membership(conv).members.values()].filter(({ user, root, via }) => {
+      if (!listed.includes(user)) return Math.abs(this.#now() - via.ts) > REPLICATION_GRACE_MS;
+      const set = this.#directory.get({ user });
+      return root !== set.root && set.hasRoot(root) && set.saved.accepted.includes(set.root);
+    });
+  }
+
+  /** @param {string} conv */
+  #isMember(conv) {
+    return this.#account.status === 'ready' && this.membership(conv).members.has(nameOf(this.#account.signer()));
+  }
+
+  /**
+   * Returns those of some users who have keys, under their current root.
+   * @param {string[]} users
+   * @returns {Promise<Member[]>}
+   */
+  async #withKeys(users) {
+    const owners = setsOf(users);
+    await this.#directory.sync(owners);
+    const changed = users.filter((user) => user !== this.#user && this.#directory.get({ user }).hasKeyChanged);
+    if (changed.length > 0) throw new EncryptionError('key_changed', changed);
+    return owners.map(({ user }) => ({ user, root: this.#directory.get({ user }).root })).filter(({ root }) => root);
+  }
+
+  /**
+   * Sends `create`, and checks that the server made the conversation that was asked for.
+   * @param {object} fields
+   * @param {string} conv
+   */
+  async #create(fields, conv) {
+    const conversation = await this.#request({ ...fields, t: 'create', encrypted: true });
+    if (conversation.id !== conv) throw new EncryptionError('not_encrypted');
+    return conversation;
+  }
+
+  /** @param {string} user */
+  async createDirect(user) {
+    await this.#directory.sync(setsOf([this.#user, user])); // fails on a server without encryption
+    const members = user === this.#user ? [] : [user];
+    return this.#create({ kind: 'dm', members }, await directID(this.#user, user));
+  }
+
+  /** @param {NewRoom} room */
+  async createRoom({ key, members = [], ...fields }) {
+    const signed = await this.#withKeys([this.#user, ...members]);
+    const { zone } = fields;
+    const sign = async () => {
+      return (await this.#account.sign({ t: 'create', nonce: base64url(randomBytes(16)), zone, members: signed })).jws;
+    };
+    const jws = key ? await this.#retries.once('create', key, [this.#account.signer().root, zone], sign) : await sign();
+    const record = /** @type {SignedRecord} */ (await parseRecord(jws));
+    const conv = await roomID(this.#user, record.id, zone);
+    // Nothing can replace this record, so it is stored before the room can exist.
+    await this.#directory.get({ conv }).add([record]);
+    const conversation = await this.#create({ ...fields, kind: 'room', members, key: record.id }, conv);
+    await this.#directory.publish({ conv }, [record]);
+    return conversation;
+  }
+
+  /**
+   * @param {string} conv
+   * @param {string[]} users
+   */
+  async add(conv, users) {
+    await this.#enter(conv);
+    await this.#request({ t: 'add', conv, users });
+    await this.admit(conv, (await this.#withKeys(users)).map(({ user }) => user));
+  }
+
+  /**
+   * @param {string} conv
+   * @param {string[]} users
+   */
+  async admit(conv, users) {
+    this.invalidate(conv);
+    const listed = await this.#enter(conv);
+    const strangers = users.filter((user) => !listed.includes(user));
+    if (strangers.length > 0) throw new EncryptionError('not_listed', strangers);
+    const all = await this.#withKeys(users);
+    const membership = this.membership(conv);
+    const members = isDirect(conv) ? [] : all.filter((member) => !membership.members.has(nameOf(member)));
+    if (members.length > 0) {
+      const via = membership.members.get(nameOf(this.#account.signer()))?.via.id;
+      const after = members.flatMap((member) => membership.removalsOf(member)).map(({ id }) => id).sort();
+      const record = await this.#account.sign({ t: 'add', conv, via, members, after });
+      // Whoever revokes this device later keeps the additions in its receipts.
+      const receipt = await this.#account.sign({ t: 'receipt', ids: [record.id] });
+      await this.#directory.publish({ user: this.#user }, [receipt]);
+      await this.#directory.publish({ conv }, [record]);
+    }
+    const keyless = users.filter((user) => !all.some((member) => member.user === user));
+    if (keyless.length > 0) throw new EncryptionError('no_keys', keyless);
+  }
+
+  /**
+   * @param {string} conv
+   * @param {Member[]} members
+   */
+  async #signRemovals(conv, members) {
+    const membership = this.membership(conv);
+    const records = await Promise.all(members.map(({ user, root }) => this.#account.sign(
+      { t: 'remove', conv, member: { user, root }, keeps: membership.keepsOf({ user, root }) })));
+    await this.#directory.publish({ conv }, records);
+  }
+
+  /**
+   * @param {string} conv
+   * @param {string} user
+   * @param {boolean} isBan
+   */
+  async remove(conv, user, isBan) {
+    // Only a member can upload a record, and a removal that the server would refuse must not be signed.
+    if (user === this.#user) await this.#signRemoval(conv, user);
+    await this.#request(isBan ? { t: 'ban', conv, user } : { t: 'remove', conv, users: [user] });
+    this.invalidate(conv);
+    if (user !== this.#user) await this.#signRemoval(conv, user);
+  }
+
+  /**
+   * Publishes the removal of a user. If this device can't sign it, the next member to send does.
+   * @param {string} conv
+   * @param {string} user
+   */
+  async #signRemoval(conv, user) {
+    if (isDirect(conv)) return;
+    this.#directory.invalidate({ conv }); // the removal keeps only the additions that it knows
+    await this.fetch(conv, []);
+    if (!this.#isMember(conv)) return;
+    await this.#signRemovals(conv, [...this.membership(conv).members.values()].filter((m) => m.user === user));
+  }
+}

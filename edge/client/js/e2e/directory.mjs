@@ -1,0 +1,245 @@
+// Keeps record sets in step with the server: reads what changed, and uploads what the server lacks.
+
+import { codeOf, EncryptionError } from './errors.mjs';
+import { RecordSet, storeKeyOf } from './record_set.mjs';
+
+/** @import { Request, Store } from './index.js' */
+/** @import { Owner } from './record_set.mjs' */
+/** @import { SignedRecord } from './records.mjs' */
+
+const SETS_PER_READ = 200;
+const RECORDS_PER_UPLOAD = 100;
+const BYTES_PER_UPLOAD = 192 << 10;
+
+/** More pages than the server's quotas allow. */
+const MAX_PAGES = 1000;
+
+/**
+ * @typedef {object} Entry
+ * @property {RecordSet} set
+ * @property {Promise<void>} loaded
+ * @property {boolean} isFresh the latest read is current, because the server announces changes
+ * @property {Promise<void>} [reading] the latest read
+ */
+
+/** @typedef {{entry: Entry, resolve: () => void, reject: (error: unknown) => void}} Read */
+
+/** What to upload first, in case not everything fits. */
+const PRIORITIES = ['approve', 'revoke', 'remove', 'root', 'create'];
+
+/**
+ * Splits records into uploads, the most important first.
+ * @param {SignedRecord[]} records
+ */
+function batchesOf(records) {
+  /** @type {string[][]} */
+  const batches = [];
+  let room = 0;
+  const sorted = records.toSorted((a, b) => PRIORITIES.indexOf(b.t) - PRIORITIES.indexOf(a.t) || a.ts - b.ts);
+  for (const { jws } of sorted) {
+    if (jws.length > room || batches.at(-1)?.length === RECORDS_PER_UPLOAD) {
+      batches.push([]);
+      room = BYTES_PER_UPLOAD;
+    }
+    batches.at(-1)?.push(jws);
+    room -= jws.length;
+  }
+  return batches;
+}
+
+export class Directory {
+  #user;
+  #request;
+  #store;
+  #onChange;
+  /** @type {Map<string, Entry>} By store key. */
+  #entries = new Map();
+  /** @type {Map<Entry, Read>} The reads that haven't begun. */
+  #queue = new Map();
+  #isReading = false;
+
+  /** Rises with each change of any set. */
+  version = 0;
+
+  /**
+   * @param {string} user
+   * @param {Request} request
+   * @param {Store} store
+   * @param {(owner: Owner) => void} onChange
+   */
+  constructor(user, request, store, onChange) {
+    this.#user = user;
+    this.#request = request;
+    this.#store = store;
+    this.#onChange = onChange;
+  }
+
+  /** @param {Owner} owner */
+  #entry(owner) {
+    let entry = this.#entries.get(storeKeyOf(owner));
+    if (!entry) {
+      const set = new RecordSet(owner, this.#store, () => {
+        this.version++;
+        this.#onChange(owner);
+      });
+      entry = { set, loaded: set.load(true).then(() => { this.version++; }), isFresh: false };
+      this.#entries.set(storeKeyOf(owner), entry);
+    }
+    return entry;
+  }
+
+  /**
+   * Returns a set, which is empty until `load` or `sync` has finished.
+   * @param {Owner} owner
+   */
+  get(owner) {
+    return this.#entry(owner).set;
+  }
+
+  /** @param {Owner[]} owners */
+  async load(owners) {
+    await Promise.all(owners.map((owner) => this.#entry(owner).loaded));
+  }
+
+  /** @param {string} key what another tab changed in the store */
+  async reload(key) {
+    await this.#entries.get(key)?.set.load();
+  }
+
+  /** @param {Owner} owner */
+  isFresh(owner) {
+    return this.#entry(owner).isFresh;
+  }
+
+  /** @param {Owner} [owner] the set that may have changed, or nothing for all */
+  invalidate(owner) {
+    for (const entry of owner ? [this.#entries.get(storeKeyOf(owner))] : this.#entries.values()) {
+      if (entry) entry.isFresh = false;
+    }
+  }
+
+  /** Returns the sets in use that may have changed. */
+  stale() {
+    return [...this.#entries.values()].filter(({ isFresh }) => !isFresh).map(({ set }) => set.owner);
+  }
+
+  /**
+   * Reads the sets that may have changed. Concurrent calls share their requests.
+   * @param {Owner[]} owners
+   */
+  async sync(owners) {
+    await this.load(owners);
+    await Promise.all(owners.map((owner) => {
+      const entry = this.#entry(owner);
+      if (!entry.isFresh && !this.#queue.has(entry)) {
+        entry.reading = new Promise((resolve, reject) => { this.#queue.set(entry, { entry, resolve, reject }); });
+        this.#drain();
+      }
+      return entry.reading;
+    }));
+  }
+
+  async #drain() {
+    if (this.#isReading) return;
+    this.#isReading = true;
+    await undefined; // lets the caller queue the rest
+    while (this.#queue.size > 0) {
+      const reads = [...this.#queue.values()].slice(0, SETS_PER_READ);
+      for (const { entry } of reads) {
+        this.#queue.delete(entry);
+        entry.isFresh = true; // a notice during the read undoes this
+      }
+      await this.#settle(reads);
+    }
+    this.#isReading = false;
+  }
+
+  /** @param {Read[]} reads */
+  async #settle(reads) {
+    try {
+      await this.#read(reads.map(({ entry }) => entry));
+      for (const { resolve } of reads) resolve();
+    } catch (error) {
+      // One room that the user has left, or whose shard is down, fails the whole request.
+      if (reads.length > 1 && ['not_found', 'unavailable'].includes(codeOf(error) ?? '')) {
+        const half = reads.length >> 1;
+        await Promise.all([this.#settle(reads.slice(0, half)), this.#settle(reads.slice(half))]);
+        return;
+      }
+      for (const { entry, reject } of reads) {
+        entry.isFresh = false;
+        reject(error);
+      }
+    }
+  }
+
+  /** @param {Entry[]} entries */
+  async #read(entries) {
+    const digests = entries.map(({ set }) => set.saved.digest || undefined);
+    const queries = entries.map(({ set }, i) => ({ ...set.owner, digest: digests[i] }));
+    const { sets } = await this.#request({ t: 'records', sets: queries, watch: true });
+    const changed = entries.flatMap((entry, i) => {
+      if (!sets[i].watched) entry.isFresh = false;
+      if (digests[i] && sets[i].digest === digests[i]) return [];
+      return [{ entry, page: sets[i], digest: sets[i].digest, signed: [...sets[i].records ?? []] }];
+    });
+    for (let pages = 1; ; pages++) {
+      const partial = changed.filter(({ page }) => page.more);
+      if (partial.length === 0) break;
+      if (pages > MAX_PAGES) throw new EncryptionError('unavailable');
+      const next = partial.map(({ entry, page }) => ({ ...entry.set.owner, after: page.after }));
+      const response = await this.#request({ t: 'records', sets: next });
+      for (const [i, read] of partial.entries()) {
+        read.page = response.sets[i];
+        read.signed.push(...read.page.records ?? []);
+      }
+    }
+    await Promise.all(changed.map(({ entry, signed, digest }) => this.#merge(entry, signed, digest)));
+  }
+
+  /**
+   * @param {Entry} entry
+   * @param {string[]} signed all that the server has
+   * @param {string} [digest]
+   */
+  async #merge(entry, signed, digest) {
+    const { set } = entry;
+    const records = await set.parse(signed);
+    await set.add(records, digest);
+    if (!set.owner.conv && set.owner.user !== this.#user) return;
+    const onServer = new Set(records.map(({ id }) => id));
+    const missing = set.records.filter(({ id }) => !onServer.has(id));
+    await this.#upload(set, missing).catch((error) => {
+      if (codeOf(error) !== 'too_large') entry.isFresh = false; // the next read tries again
+    });
+  }
+
+  /**
+   * Stores records and uploads them. If that fails, a later read uploads them.
+   * @param {Owner} owner
+   * @param {SignedRecord[]} records
+   */
+  async publish(owner, records) {
+    if (records.length === 0) return;
+    const { set, loaded } = this.#entry(owner);
+    await loaded;
+    await set.add(records);
+    try {
+      await this.#upload(set, records);
+    } catch (error) {
+      this.invalidate(owner);
+      if (owner.conv || codeOf(error) !== 'too_large') throw error;
+      // A stolen device can't prevent its revocation by filling the set. The read restores as much as fits.
+      await this.#request({ t: 'add_records', records: records.map(({ jws }) => jws), replace: true });
+      await this.sync([owner]);
+    }
+  }
+
+  /**
+   * @param {RecordSet} set
+   * @param {SignedRecord[]} records
+   */
+  async #upload({ owner: { conv } }, records) {
+    for (const batch of batchesOf(records)) await this.#request({ t: 'add_records', conv, records: batch });
+  }
+}

@@ -1,0 +1,400 @@
+// The API of end-to-end encryption, which index.d.ts describes, and its work in the background.
+
+import { Account, DEVICE } from './account.mjs';
+import { safetyNumber } from './codes.mjs';
+import { Conversations } from './conversations.mjs';
+import { Directory } from './directory.mjs';
+import { codeOf, EncryptionError } from './errors.mjs';
+import { isEncrypted } from './ids.mjs';
+import { Opener } from './opener.mjs';
+import { isSupported } from './primitives.mjs';
+import { Replays } from './replays.mjs';
+import { Retries } from './retries.mjs';
+import { Sealer } from './sealer.mjs';
+
+/** @import { Event, Frame } from '../index.js' */
+/** @import { Change, Draft, NewRoom, OpenOptions, Options, Request } from './index.js' */
+/** @import { Owner } from './record_set.mjs' */
+
+/** How often a request is repeated after `rate_limited`. */
+const MAX_REPEATS = 10;
+
+/** How long to wait before reading the user's records again, after a failure or if the server announces no changes. */
+const POLL_MS = 10_000;
+
+/** Devices wait a random time before healing a fork. If they all did at once, each round would be a new fork. */
+const HEAL_MS = { least: 500, spread: 2500 };
+
+/**
+ * Returns a request function that waits out rate limits.
+ * @param {Request} request
+ * @returns {Request}
+ */
+const patient = (request) => async (frame) => {
+  for (let repeats = 0; ; repeats++) {
+    try {
+      return await request(frame);
+    } catch (error) {
+      if (codeOf(error) === 'unsupported') throw new EncryptionError('unsupported');
+      if (codeOf(error) !== 'rate_limited' || repeats === MAX_REPEATS) throw error;
+      const { retry_ms: wait = 1000 } = /** @type {{retry_ms?: number}} */ (error);
+      await new Promise((resolve) => { setTimeout(resolve, wait); });
+    }
+  }
+};
+
+export class Encryption {
+  #user;
+  #store;
+  #directory;
+  #account;
+  #conversations;
+  #retries;
+  #sealer;
+  #opener;
+  #unwatch;
+  /** @type {Set<(change: Change) => void>} */
+  #listeners = new Set();
+  /** @type {Map<string, ReturnType<typeof setTimeout>>} */
+  #timers = new Map();
+  #isClosed = false;
+
+  /** @param {Options} options */
+  static async open(options) {
+    if (!await isSupported()) throw new EncryptionError('unsupported_browser');
+    const encryption = new Encryption(options);
+    try {
+      await encryption.#account.load();
+    } catch (error) {
+      encryption.close();
+      throw error;
+    }
+    return encryption;
+  }
+
+  /** @param {Options} options */
+  constructor({ user, request: send, store, now: clock = Date.now }) {
+    const now = () => Math.round(clock());
+    const request = patient(async (frame) => {
+      this.#checkOpen();
+      const response = await send(frame);
+      this.#checkOpen(); // nothing may be stored after `forget`
+      return response;
+    });
+    const replays = new Replays(store);
+    this.#user = user;
+    this.#store = store;
+    this.#directory = new Directory(user, request, store, (owner) => this.#changed(owner));
+    this.#account = new Account(user, this.#directory, store, now);
+    this.#retries = new Retries(store, now);
+    this.#conversations = new Conversations(user, request, this.#directory, this.#account, this.#retries, now);
+    this.#sealer = new Sealer(this.#account, this.#conversations, this.#retries, replays, now);
+    this.#opener = new Opener(user, this.#account, this.#directory, this.#conversations, replays, now);
+    this.#unwatch = store.watch?.((key) => this.#reload(key).catch(() => {}));
+  }
+
+  #checkOpen() {
+    if (this.#isClosed) throw new EncryptionError('not_ready');
+  }
+
+  close() {
+    this.#isClosed = true;
+    this.#unwatch?.();
+    this.#listeners.clear();
+    for (const timer of this.#timers.values()) clearTimeout(timer);
+  }
+
+  async forget() {
+    this.#isClosed = true;
+    this.#account.device = undefined;
+    await this.#store.clear();
+    this.close();
+  }
+
+  // ---- changes
+
+  /** @param {(change: Change) => void} listener */
+  onChange(listener) {
+    this.#listeners.add(listener);
+    return () => { this.#listeners.delete(listener); };
+  }
+
+  /** @param {Change} change */
+  async #changed(change) {
+    if (change.user === this.#user) {
+      this.#healLater();
+      await this.#account.updateCodes();
+    }
+    for (const listener of this.#listeners) queueMicrotask(() => listener(change));
+  }
+
+  /** @param {string} key what another tab changed in the store, or '' if it signed out */
+  async #reload(key) {
+    if (key !== DEVICE && key !== '') return this.#directory.reload(key);
+    await this.#account.load();
+    await this.#changed({ user: this.#user });
+    if (key === '') this.close();
+  }
+
+  /**
+   * Runs a task after a time, unless one of that name is waiting.
+   * @param {string} name
+   * @param {number} ms
+   * @param {() => void} task
+   */
+  #later(name, ms, task) {
+    if (this.#isClosed || this.#timers.has(name)) return;
+    const timer = setTimeout(() => {
+      this.#timers.delete(name);
+      task();
+    }, ms);
+    Object(timer).unref?.(); // in Node.js, it doesn't keep the process alive
+    this.#timers.set(name, timer);
+  }
+
+  #healLater() {
+    const wait = HEAL_MS.least + Math.random() * HEAL_MS.spread;
+    this.#later('heal', wait, () => this.#account.heal().catch(() => this.#pollLater()));
+  }
+
+  #pollLater() {
+    this.#later('poll', POLL_MS, () => this.refresh().catch(() => {}));
+  }
+
+  /** @param {Frame} frame */
+  receive(frame) {
+    if (this.#isClosed) return;
+    if (frame.t === 'welcome') {
+      this.#directory.invalidate();
+      this.#conversations.invalidate();
+      if (!frame.encryption) return;
+      this.#catchUp(this.#directory.stale());
+      this.#healLater();
+    } else if (frame.t === 'records_changed') {
+      const owner = frame.conv ? { conv: frame.conv } : { user: frame.user };
+      this.#directory.invalidate(owner);
+      this.#catchUp([owner]);
+    } else if (frame.t === 'gap' || (frame.t === 'event' && ['join', 'leave'].includes(frame.kind))) {
+      if (!isEncrypted(frame.conv)) return;
+      this.#conversations.invalidate(frame.conv);
+      this.#changed({ conv: frame.conv });
+    }
+  }
+
+  /** @param {Owner[]} owners */
+  async #catchUp(owners) {
+    // Whoever needs a set that can't be read now tries again.
+    await Promise.allSettled(owners.map((owner) => this.#directory.sync([owner])));
+    if (!this.#directory.isFresh({ user: this.#user })) this.#pollLater();
+  }
+
+  async refresh() {
+    const owner = { user: this.#user };
+    try {
+      this.#directory.invalidate(owner);
+      await this.#directory.sync([owner]);
+      await this.#account.updateCodes();
+      await this.#account.heal();
+    } catch (error) {
+      if (codeOf(error) !== 'unsupported') this.#pollLater();
+      throw error;
+    }
+    if (!this.#directory.isFresh(owner)) this.#pollLater();
+  }
+
+  // ---- the user's devices
+
+  get status() {
+    return this.#account.status;
+  }
+
+  get verificationCode() {
+    return this.requests().find(({ id }) => id === this.#account.device?.id)?.code ?? '';
+  }
+
+  requests() {
+    const { root, waiting, requests } = this.#account.set.devices();
+    return waiting.flatMap((id) => {
+      const [request, code] = [requests.get(id), this.#account.codes.get(`${root} ${id}`)];
+      return request && code ? [{ id, name: request.name, code, ts: request.ts }] : [];
+    }).sort((a, b) => a.ts - b.ts);
+  }
+
+  devices() {
+    const devices = this.#account.set.devices();
+    return [...devices.valid].map(([id, approval]) => ({
+      id,
+      name: devices.requests.get(id)?.name ?? '',
+      ts: approval.ts,
+      current: id === this.#account.device?.id,
+      revoked: devices.isRevoked(id),
+    })).sort((a, b) => a.ts - b.ts);
+  }
+
+  /**
+   * Awaits a change of the user's records. If its upload fails, that is repeated.
+   * @template T
+   * @param {Promise<T>} change
+   */
+  async #uploaded(change) {
+    try {
+      return await change;
+    } finally {
+      if (!this.#directory.isFresh({ user: this.#user })) this.#pollLater();
+    }
+  }
+
+  setUp({ name = '' } = {}) {
+    return this.#uploaded(this.#account.setUp(name, false));
+  }
+
+  reset({ name = '' } = {}) {
+    return this.#uploaded(this.#account.setUp(name, true));
+  }
+
+  requestApproval({ name = '' } = {}) {
+    return this.#uploaded(this.#account.requestApproval(name));
+  }
+
+  /** @param {string} code */
+  recover(code, { name = '' } = {}) {
+    return this.#uploaded(this.#account.recover(code, name));
+  }
+
+  /** @param {string} id */
+  approve(id) {
+    return this.#uploaded(this.#account.approve(id));
+  }
+
+  /** @param {string} id */
+  revoke(id) {
+    return this.#uploaded(this.#account.revoke(id));
+  }
+
+  // ---- other users
+
+  /** @param {string} user */
+  async person(user) {
+    await this.#directory.sync([{ user }, { user: this.#user }]);
+    const { root, hasKeyChanged, saved } = this.#directory.get({ user });
+    // Never a root that only the server says is this user's.
+    const own = { user: this.#user, root: this.#account.device?.root ?? '' };
+    return {
+      user,
+      key: root,
+      hasKeys: root !== '',
+      keyChanged: hasKeyChanged,
+      verified: root !== '' && saved.verified === root && !hasKeyChanged,
+      safetyNumber: root && own.root ? await safetyNumber(own, { user, root }) : '',
+    };
+  }
+
+  /**
+   * @param {string} user
+   * @param {string} key
+   */
+  async acceptKey(user, key) {
+    await this.#directory.load([{ user }]);
+    const set = this.#directory.get({ user });
+    if (key !== set.root) throw new EncryptionError('key_changed', [user]);
+    const roots = set.roots.map(({ root }) => root);
+    await set.update(({ accepted }) => ({ accepted: [...new Set([...accepted, ...roots])] }));
+  }
+
+  /**
+   * @param {string} user
+   * @param {string} key
+   * @param {boolean} isVerified
+   */
+  async setVerified(user, key, isVerified) {
+    if (isVerified) await this.acceptKey(user, key);
+    await this.#directory.get({ user }).update(() => ({ verified: isVerified ? key : '' }));
+  }
+
+  // ---- conversations
+
+  /** @param {string} conv */
+  isEncrypted(conv) {
+    return isEncrypted(conv);
+  }
+
+  /** @param {NewRoom} room */
+  createRoom(room) {
+    return this.#conversations.createRoom(room);
+  }
+
+  /** @param {string} user */
+  createDirect(user) {
+    return this.#conversations.createDirect(user);
+  }
+
+  /** @param {string} conv */
+  async members(conv) {
+    return (await this.#conversations.members(conv)).map(({ user, state }) => ({ user, state }));
+  }
+
+  /**
+   * @param {string} conv
+   * @param {string[]} users
+   */
+  add(conv, users) {
+    return this.#conversations.add(conv, users);
+  }
+
+  /**
+   * @param {string} conv
+   * @param {string[]} users
+   */
+  admit(conv, users) {
+    return this.#conversations.admit(conv, users);
+  }
+
+  /**
+   * @param {string} conv
+   * @param {string} user
+   */
+  remove(conv, user, { ban = false } = {}) {
+    return this.#conversations.remove(conv, user, ban);
+  }
+
+  /** @param {string} conv */
+  leave(conv) {
+    return this.#conversations.remove(conv, this.#user, false);
+  }
+
+  // ---- messages and calls
+
+  /** @param {Draft} draft */
+  seal(draft) {
+    return this.#sealer.seal(draft);
+  }
+
+  /**
+   * @param {string} conv
+   * @param {string} key
+   */
+  sent(conv, key) {
+    return this.#retries.forget(conv, key);
+  }
+
+  /**
+   * @param {Event} event
+   * @param {OpenOptions} options
+   */
+  open(event, options = {}) {
+    return this.#opener.open(event, options);
+  }
+
+  /**
+   * @param {string} conv
+   * @param {string} payload
+   */
+  signSignal(conv, payload) {
+    return this.#sealer.signSignal(conv, payload);
+  }
+
+  /** @param {{conv: string, from: string, payload: string}} frame */
+  verifySignal(frame) {
+    return this.#opener.verifySignal(frame);
+  }
+}

@@ -1,0 +1,271 @@
+// Type definitions for end-to-end encryption. It needs the packages age-encryption and jose.
+
+import type { Client, Conversation, Event, Frame, Message } from '../index.js';
+
+/** Keeps one device's keys, and what it has seen. Use one store for each user. */
+export interface Store {
+  /** Values may contain CryptoKey objects, which are then non-extractable. Otherwise they are JSON. */
+  holdsCryptoKeys: boolean;
+  get(key: string): Promise<any>;
+  /** Replaces a value atomically, and resolves with the new one. `change` gets `undefined` if there is none. */
+  update(key: string, change: (value: any) => unknown): Promise<any>;
+  delete(key: string): Promise<void>;
+  keys(prefix: string): Promise<string[]>;
+  clear(): Promise<void>;
+  /** For a store that tabs share: runs a function while no other tab runs one. */
+  lock?<T>(run: () => Promise<T>): Promise<T>;
+  /** For a store that tabs share: reports the keys that others update, and '' for `clear`. Returns how to stop. */
+  watch?(onChange: (key: string) => void): () => void;
+}
+
+/** A store for browsers, which all tabs of an origin share. */
+export function indexedDBStore(user: string): Store;
+
+/** A store for tests. */
+export function memoryStore(): Store;
+
+/** Sends a request, and resolves with its response or rejects with an error that has a `code`. */
+export type Request = (frame: Frame) => Promise<any>;
+
+export interface Options {
+  user: string;
+  request: Request;
+  store: Store;
+  /** The time in Unix milliseconds. Defaults to `Date.now`. */
+  now?: () => number;
+}
+
+/**
+ * - `none`: the user has no keys. Call `setUp`.
+ * - `unapproved`: the user has keys, but not on this device. Call `requestApproval`, `recover` or `reset`.
+ * - `waiting`: another device has yet to `approve` this one.
+ * - `ready`
+ * - `revoked`: this device was removed, or the user's key was reset elsewhere. Continue as for `unapproved`.
+ */
+export type Status = 'none' | 'unapproved' | 'waiting' | 'ready' | 'revoked';
+
+/** Whose keys, or which conversation's members, changed. */
+export interface Change {
+  user?: string;
+  conv?: string;
+}
+
+export interface Device {
+  id: string;
+  name: string;
+  /** When it was approved. */
+  ts: number;
+  /** It is this device. */
+  current: boolean;
+  revoked: boolean;
+}
+
+/** A device that asks for approval. The server can make one up, so have the user compare `code` on both screens. */
+export interface DeviceRequest {
+  id: string;
+  name: string;
+  code: string;
+  ts: number;
+}
+
+export interface Person {
+  user: string;
+  hasKeys: boolean;
+  /** The current root key. */
+  key: string;
+  /** The user has a key that this device hasn't accepted. Sending to them fails until `acceptKey`. */
+  keyChanged: boolean;
+  /** 60 digits that are the same for both users. Empty unless both have keys. */
+  safetyNumber: string;
+  verified: boolean;
+}
+
+/**
+ * - `member`: reads new messages.
+ * - `pending`: joined by invitation, reset their key or set up late. A member must `admit` them.
+ * - `no_keys`: hasn't set up encryption.
+ * - `key_changed`: see `Person`.
+ * - `no_generation`: has no usable key until one of their devices is online.
+ */
+export type MemberState = 'member' | 'pending' | 'no_keys' | 'key_changed' | 'no_generation';
+
+export interface NewRoom {
+  name?: string;
+  /** Exact usernames. */
+  members?: string[];
+  /** A call with the same key on this device returns the same room. */
+  key?: string;
+  zone?: string;
+  announcement?: boolean;
+}
+
+export interface EncryptedFile {
+  /** The ID of the upload. */
+  id: string;
+  name: string;
+  type: string;
+  /** The size before encryption. */
+  size: number;
+  width?: number;
+  height?: number;
+  /** The file's key. */
+  identity: string;
+}
+
+export interface Draft {
+  conv: string;
+  /** Idempotency key. Sealing again under it returns the same ciphertext, also after a restart. */
+  key?: string;
+  kind?: Message['kind'];
+  text?: string;
+  /** Base64 */
+  data?: string;
+  ref?: string;
+  /** The event that `ref` names. An edit needs it. */
+  target?: Pick<Event, 'from' | 'key'>;
+  thread?: string;
+  in_thread?: boolean;
+  /** The server sees these, to notify. */
+  mentions?: string[];
+  /** An edit repeats those of the original. */
+  files?: EncryptedFile[];
+  /** The author of the original, for a copy of their message. */
+  forwarded?: string;
+}
+
+export interface Sealed {
+  frame: Message & { t: 'send'; key: string };
+  /** The members who won't be able to read it. */
+  skipped: string[];
+}
+
+export interface OpenOptions {
+  /** The conversation, if the event doesn't name it. */
+  conv?: string;
+  /** The event is from `last`, `pins` or `activity`, where a message carries its latest edit. */
+  summary?: boolean;
+  /** The event that `ref` names, if you have it. */
+  target?: Pick<Event, 'from' | 'key'>;
+}
+
+/** What the sender signed. Use these values instead of the event's. */
+export interface Opened {
+  ok: true;
+  kind: string;
+  text: string;
+  /** Base64 */
+  data?: string;
+  ref?: string;
+  thread?: string;
+  inThread: boolean;
+  mentions: string[];
+  files: EncryptedFile[];
+  forwarded?: string;
+  /** The sender's time. Of several edits, the latest counts. */
+  ts: number;
+  device: string;
+  /** A summary carried an edit. */
+  edited: boolean;
+  /** The sender has reset their key since. */
+  formerKey: boolean;
+}
+
+export interface Unreadable {
+  ok: false;
+  /** Such as `not_recipient`. Hide a `replay`. */
+  code: string;
+  /** Says why, and what to do. */
+  message: string;
+  /** Open it again after the next change. */
+  retry: boolean;
+}
+
+/** End-to-end encryption for one device of one user. Errors of the server are passed on. */
+export class Encryption {
+  private constructor();
+  /** Loads the store without sending a request. Then pass it frames with `receive`. See also `attach`. */
+  static open(options: Options): Promise<Encryption>;
+  /** Takes each frame that the server pushes, and each `welcome`. */
+  receive(frame: Frame): void;
+  /** Reads the user's records, so that `status` is current. */
+  refresh(): Promise<void>;
+  /** Calls a function after each change of keys or members. Returns how to stop. */
+  onChange(listener: (change: Change) => void): () => void;
+  close(): void;
+  /** Destroys this device's keys and everything else in the store, and closes. */
+  forget(): Promise<void>;
+
+  readonly status: Status;
+  /** What this device shows while it is `waiting`. */
+  readonly verificationCode: string;
+  /** Creates the user's keys, and resolves with the recovery code. Nothing can show that again. */
+  setUp(device?: { name?: string }): Promise<string>;
+  /** Asks the user's other devices for approval, and resolves with the verification code. */
+  requestApproval(device?: { name?: string }): Promise<string>;
+  /** Approves this device with the recovery code. */
+  recover(code: string, device?: { name?: string }): Promise<void>;
+  /**
+   * Replaces the user's keys, and resolves with the new recovery code. Only the history that this device can read
+   * remains. Other users are warned, and must admit the user to rooms again.
+   */
+  reset(device?: { name?: string }): Promise<string>;
+  requests(): DeviceRequest[];
+  devices(): Device[];
+  /** Lets a device read the whole history, and send. */
+  approve(id: string): Promise<void>;
+  /** Removes another device, or rejects its request. */
+  revoke(id: string): Promise<void>;
+
+  person(user: string): Promise<Person>;
+  /** Trusts the `key` that `person` returned. It fails if that has changed again. */
+  acceptKey(user: string, key: string): Promise<void>;
+  /** Notes on this device whether the safety number was compared. */
+  setVerified(user: string, key: string, verified: boolean): Promise<void>;
+
+  isEncrypted(conv: string): boolean;
+  createRoom(room: NewRoom): Promise<Conversation>;
+  createDirect(user: string): Promise<Conversation>;
+  members(conv: string): Promise<{ user: string; state: MemberState }[]>;
+  /** Adds users to a room, and admits those who have keys. They read from now on. */
+  add(conv: string, users: string[]): Promise<void>;
+  /** Lets `pending` members read from now on. Call it only when a person has chosen to. */
+  admit(conv: string, users: string[]): Promise<void>;
+  remove(conv: string, user: string, options?: { ban?: boolean }): Promise<void>;
+  leave(conv: string): Promise<void>;
+
+  /** Signs and encrypts a message, an edit or a reaction. It doesn't send it. */
+  seal(draft: Draft): Promise<Sealed>;
+  /** Drops the ciphertext that is kept for retries. It also expires after two days. */
+  sent(conv: string, key: string): Promise<void>;
+  /** Decrypts and verifies a message, an edit or a reaction. It never rejects. */
+  open(event: Event, options?: OpenOptions): Promise<Opened | Unreadable>;
+
+  /** Resolves with the `payload` for a `signal` frame. */
+  signSignal(conv: string, payload: string): Promise<string>;
+  /** Resolves with what a current device of a current member signed, and rejects anything else. */
+  verifySignal(frame: { conv: string; from: string; payload: string }): Promise<string>;
+}
+
+/** Returns encryption that uses a client's connection, and ends with it. Its `status` is current. */
+export function attach(client: Client, store: Store): Promise<Encryption>;
+
+/** Reports whether a conversation is encrypted. Its ID says so, which no server can change. */
+export function isEncrypted(conv: string): boolean;
+
+/** Encrypts a file with a new key. Upload it with the name `encrypted` and the type `application/octet-stream`. */
+export function encryptFile(
+  source: ReadableStream<Uint8Array> | Blob): Promise<{ identity: string; stream: ReadableStream<Uint8Array> }>;
+
+/** Decrypts a file. The promise or the stream fails with `damaged_file` if the file was altered or cut short. */
+export function decryptFile(
+  source: ReadableStream<Uint8Array> | Blob, identity: string): Promise<ReadableStream<Uint8Array>>;
+
+/** The size of a file once it is encrypted. */
+export function encryptedSize(size: number): number;
+
+/** Its `message` is a sentence to show. */
+export class EncryptionError extends Error {
+  code: string;
+  /** Whom it is about, for `key_changed` and `no_keys`. */
+  users: string[];
+}

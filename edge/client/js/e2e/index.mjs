@@ -1,0 +1,33 @@
+// End-to-end encryption for the JavaScript client. ../README.md has examples, index.d.ts the types.
+
+import { Encryption } from './encryption.mjs';
+import * as libraries from './libraries.mjs';
+import { useLibraries } from './primitives.mjs';
+
+/** @import { Client } from '../index.js' */
+/** @import { Store } from './index.js' */
+
+useLibraries(libraries);
+
+export { Encryption };
+export { EncryptionError } from './errors.mjs';
+export { decryptFile, encryptedSize, encryptFile } from './files.mjs';
+export { isEncrypted } from './ids.mjs';
+export { indexedDBStore } from './indexeddb_store.mjs';
+export { memoryStore } from './memory_store.mjs';
+
+/**
+ * Returns encryption that uses a client's connection, and ends with it.
+ * @param {Client} client
+ * @param {Store} store
+ */
+export async function attach(client, store) {
+  const { user } = await client.connected();
+  const encryption = await Encryption.open({ user, store, request: (frame) => client.request(frame) });
+  for (const type of ['welcome', 'records_changed', 'event', 'gap']) {
+    client.on(type, (frame) => encryption.receive({ ...frame, t: type }));
+  }
+  client.on('ended', () => encryption.close());
+  await encryption.refresh();
+  return encryption;
+}

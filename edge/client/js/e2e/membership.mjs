@@ -1,0 +1,91 @@
+// What a room's records mean. Every member traces back to the creator, so the server can't add one.
+
+import { closure, compare, groupBy, MAX_KEEPS } from './records.mjs';
+
+/** @import { Devices } from './devices.mjs' */
+/** @import { Member, SignedRecord } from './records.mjs' */
+
+/**
+ * Names a member, or the signer of a record.
+ * @param {Member} member
+ */
+export const nameOf = ({ user, root }) => `${user} ${root}`;
+
+/**
+ * Returns whom a record lets in.
+ * @param {SignedRecord} record
+ * @returns {Member[]}
+ */
+const namedBy = (record) => (record.t === 'create' ? [record, ...record.members] : record.members);
+
+/**
+ * Returns the create and the additions that follow from it: each signer was let in by the record in its `via`.
+ * @param {SignedRecord | undefined} create
+ * @param {SignedRecord[]} additions
+ */
+function follow(create, additions) {
+  if (!create) return [];
+  /** @param {SignedRecord} record */
+  const grants = (record) => namedBy(record).map((member) => `${record.id} ${nameOf(member)}`);
+  return [create, ...closure(additions, (record) => `${record.via} ${nameOf(record)}`, grants, grants(create))];
+}
+
+export class Membership {
+  #removals;
+  #counting;
+
+  /**
+   * @param {SignedRecord[]} records the room's. The room's ID must match the create
+   * @param {(member: Member) => Devices | undefined} devicesOf nothing for a root key that the user doesn't have
+   */
+  constructor(records, devicesOf) {
+    const signed = groupBy(records.filter((r) => devicesOf(r)?.known.has(r.by)), ({ t }) => t);
+    const create = signed.get('create')?.[0];
+    const all = follow(create, signed.get('add') ?? []);
+
+    /** The names of all who were ever let in, even by a removed member. */
+    this.ever = new Set(all.flatMap(namedBy).map(nameOf));
+    const removals = (signed.get('remove') ?? []).filter((record) => this.ever.has(nameOf(record)));
+    this.#removals = groupBy(removals, ({ member }) => nameOf(member));
+
+    const byID = new Map(all.map((record) => [record.id, record]));
+    this.#counting = follow(create, all.slice(1).filter((record) => {
+      const devices = devicesOf(record);
+      const via = /** @type {SignedRecord} */ (byID.get(record.via));
+      return devices?.valid.has(record.by) && devices.isKept(record)
+        && this.#ending(via, record).every(({ keeps }) => keeps.includes(record.id));
+    }));
+
+    /** @type {Map<string, Member & {via: SignedRecord}>} The members by name, with the lowest record that lets each in. */
+    this.members = new Map();
+    for (const record of this.#counting.toSorted((a, b) => compare(b.id, a.id))) {
+      for (const { user, root } of namedBy(record)) {
+        const member = { user, root, via: record };
+        if (this.#ending(record, member).length === 0) this.members.set(nameOf(member), member);
+      }
+    }
+  }
+
+  /**
+   * Returns the removals of a member that the signer of a record didn't know.
+   * @param {SignedRecord} record
+   * @param {Member} member
+   */
+  #ending(record, member) {
+    return this.removalsOf(member).filter(({ id }) => !record.after.includes(id));
+  }
+
+  /** @param {Member} member */
+  removalsOf(member) {
+    return this.#removals.get(nameOf(member)) ?? [];
+  }
+
+  /**
+   * Returns what a removal keeps: the member's additions that count.
+   * @param {Member} member
+   */
+  keepsOf(member) {
+    return this.#counting.filter((record) => record.t === 'add' && nameOf(record) === nameOf(member))
+      .sort((a, b) => a.ts - b.ts).slice(0, MAX_KEEPS).map(({ id }) => id);
+  }
+}

@@ -1,0 +1,217 @@
+// Decrypts and verifies what arrives. Only signed values are returned.
+
+import { REPLICATION_GRACE_MS } from './conversations.mjs';
+import { codeOf, EncryptionError } from './errors.mjs';
+import { directID, isDirect } from './ids.mjs';
+import { nameOf } from './membership.mjs';
+import { base64, bytesOf, decrypterWith, isForOthers, utf8 } from './primitives.mjs';
+import { MAX_TEXT_BYTES, parseMessage } from './records.mjs';
+
+/** @import { Event } from '../index.js' */
+/** @import { Account } from './account.mjs' */
+/** @import { Conversations } from './conversations.mjs' */
+/** @import { Directory } from './directory.mjs' */
+/** @import { Identities } from './generations.mjs' */
+/** @import { Opened, OpenOptions, Unreadable } from './index.js' */
+/** @import { SignedMessage } from './records.mjs' */
+/** @import { Replays } from './replays.mjs' */
+
+/** The reasons that records on their way can cure: they replicate independently of messages. */
+const AWAITING_RECORDS = new Set(['no_device', 'not_recipient', 'unknown_device', 'not_member']);
+
+/** @param {unknown} error */
+const awaitsRecords = (error) => error instanceof EncryptionError && AWAITING_RECORDS.has(error.code);
+
+/**
+ * Applies the limits that the server enforces for plain messages.
+ * @param {SignedMessage} message
+ */
+const isWithinLimits = ({ text, mentions, files }) => (
+  utf8(text).length <= MAX_TEXT_BYTES && mentions.length <= 50 && files.length <= 10);
+
+/**
+ * Checks that an event is what its sender signed.
+ * @param {Event} event
+ * @param {SignedMessage} message
+ * @param {OpenOptions} options
+ * @returns {{ref: string, edited: boolean}} the reference to use, and whether the event stands for its latest edit
+ */
+function match(event, message, { conv = event.conv, summary = false, target: referenced }) {
+  const { target } = message;
+  const isEdit = message.kind === 'edit';
+  const edited = summary && isEdit && event.kind === 'message' && target.key === event.key;
+  if (message.conv !== conv || message.user !== event.from || (isEdit && target.user !== message.user)
+    || (!edited && (message.key !== event.key || message.kind !== event.kind))) {
+    throw new EncryptionError('mismatch');
+  }
+  if (edited) return { ref: '', edited };
+  const ref = event.ref ?? '';
+  if (target.user && referenced && ref) {
+    if (referenced.from !== target.user || referenced.key !== target.key) throw new EncryptionError('mismatch');
+    return { ref, edited };
+  }
+  // The server moves a reference from a duplicate to the copy that remains.
+  if (ref !== message.ref && !(ref && message.ref && target.user)) throw new EncryptionError('mismatch');
+  return { ref: message.ref, edited };
+}
+
+export class Opener {
+  #user;
+  #account;
+  #directory;
+  #conversations;
+  #replays;
+  #now;
+  /** @type {WeakMap<Identities, ReturnType<typeof decrypterWith>>} */
+  #decrypters = new WeakMap();
+
+  /**
+   * @param {string} user
+   * @param {Account} account
+   * @param {Directory} directory
+   * @param {Conversations} conversations
+   * @param {Replays} replays
+   * @param {() => number} now
+   */
+  constructor(user, account, directory, conversations, replays, now) {
+    this.#user = user;
+    this.#account = account;
+    this.#directory = directory;
+    this.#conversations = conversations;
+    this.#replays = replays;
+    this.#now = now;
+  }
+
+  /**
+   * @param {Event} event
+   * @param {OpenOptions} options
+   * @returns {Promise<Opened | Unreadable>}
+   */
+  async open(event, options) {
+    try {
+      if (!event.text && !event.data && !event.files?.length) throw new EncryptionError('deleted');
+      if (event.text || !event.data) throw new EncryptionError('plain_text');
+      const conv = options.conv ?? event.conv;
+      const target = options.target ?? this.#replays.opened(conv, event.ref);
+      return await this.#withRecords(conv, event.from, event.ts, () => this.#open(event, { ...options, conv, target }));
+    } catch (error) {
+      const { code, message } = error instanceof EncryptionError ? error : new EncryptionError('unavailable');
+      const retry = AWAITING_RECORDS.has(code) || code === 'key_changed' || code === 'unavailable';
+      return { ok: false, code, message, retry };
+    }
+  }
+
+  /**
+   * Runs a check with current records, or with the stored ones if the server can't be asked.
+   * @template T
+   * @param {string} conv
+   * @param {string} from
+   * @param {number} ts when it was sent. A recent message may have overtaken the notice of a change
+   * @param {() => Promise<T>} check
+   */
+  async #withRecords(conv, from, ts, check) {
+    const failure = await this.#conversations.fetch(conv, [from]).then(() => '', (error) => codeOf(error) ?? 'lost');
+    if (failure) await this.#conversations.fetch(conv, [from], 'load');
+    try {
+      return await check();
+    } catch (error) {
+      if (!awaitsRecords(error) || !this.#account.device) throw error;
+      if (failure && failure !== 'not_found') throw new EncryptionError('unavailable');
+      if (failure || this.#now() - ts > REPLICATION_GRACE_MS) throw error;
+    }
+    for (const owner of [{ conv }, { user: from }, { user: this.#user }]) this.#directory.invalidate(owner);
+    await this.#conversations.fetch(conv, [from]);
+    return check();
+  }
+
+  /**
+   * @param {Event} event
+   * @param {OpenOptions} options
+   * @returns {Promise<Opened>}
+   */
+  async #open(event, options) {
+    const message = await this.#decrypt(event.data ?? '');
+    const { ref, edited } = match(event, message, options);
+    const { set, devices } = this.#signerOf(message);
+    const later = set.roots.slice(set.roots.findIndex(({ root }) => root === message.root) + 1);
+    const ends = [...devices.revokesOf(message.by), ...later.filter(({ root }) => set.saved.accepted.includes(root))];
+    if (ends.some(({ ts }) => Math.max(event.ts, message.ts) > ts)) throw new EncryptionError('revoked_device');
+    // A former member's messages stay readable, or any member could erase history with a removal.
+    await this.#checkMember(message, 'ever');
+    if (!options.summary && await this.#replays.isReplay(event, message)) throw new EncryptionError('replay');
+    return {
+      ok: true,
+      kind: event.kind,
+      text: message.text,
+      data: message.data ? base64(bytesOf(message.data)) : undefined,
+      ref: ref || undefined,
+      thread: message.thread || undefined,
+      inThread: message.in_thread,
+      mentions: message.mentions,
+      files: message.files,
+      forwarded: message.forwarded || undefined,
+      ts: message.ts,
+      device: message.by,
+      edited,
+      formerKey: message.root !== set.root,
+    };
+  }
+
+  /** @param {string} data */
+  async #decrypt(data) {
+    const identities = await this.#account.identities();
+    if (identities.size === 0) throw new EncryptionError('no_device');
+    const decrypter = this.#decrypters.get(identities) ?? decrypterWith([...identities.values()]);
+    this.#decrypters.set(identities, decrypter);
+    let jws;
+    try {
+      jws = await decrypter.decrypt(bytesOf(data), 'text');
+    } catch (error) {
+      throw new EncryptionError(isForOthers(error) ? 'not_recipient' : 'malformed');
+    }
+    const message = await parseMessage(jws, 'message');
+    if (!message || !isWithinLimits(message)) throw new EncryptionError('malformed');
+    return message;
+  }
+
+  /**
+   * Checks that the signing device traces back to an accepted root key of its user.
+   * @param {SignedMessage} message
+   */
+  #signerOf(message) {
+    const { user, root, by } = message;
+    const set = this.#directory.get({ user });
+    if (!set.hasRoot(root)) throw new EncryptionError('unknown_device');
+    if (!set.saved.accepted.includes(root)) throw new EncryptionError('key_changed', [user]);
+    const devices = set.devices(root);
+    if (!devices.valid.has(by)) throw new EncryptionError('unknown_device');
+    return { set, devices };
+  }
+
+  /**
+   * @param {SignedMessage} message
+   * @param {'ever' | 'members'} group
+   */
+  async #checkMember(message, group) {
+    const { conv, user } = message;
+    const isMember = isDirect(conv)
+      ? user === this.#user || await directID(this.#user, user) === conv
+      : this.#conversations.membership(conv)[group].has(nameOf(message));
+    if (!isMember) throw new EncryptionError('not_member');
+  }
+
+  /** @param {{conv: string, from: string, payload: string}} frame */
+  async verifySignal({ conv, from, payload }) {
+    const signal = await parseMessage(payload, 'signal');
+    if (!signal) throw new EncryptionError('malformed');
+    if (signal.conv !== conv || signal.user !== from) throw new EncryptionError('mismatch');
+    await this.#withRecords(conv, from, this.#now(), async () => {
+      const { set, devices } = this.#signerOf(signal);
+      const isReplaced = signal.root !== set.root;
+      if (isReplaced && !set.saved.accepted.includes(set.root)) throw new EncryptionError('key_changed', [from]);
+      if (isReplaced || !devices.isActive(signal.by)) throw new EncryptionError('revoked_device');
+      await this.#checkMember(signal, 'members');
+    });
+    return signal.payload;
+  }
+}
