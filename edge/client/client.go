@@ -50,6 +50,8 @@ type Client struct {
 	marked   map[event.Conv]wire.Mark // read marks that the server has not confirmed yet
 	isAway   bool                     // as in the latest Ping
 	patience time.Duration            // how long a probe may take: see minPatience
+	// recordHandlers are those of OnRecordsChanged.
+	recordHandlers map[uint64]func(*wire.RecordsChanged)
 	// Only the goroutine of run changes convs, and delivered, isStartKnown and hasLeft of each conversation. It holds
 	// mu for that, and reads them without.
 	convs map[event.Conv]*conversation
@@ -71,6 +73,8 @@ func New(cfg Config) (*Client, error) {
 		convs:     make(map[event.Conv]*conversation),
 		watched:   make(map[string]struct{}),
 		marked:    make(map[event.Conv]wire.Mark),
+
+		recordHandlers: make(map[uint64]func(*wire.RecordsChanged)),
 
 		patience: minPatience, dialPatience: minPatience,
 	}

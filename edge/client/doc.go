@@ -9,6 +9,7 @@
 //   - A gap, repetition or wrong order on a connection is reported to Handlers.Violation and repaired from history.
 //   - A node that is silent while a message waits gets a ping, and is left for another if it does not answer that either.
 //   - The client waits as long as the server asks before it sends or connects again.
+//   - Post and Send refuse text for an end-to-end encrypted conversation. Package e2e encrypts it.
 //   - No handler is called after Close.
 //
 // # Left to others

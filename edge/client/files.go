@@ -37,6 +37,9 @@ func (c *Client) Upload(ctx context.Context, file event.File, content io.ReaderA
 // UploadFor is Upload for a file that will be sent to a conversation. If that is a pinned room, the upload waits while a
 // region outside its zone serves the user.
 func (c *Client) UploadFor(ctx context.Context, conv event.Conv, file event.File, content io.ReaderAt) (id string, err error) {
+	if conv.IsEncrypted() && !isAgeStream(content) {
+		return "", plainContentError(conv)
+	}
 	web := &http.Client{Transport: httpTransport(&c.cfg)}
 	defer web.CloseIdleConnections()
 	encoded := func(s string) string { return base64.StdEncoding.EncodeToString([]byte(s)) }

@@ -93,6 +93,9 @@ func (c *Client) SendFrame(msg []byte) error { return c.put(&request{msg: msg}) 
 // with the result. A message without a key gets one. If the connection is lost, the message is sent again. Messages
 // of one conversation are accepted in the order given.
 func (c *Client) Post(f wire.Send, answer func(*wire.Sent, error)) error {
+	if err := refusePlainText(&f); err != nil {
+		return err
+	}
 	r := c.message(f)
 	r.answer = func(f wire.ServerFrame, err error) {
 		if answer != nil {
@@ -105,6 +108,9 @@ func (c *Client) Post(f wire.Send, answer func(*wire.Sent, error)) error {
 // Send posts a message and waits for the result. If ctx ends first, the message is given up; the error then wraps
 // ErrUnanswered if it may have been accepted.
 func (c *Client) Send(ctx context.Context, f wire.Send) (*wire.Sent, error) {
+	if err := refusePlainText(&f); err != nil {
+		return nil, err
+	}
 	return replyAs[*wire.Sent](c.ask(ctx, c.message(f)))
 }
 

@@ -34,6 +34,7 @@ func (c *Client) startSession(url string, w *wire.Welcome) {
 		c.finishList()
 	}
 	c.restoreSession()
+	c.announceRecords(nil)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.queue.pace = paceOf(w.Limits)
@@ -84,6 +85,8 @@ func (c *Client) handle(f wire.ServerFrame) {
 		return
 	case *wire.Outage:
 		c.handleOutage(f)
+	case *wire.RecordsChanged:
+		c.announceRecords(f)
 	case *wire.MarkNotice:
 		for _, m := range f.Others {
 			c.handle(&wire.MarkNotice{Conv: f.Conv, From: m.From, Upto: m.Upto})
