@@ -20,7 +20,7 @@ const (
 )
 
 // publicPackages are the packages that other Go modules may import.
-var publicPackages = []string{"edge/auth", "edge/client", "edge/wire", "region/event"}
+var publicPackages = []string{"edge/auth", "edge/client", "edge/client/e2e", "edge/wire", "region/event"}
 
 var update = flag.Bool("update", false, "add new declarations to "+apiFile)
 

@@ -1,0 +1,24 @@
+// Package e2e adds end-to-end encryption to a [client.Client]. A [Device] holds the keys of one of a user's devices,
+// manages the others, and seals and opens messages. docs/reference/encryption.md specifies the protocol, and
+// docs/operate/threat-model.md says what it protects.
+//
+// # Guarantees
+//
+//   - A message is encrypted only to members whose addition a member has signed, and whom the server still lists. The
+//     records are checked before each message, so it excludes every removed member and device that the region knows of.
+//   - Open returns only what a member's approved device has signed, or an [*Error] that says why not and what to do.
+//   - A user's keys are trusted on first use. After they change, sending fails until AcceptKey is called.
+//   - A device never forgets a record. It uploads those of its user and its rooms again if the server loses them.
+//   - Sealing a draft with the same key again returns the same ciphertext for a week, also after a restart.
+//
+// # Structure
+//
+// record.go, secrets.go, account.go, generation.go, room.go and message.go are the protocol, and do no I/O. sets.go
+// keeps the records in step with the server, and store.go keeps them on disk. The other files are the API.
+//
+// # Ownership
+//
+// Methods may wait for the server, so a client's handlers must not call them: use an [Inbox]. One goroutine follows the
+// user's own records and calls Config.Changed. Device.mu guards the caches, and is never held during I/O. Records and
+// their evaluations are immutable. Several processes can share a directory.
+package e2e

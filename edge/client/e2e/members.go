@@ -1,0 +1,296 @@
+package e2e
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// MemberState says whether a member gets new messages.
+type MemberState string
+
+// The states of a member. Only the first gets new messages.
+const (
+	MemberAdmitted     MemberState = "member"
+	MemberPending      MemberState = "pending"       // no member has signed their addition: see Admit
+	MemberNoKeys       MemberState = "no_keys"       // they haven't set up encryption; afterward they are pending
+	MemberKeyChanged   MemberState = "key_changed"   // nobody gets messages from this device until AcceptKey is called
+	MemberNoGeneration MemberState = "no_generation" // one of their devices must go online to renew their key
+)
+
+// Member is a user whom the server lists in a conversation.
+type Member struct {
+	User  string
+	State MemberState
+}
+
+// replicationGrace is how long the server may take to list a member whose addition has arrived from another region.
+const replicationGrace = time.Minute
+
+// CreateDirect returns the encrypted direct conversation with a user, which is separate from the plain one.
+func (d *Device) CreateDirect(ctx context.Context, user string) (*wire.Conversation, error) {
+	f := wire.Create{Kind: event.ConvDM, Members: []string{user}, Encrypted: true}
+	return d.create(ctx, f, event.EncryptedDirect(d.user, user))
+}
+
+// CreateRoom creates an encrypted room, and admits those of f.Members who have keys. They must be exact usernames. The
+// room's name isn't encrypted. f.Key must be empty, because the key is derived from the creator's signed record.
+func (d *Device) CreateRoom(ctx context.Context, f wire.Create) (*wire.Conversation, error) {
+	if f.Key != "" {
+		return nil, fmt.Errorf("e2e: Key: %q: want none for an encrypted room", f.Key)
+	}
+	s, err := d.ready(ctx)
+	if err != nil {
+		return nil, err
+	}
+	accounts, err := d.accounts(ctx, always, f.Members...)
+	if err != nil {
+		return nil, err
+	}
+	members, err := d.principals(accounts, f.Members)
+	if err != nil {
+		return nil, err
+	}
+	members = append(members, s.principal)
+	create := s.record(typeCreate, d.ts(), record{Nonce: encode(randomBytes(16)), Zone: f.Zone, Members: members})
+	// If the upload fails, the room gets its record as soon as this device uses it.
+	if _, err := d.save(create.set(), []*record{create}); err != nil {
+		return nil, err
+	}
+	f.Kind, f.Key, f.Encrypted = event.ConvRoom, create.id, true
+	info, err := d.create(ctx, f, create.set().conv)
+	if err != nil {
+		return nil, err
+	}
+	return info, d.publish(ctx, create)
+}
+
+func (d *Device) create(ctx context.Context, f wire.Create, want event.Conv) (*wire.Conversation, error) {
+	info, err := d.server.Create(ctx, f)
+	if err == nil && info.ID != want {
+		return nil, fail(CodeNotEncrypted)
+	}
+	return info, err
+}
+
+// principals returns the other users who have keys, under their current root keys. All must be accepted.
+func (d *Device) principals(accounts map[string]account, users []string) (found []principal, err error) {
+	var changed []string
+	for _, user := range slices.Compact(slices.Sorted(slices.Values(users))) {
+		switch a := accounts[user]; {
+		case user == d.user || a.current() == nil:
+		case a.hasChanged():
+			changed = append(changed, user)
+		default:
+			found = append(found, a.current().principal)
+		}
+	}
+	if changed != nil {
+		return nil, fail(CodeKeyChanged, changed...)
+	}
+	return found, nil
+}
+
+// Members returns the users whom the server lists in a conversation, sorted by name.
+func (d *Device) Members(ctx context.Context, conv event.Conv) (members []Member, err error) {
+	v, listed, err := d.survey(ctx, conv)
+	for _, user := range listed {
+		members = append(members, Member{user, v.stateOf(user)})
+	}
+	return members, err
+}
+
+// survey returns the latest view of a conversation, and the users whom the server lists.
+func (d *Device) survey(ctx context.Context, conv event.Conv) (*view, []string, error) {
+	if !conv.IsEncrypted() {
+		return nil, nil, fail(CodeNotEncrypted)
+	}
+	// A user is listed before their addition is signed. In the other order, a new member could look like one who has left.
+	records, err := d.roomRecords(ctx, always, conv)
+	if err != nil {
+		return nil, nil, err
+	}
+	listed, err := d.listed(ctx, conv)
+	if err != nil {
+		return nil, nil, err
+	}
+	v, err := d.evaluate(ctx, always, conv, records, listed)
+	if err != nil {
+		return nil, nil, err
+	}
+	return v, listed, nil
+}
+
+// listed returns this user and the other members according to the server, sorted.
+func (d *Device) listed(ctx context.Context, conv event.Conv) ([]string, error) {
+	users := []string{d.user}
+	if conv.IsEncryptedDirect() {
+		info, err := d.server.Info(ctx, conv)
+		if err != nil {
+			return nil, err
+		}
+		i := slices.IndexFunc(info.Members, func(m wire.Member) bool { return event.EncryptedDirect(d.user, m.User) == conv })
+		if i < 0 {
+			return nil, fail(CodeNotEncrypted)
+		}
+		users = append(users, info.Members[i].User)
+	}
+	for more := !conv.IsEncryptedDirect(); more; {
+		request := wire.Members{Conv: conv, Limit: 2 * event.MaxEncryptedMembers}
+		if len(users) > 1 {
+			request.After = users[len(users)-1]
+		}
+		page, err := d.server.Members(ctx, request)
+		if err != nil {
+			return nil, err
+		}
+		for _, m := range page.Members {
+			users = append(users, m.User)
+		}
+		more = page.More && len(page.Members) > 0
+	}
+	slices.Sort(users)
+	return slices.Compact(users), nil
+}
+
+// roster is the latest state of a conversation in which this device may write.
+type roster struct {
+	*view
+	device signer
+	listed []string
+}
+
+// enter returns the roster of a conversation. It signs the removal of members whom the server has removed, and of
+// keys that were reset, so that neither can add readers or return without being admitted.
+func (d *Device) enter(ctx context.Context, conv event.Conv) (*roster, error) {
+	v, listed, err := d.survey(ctx, conv)
+	if err != nil {
+		return nil, err
+	}
+	s, err := d.heal(ctx, v.accounts[d.user])
+	switch {
+	case err != nil:
+		return nil, err
+	case s.state() != Ready:
+		return nil, fail(CodeNotReady)
+	case !v.isMember(s.principal):
+		return nil, fail(CodeNotAdmitted)
+	}
+	v.accounts[d.user] = s.account
+	return &roster{v, s.signer, listed}, d.signRemovals(ctx, v, s.signer, func(p principal) bool {
+		if !slices.Contains(listed, p.User) {
+			return d.now().Sub(time.UnixMilli(v.room.members[p].TS)).Abs() > replicationGrace
+		}
+		a := v.accounts[p.User]
+		return a.find(p.Root) != nil && a.current().Root != p.Root && a.current().isAccepted
+	})
+}
+
+// signRemovals publishes the removal of the members of a room for whom isGone is true.
+func (d *Device) signRemovals(ctx context.Context, v *view, device signer, isGone func(principal) bool) error {
+	if v.room == nil {
+		return nil
+	}
+	var removals []*record
+	for p := range v.room.members {
+		if isGone(p) {
+			removals = append(removals, device.record(typeRemove, d.ts(), v.room.removal(v.conv.String(), p)))
+		}
+	}
+	return d.publish(ctx, removals...)
+}
+
+// Add adds users to a room, and admits those who have keys. They read what is sent from then on.
+func (d *Device) Add(ctx context.Context, conv event.Conv, users ...string) error {
+	if _, err := d.enter(ctx, conv); err != nil {
+		return err
+	}
+	if err := d.server.Add(ctx, conv, users...); err != nil {
+		return err
+	}
+	if err := d.Admit(ctx, conv, users...); !errors.Is(err, &Error{Code: CodeNoKeys}) {
+		return err
+	}
+	return nil
+}
+
+// Admit signs the addition of pending members, such as those who have joined by invitation. Call it only when the user
+// decides to: the server can list anybody. If some have no keys, it admits the others and fails with CodeNoKeys.
+func (d *Device) Admit(ctx context.Context, conv event.Conv, users ...string) error {
+	r, err := d.enter(ctx, conv)
+	if err != nil {
+		return err
+	}
+	var keyless []string
+	for _, user := range users {
+		if !slices.Contains(r.listed, user) {
+			return &wire.Error{Conv: conv, Code: wire.CodeNotFound, Message: user + " isn't in this room. Add them first."}
+		}
+		if r.stateOf(user) == MemberNoKeys {
+			keyless = append(keyless, user)
+		}
+	}
+	members, err := d.principals(r.accounts, users)
+	if err != nil {
+		return err
+	}
+	if members = slices.DeleteFunc(members, r.isMember); len(members) > 0 {
+		add := r.device.record(typeAdd, d.ts(), r.room.addition(conv.String(), r.device.principal, members))
+		// The receipt lets another device keep the addition when it revokes this one.
+		if err := d.publish(ctx, r.device.record(typeReceipt, d.ts(), record{IDs: []string{add.id}})); err != nil {
+			return err
+		}
+		if err := d.publish(ctx, add); err != nil {
+			return err
+		}
+	}
+	if keyless != nil {
+		return fail(CodeNoKeys, keyless...)
+	}
+	return nil
+}
+
+// Remove removes a user from a room, if the server lets this user do that. They get no later message.
+func (d *Device) Remove(ctx context.Context, conv event.Conv, user string) error {
+	if user == d.user {
+		return d.Leave(ctx, conv)
+	}
+	if err := d.server.Remove(ctx, conv, user); err != nil {
+		return err
+	}
+	return d.signRemoval(ctx, conv, user)
+}
+
+// Ban is Remove, and also keeps the user from returning.
+func (d *Device) Ban(ctx context.Context, conv event.Conv, user string) error {
+	if err := d.server.Ban(ctx, conv, user); err != nil {
+		return err
+	}
+	return d.signRemoval(ctx, conv, user)
+}
+
+// Leave leaves a room, or closes a direct conversation.
+func (d *Device) Leave(ctx context.Context, conv event.Conv) error {
+	if err := d.signRemoval(ctx, conv, d.user); err != nil {
+		return err
+	}
+	return d.server.Remove(ctx, conv, d.user)
+}
+
+// signRemoval publishes the removal of a user. If this device can't sign it, the next member to send does.
+func (d *Device) signRemoval(ctx context.Context, conv event.Conv, user string) error {
+	v, err := d.load(ctx, always, conv)
+	if err != nil {
+		return err
+	}
+	s, err := d.heal(ctx, v.accounts[d.user])
+	if err != nil || s.state() != Ready || !v.isMember(s.principal) {
+		return err
+	}
+	return d.signRemovals(ctx, v, s.signer, func(p principal) bool { return p.User == user })
+}

@@ -1,0 +1,154 @@
+package e2e
+
+import (
+	"errors"
+	"slices"
+
+	"filippo.io/age"
+
+	"github.com/parley-chat/parley/region/event"
+)
+
+// content is the signed payload of a message, an edit or a reaction.
+type content struct {
+	header
+	Conv      string   `json:"conv"`
+	Key       string   `json:"key"`
+	Kind      string   `json:"kind"`
+	Ref       string   `json:"ref,omitempty"`
+	Thread    string   `json:"thread,omitempty"`
+	InThread  bool     `json:"in_thread,omitempty"`
+	Target    target   `json:"target,omitzero"`
+	Text      string   `json:"text,omitempty"`
+	Data      binary   `json:"data,omitempty"`
+	Mentions  []string `json:"mentions,omitempty"`
+	Files     []File   `json:"files,omitempty"`
+	Forwarded string   `json:"forwarded,omitempty"`
+}
+
+// target identifies a message by what its sender has signed. The server chooses event IDs, and could give one to another
+// message.
+type target struct {
+	User string `json:"user"`
+	Key  string `json:"key"`
+}
+
+// seal signs c, and then encrypts it.
+func (c *content) seal(device signer, ts int64, recipients []string) []byte {
+	return encrypt([]byte(device.sign(typeMessage, ts, c)), recipients...)
+}
+
+// isSealed reports whether e has content that must be encrypted. What the server writes, such as joins, isn't.
+func isSealed(e *event.Event) bool {
+	isContent := e.Kind == event.KindMessage || e.Kind == event.KindEdit || e.Kind == event.KindReaction
+	return e.Conv.IsEncrypted() && (len(e.Data) > 0 || isContent && (e.Text != "" || len(e.Files) > 0))
+}
+
+// unseal decrypts an event, and checks that it is what some key has signed. referenced is the message that e.Ref names,
+// or zero if that isn't known. The caller must check whose key it is.
+func unseal(e *event.Event, keys keyring, referenced target) (*content, error) {
+	if e.Text != "" || len(e.Data) == 0 {
+		return nil, fail(CodePlainText)
+	}
+	if len(keys) == 0 {
+		return nil, fail(CodeNoDevice)
+	}
+	jws, err := decrypt(e.Data, keys...)
+	if _, ok := errors.AsType[*age.NoIdentityMatchError](err); ok {
+		return nil, fail(CodeNotRecipient)
+	}
+	c := new(content)
+	if _, ok := verify(string(jws), c); err != nil || !ok || c.Type != typeMessage {
+		return nil, fail(CodeMalformed)
+	}
+	if !c.matches(e, referenced) {
+		return nil, fail(CodeMismatch)
+	}
+	return c, nil
+}
+
+func (c *content) matches(e *event.Event, referenced target) bool {
+	switch {
+	case c.Conv != e.Conv.String() || c.User != e.From, c.Kind == event.KindEdit && c.Target.User != c.User:
+		return false
+	case c.isEditOf(e):
+		return true
+	case c.Key != e.Key || c.Kind != e.Kind:
+		return false
+	case c.Target != target{} && referenced != target{}:
+		return c.Target == referenced
+	}
+	// The references of a duplicate move to the copy that remains.
+	return c.Ref == e.Ref.String() || c.Ref != "" && !e.Ref.IsZero() && c.Target != target{}
+}
+
+// isEditOf reports whether e is a message with the data of its edit, as in pins and in a conversation's last event.
+func (c *content) isEditOf(e *event.Event) bool {
+	return c.Kind == event.KindEdit && e.Kind == event.KindMessage && c.Target == target{e.From, e.Key}
+}
+
+// vouch returns an error unless the user's accepted keys vouched for the signer of h at a time.
+func (a account) vouch(h *header, at int64) error {
+	r := a.find(h.Root)
+	switch {
+	case r != nil && !r.isAccepted:
+		return fail(CodeKeyChanged, h.User)
+	case r == nil || !r.valid[h.By]:
+		return fail(CodeUnknownDevice)
+	}
+	isRevoked := slices.ContainsFunc(r.revokes, func(v *record) bool { return v.Device == h.By && v.TS < at })
+	isReset := slices.ContainsFunc(a[slices.Index(a, r)+1:], func(l *root) bool { return l.isAccepted && l.TS < at })
+	if isRevoked || isReset {
+		return fail(CodeRevokedDevice)
+	}
+	return nil
+}
+
+// view is what a device knows about a conversation.
+type view struct {
+	self     string
+	conv     event.Conv
+	accounts map[string]account // of this user, the signers of the room's records, and others as needed
+	room     *room              // nil in a direct conversation
+}
+
+// isParty reports whether a user is one of the two in a direct conversation. Its ID says who they are.
+func (v *view) isParty(user string) bool {
+	return user == v.self || event.EncryptedDirect(v.self, user) == v.conv
+}
+
+// checkSender returns an error unless a member's device has signed c. ts is when the server accepted it.
+func (v *view) checkSender(c *content, ts int64) error {
+	if err := v.accounts[c.User].vouch(&c.header, max(ts, c.TS)); err != nil {
+		return err
+	}
+	// Former members count, or any member could erase the history by signing removals.
+	if v.room != nil && !v.room.ever[c.principal] || v.room == nil && !v.isParty(c.User) {
+		return fail(CodeNotMember)
+	}
+	return nil
+}
+
+// isMember reports whether p is a member now.
+func (v *view) isMember(p principal) bool {
+	if v.room == nil {
+		return v.isParty(p.User)
+	}
+	return v.room.members[p] != nil
+}
+
+// stateOf says whether a user whom the server lists gets new messages.
+func (v *view) stateOf(user string) MemberState {
+	a := v.accounts[user]
+	switch current := a.current(); {
+	case current == nil:
+		return MemberNoKeys
+	case a.hasChanged() && user != v.self:
+		return MemberKeyChanged
+	case !v.isMember(current.principal):
+		return MemberPending
+	case current.best == nil:
+		return MemberNoGeneration
+	}
+	return MemberAdmitted
+}

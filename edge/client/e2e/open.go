@@ -1,0 +1,125 @@
+package e2e
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/parley-chat/parley/region/event"
+)
+
+// Message is an event after decryption.
+type Message struct {
+	// Event is a copy of the event, with the content that its sender has signed. Its ID and stamp are the server's.
+	Event *event.Event
+	// Files are those of Event.Files, with their keys.
+	Files []File
+	// IsEncrypted is false for an event that had nothing to decrypt, such as a join, a deleted message, or any event of
+	// a plain conversation. Nobody has signed it, and the other fields are zero.
+	IsEncrypted bool
+	// SignedAt is when the sender wrote it, by their clock. Show it if it is far from the event's time: a server can
+	// delay or repeat a message.
+	SignedAt time.Time
+	// IsEdited marks a result of OpenSummary that has the content of an edit.
+	IsEdited bool
+	// Replaces is the ID of a copy of this message that the device has opened before, and that sorts later.
+	Replaces event.ID
+	// FormerKey means that the sender has reset their keys since, so the safety number doesn't vouch for it.
+	FormerKey bool
+}
+
+// Open decrypts and verifies a live event, or one from the history. If it can't be read, the error is an *Error with
+// that event. As with plain events, two with the same From and Key are one message, and the one that sorts first
+// remains: a later one fails with CodeReplay, also after a restart.
+func (d *Device) Open(ctx context.Context, e *event.Event) (*Message, error) {
+	return d.openEvent(ctx, e, false)
+}
+
+// OpenSummary is Open for the places where the server gives a message the data of its latest edit: pins, activity, and
+// a conversation's last event.
+func (d *Device) OpenSummary(ctx context.Context, e *event.Event) (*Message, error) {
+	return d.openEvent(ctx, e, true)
+}
+
+func (d *Device) openEvent(ctx context.Context, e *event.Event, isSummary bool) (*Message, error) {
+	if !isSealed(e) {
+		return &Message{Event: e}, nil
+	}
+	m, err := d.open(ctx, ifChanged, e, isSummary)
+	failure, ok := errors.AsType[*Error](err)
+	if ok && failure.Retryable() && d.isRecent(e) { // the notice of a change may still be on its way
+		m, err = d.open(ctx, always, e, isSummary)
+		failure, ok = errors.AsType[*Error](err)
+	}
+	if ok {
+		failure.Event = e
+	}
+	return m, err
+}
+
+// isRecent reports whether e may have overtaken the records that explain it.
+func (d *Device) isRecent(e *event.Event) bool {
+	return d.now().Sub(time.UnixMilli(e.Stamp.TS)) < replicationGrace
+}
+
+func (d *Device) open(ctx context.Context, when freshness, e *event.Event, isSummary bool) (*Message, error) {
+	v, err := d.load(ctx, when, e.Conv, e.From)
+	if err != nil {
+		return nil, err
+	}
+	keys, err := d.keys()
+	if err != nil {
+		return nil, err
+	}
+	referenced := d.referenced(e)
+	c, err := unseal(e, d.unwrap(self{keys, v.accounts[d.user]}).keyring, referenced)
+	if err != nil {
+		return nil, err
+	}
+	if c.isEditOf(e) && !isSummary {
+		return nil, fail(CodeMismatch)
+	}
+	if err := v.checkSender(c, e.Stamp.TS); err != nil {
+		return nil, err
+	}
+	m, err := c.message(e, referenced)
+	if err != nil {
+		return nil, err
+	}
+	if !isSummary {
+		if m.Replaces, err = d.checkReplay(e, c); err != nil {
+			return nil, err
+		}
+	}
+	m.FormerKey = v.accounts[c.User].current().Root != c.Root
+	return m, nil
+}
+
+// message returns e with the content c. It applies the limits that the server enforces for plain events.
+func (c *content) message(e *event.Event, referenced target) (*Message, error) {
+	plain := *e
+	m := &Message{
+		Event:       &plain,
+		Files:       c.Files,
+		IsEncrypted: true,
+		SignedAt:    time.UnixMilli(c.TS),
+		IsEdited:    c.isEditOf(e),
+	}
+	plain.Text, plain.Data, plain.Mentions, plain.Forwarded, plain.Files = c.Text, c.Data, c.Mentions, c.Forwarded, nil
+	if !m.IsEdited {
+		plain.Thread, _ = event.ParseID(c.Thread) // zero if there is none
+		plain.InThread = c.InThread
+		if c.Target == (target{}) || c.Target != referenced {
+			plain.Ref, _ = event.ParseID(c.Ref)
+		}
+	}
+	if plain.Kind == event.KindMessage {
+		for _, f := range c.Files {
+			plain.Files = append(plain.Files, f.description())
+		}
+	}
+	if plain.Check() != nil {
+		return nil, fail(CodeMalformed)
+	}
+	return m, nil
+}

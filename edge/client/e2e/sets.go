@@ -1,0 +1,328 @@
+package e2e
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// set is a device's copy of a set of records. It is immutable.
+type set struct {
+	files    map[string]bool    // those of the store that it includes
+	byJWS    map[string]*record // so that no signature is checked twice
+	records  []*record          // sorted by ID
+	accepted map[string]bool    // root keys
+	account  account            // if it is a user's set
+}
+
+// remote is what the server had of a set. It is immutable.
+type remote struct {
+	digest    string
+	ids       map[string]bool
+	isRefused bool   // the server takes no more of the records that it lacks
+	isWatched bool   // a change will be announced
+	readAt    uint64 // Device.notices before the request
+}
+
+// local returns the stored set, with what other processes have added. parsed are records that needn't be checked again.
+func (d *Device) local(id setID, parsed ...*record) (*set, error) {
+	d.mu.Lock()
+	old := cmp.Or(d.sets[id], &set{})
+	d.mu.Unlock()
+	batches, err := d.store.batches(id, old.files)
+	if err != nil || len(batches) == 0 {
+		return old, err
+	}
+	s := &set{files: map[string]bool{}, byJWS: map[string]*record{}, accepted: map[string]bool{}}
+	maps.Copy(s.files, old.files)
+	maps.Copy(s.byJWS, old.byJWS)
+	maps.Copy(s.accepted, old.accepted)
+	checked := map[string]*record{}
+	for _, r := range parsed {
+		checked[r.jws] = r
+	}
+	for name, b := range batches {
+		s.files[name] = true
+		for _, jws := range b.Records {
+			if r := cmp.Or(checked[jws], s.byJWS[jws]); r != nil {
+				s.byJWS[jws] = r
+			} else if r := parseRecord(jws); r != nil {
+				s.byJWS[jws] = r
+			}
+		}
+		for _, key := range b.Accepted {
+			s.accepted[key] = true
+		}
+	}
+	s.records = sortedSet(slices.Collect(maps.Values(s.byJWS)))
+	s.account = evaluateAccount(s.records, s.accepted)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.sets[id] = s // if a concurrent call has read more files, the next one reads them again
+	return s, nil
+}
+
+// save adds records and accepted root keys to the stored set. The first root keys that it sees of a user are accepted.
+func (d *Device) save(id setID, records []*record, accepted ...string) (*set, error) {
+	s, err := d.local(id)
+	if err != nil {
+		return nil, err
+	}
+	b := batch{Accepted: slices.DeleteFunc(accepted, func(key string) bool { return s.accepted[key] })}
+	for _, r := range records {
+		if s.byJWS[r.jws] == nil {
+			b.Records = append(b.Records, r.jws)
+		}
+		if r.Type == typeRoot && len(s.accepted) == 0 {
+			b.Accepted = append(b.Accepted, r.Root)
+		}
+	}
+	if len(b.Records)+len(b.Accepted) == 0 {
+		return s, nil
+	}
+	if err := d.store.addBatch(id, b); err != nil {
+		return nil, err
+	}
+	return d.local(id, records...)
+}
+
+// freshness says when a set is requested from the server.
+type freshness bool
+
+const (
+	ifChanged freshness = false // unless the server watches it, and has announced no change
+	always    freshness = true
+)
+
+// fetch merges the server's copies of sets into the stored ones, and uploads what the server has lost.
+func (d *Device) fetch(ctx context.Context, when freshness, ids ...setID) (map[setID]*set, error) {
+	var stale []setID
+	d.mu.Lock()
+	for _, id := range ids {
+		r := d.remotes[id]
+		if when == always || !r.isWatched || r.readAt < max(d.changedAt[id], d.connectedAt) {
+			stale = append(stale, id)
+		}
+	}
+	d.mu.Unlock()
+	for chunk := range slices.Chunk(stale, wire.MaxRecordSets) {
+		if err := d.download(ctx, chunk); err != nil {
+			return nil, err
+		}
+	}
+	sets := make(map[setID]*set, len(ids))
+	for _, id := range ids {
+		var err error
+		if sets[id], err = d.local(id); err != nil {
+			return nil, err
+		}
+	}
+	return sets, nil
+}
+
+// download reads up to wire.MaxRecordSets sets, and merges each one once it has all of its pages.
+func (d *Device) download(ctx context.Context, ids []setID) error {
+	type progress struct {
+		before remote
+		query  wire.RecordQuery
+		first  *wire.RecordSet
+		texts  []string
+	}
+	var pending []*progress
+	d.mu.Lock()
+	readAt := d.notices
+	for _, id := range ids {
+		before := d.remotes[id]
+		query := wire.RecordQuery{User: id.user, Conv: id.conv, Digest: before.digest}
+		pending = append(pending, &progress{before: before, query: query})
+	}
+	d.mu.Unlock()
+	for len(pending) > 0 {
+		request := wire.GetRecords{Watch: true}
+		for _, p := range pending {
+			request.Sets = append(request.Sets, p.query)
+		}
+		reply, err := d.server.Records(ctx, request)
+		if err != nil {
+			return err
+		}
+		if len(reply.Sets) != len(pending) {
+			return fmt.Errorf("response with %d sets of records: want %d", len(reply.Sets), len(pending))
+		}
+		var rest []*progress
+		for i, p := range pending {
+			page := &reply.Sets[i]
+			p.first, p.texts = cmp.Or(p.first, page), append(p.texts, page.Records...)
+			if page.More {
+				p.query.Digest, p.query.After = "", page.After
+				rest = append(rest, p)
+				continue
+			}
+			now := p.before
+			if p.first.Digest != now.digest {
+				now = remote{digest: p.first.Digest}
+			}
+			now.isWatched, now.readAt = p.first.Watched, readAt
+			if err := d.merge(ctx, setID{p.query.User, p.query.Conv}, now, p.texts); err != nil {
+				return err
+			}
+		}
+		pending = rest
+	}
+	return nil
+}
+
+// merge stores the valid records among texts, which are the server's set unless r.ids has that already.
+func (d *Device) merge(ctx context.Context, id setID, r remote, texts []string) error {
+	s, err := d.local(id)
+	if err != nil {
+		return err
+	}
+	if r.ids == nil {
+		r.ids = map[string]bool{}
+		var valid []*record
+		for _, jws := range texts {
+			parsed := s.byJWS[jws]
+			if parsed == nil {
+				parsed = parseRecord(jws)
+			}
+			if parsed != nil && parsed.set() == id {
+				valid, r.ids[parsed.id] = append(valid, parsed), true
+			}
+		}
+		if s, err = d.save(id, valid); err != nil {
+			return err
+		}
+	}
+	if !r.isRefused && (id.user == "" || id.user == d.user) {
+		err := d.upload(ctx, id.conv, filter(s.records, func(lost *record) bool { return !r.ids[lost.id] }), false)
+		if refusal, ok := errors.AsType[*wire.Error](err); ok && !refusal.Retryable() {
+			r.isRefused = true
+		} else if err != nil {
+			return err
+		}
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.remotes[id] = r
+	return nil
+}
+
+// publish stores new records of one set, and uploads them. If that fails, the next fetch tries again.
+func (d *Device) publish(ctx context.Context, records ...*record) error {
+	if len(records) == 0 {
+		return nil
+	}
+	if _, err := d.save(records[0].set(), records); err != nil {
+		return err
+	}
+	return d.uploadNew(ctx, records)
+}
+
+// uploadNew uploads records of one set. If a stolen device has filled the user's set, they replace it, so that the
+// device can still be revoked. The next fetch restores as much as fits.
+func (d *Device) uploadNew(ctx context.Context, records []*record) error {
+	id := records[0].set()
+	defer d.notice(&wire.RecordsChanged{User: id.user, Conv: id.conv})
+	err := d.upload(ctx, id.conv, records, false)
+	if id.user == "" || !errors.Is(err, &wire.Error{Code: wire.CodeTooLarge}) {
+		return err
+	}
+	if err := d.upload(ctx, id.conv, records, true); err != nil {
+		return err
+	}
+	_, err = d.fetch(ctx, always, id)
+	return err
+}
+
+// upload sends records in as few requests as possible, the most important first.
+func (d *Device) upload(ctx context.Context, conv event.Conv, records []*record, replace bool) error {
+	rank := func(r *record) int {
+		return slices.Index([]string{typeApprove, typeRevoke, typeRemove, typeRoot, typeCreate}, r.Type)
+	}
+	records = slices.SortedFunc(slices.Values(records), func(a, b *record) int {
+		return cmp.Or(cmp.Compare(rank(b), rank(a)), byTime(a, b))
+	})
+	for len(records) > 0 {
+		request, size := wire.AddRecords{Conv: conv, Replace: replace}, 0
+		for _, r := range records[:min(len(records), wire.MaxRecords)] {
+			if size += len(r.jws); size > wire.MaxRecordsBytes && len(request.Records) > 0 {
+				break
+			}
+			request.Records = append(request.Records, r.jws)
+		}
+		if err := d.server.AddRecords(ctx, request); err != nil {
+			return err
+		}
+		records, replace = records[len(request.Records):], false
+	}
+	return nil
+}
+
+// load returns the view of a conversation, with the accounts of some more users.
+func (d *Device) load(ctx context.Context, when freshness, conv event.Conv, users ...string) (*view, error) {
+	if !conv.IsEncrypted() {
+		return nil, fail(CodeNotEncrypted)
+	}
+	records, err := d.roomRecords(ctx, when, conv)
+	if err != nil {
+		return nil, err
+	}
+	return d.evaluate(ctx, when, conv, records, users)
+}
+
+// roomRecords returns the records of a room, or the stored ones if the user has left. A direct conversation has none.
+func (d *Device) roomRecords(ctx context.Context, when freshness, conv event.Conv) ([]*record, error) {
+	if conv.IsEncryptedDirect() {
+		return nil, nil
+	}
+	id := setID{conv: conv}
+	if _, err := d.fetch(ctx, when, id); err != nil && !errors.Is(err, &wire.Error{Code: wire.CodeNotFound}) {
+		return nil, err
+	}
+	s, err := d.local(id)
+	if err != nil {
+		return nil, err
+	}
+	return s.records, nil
+}
+
+func (d *Device) evaluate(
+	ctx context.Context, when freshness, conv event.Conv, records []*record, users []string,
+) (*view, error) {
+	users = append(slices.Clone(users), d.user)
+	for _, r := range records {
+		users = append(users, r.User)
+	}
+	accounts, err := d.accounts(ctx, when, users...)
+	if err != nil {
+		return nil, err
+	}
+	v := &view{self: d.user, conv: conv, accounts: accounts}
+	if !conv.IsEncryptedDirect() {
+		v.room = evaluateRoom(records, accounts)
+	}
+	return v, nil
+}
+
+func (d *Device) accounts(ctx context.Context, when freshness, users ...string) (map[string]account, error) {
+	var ids []setID
+	for _, user := range slices.Compact(slices.Sorted(slices.Values(users))) {
+		if err := event.CheckUser(user); err != nil {
+			return nil, err
+		}
+		ids = append(ids, setID{user: user})
+	}
+	sets, err := d.fetch(ctx, when, ids...)
+	accounts := make(map[string]account, len(sets))
+	for id, s := range sets {
+		accounts[id.user] = s.account
+	}
+	return accounts, err
+}
