@@ -176,6 +176,11 @@ CLIENT ?=
 check-client: ## run the conformance test on our clients, or on CLIENT="command"
 	go test -count=1 -v ./edge/client/conformance -client '$(CLIENT)'
 
+.PHONY: check-e2e
+check-e2e: ## test end-to-end encryption in the clients, and between them in three regions
+	@.ci/deps
+	go test -count=1 -timeout 10m ./edge/web/browser/protocol
+
 .PHONY: check-types
 check-types: ## type-check the JavaScript client with TypeScript
 	cd edge/client/js && npx --yes --package typescript@5.9.3 --package @types/node@20 tsc --noEmit --strict --module nodenext --target es2023 --skipLibCheck types_test.mts

@@ -27,6 +27,7 @@ export interface Event {
   /** The reply stays in its thread: the room doesn't show it. */
   in_thread?: true;
   mentions?: string[];
+  files?: { id: string; name: string; type: string; size: number }[];
   /** The author of the original, if the message was forwarded. */
   forwarded?: string;
 }

@@ -1,6 +1,8 @@
 // Programs that must compile, and others that must not: `make check-types`.
 
 import { Client, compare, idOf, type Event, type Sent } from 'parley-client';
+import { attach } from 'parley-client/e2e';
+import { fileStore } from 'parley-client/e2e/file-store';
 
 const client = new Client({ url: 'http://127.0.0.1:8080', token: 'secret', cursors: {} });
 const events: Event[] = [];
@@ -25,3 +27,10 @@ console.log(ice.servers[0].urls, ice.expires.toFixed());
 await client.send({ text: 'hello' });
 // @ts-expect-error A frame needs a type.
 await client.request({ conv: sent.conv });
+
+const e2e = await attach(client, fileStore('keys'));
+await client.send((await e2e.seal({ conv: (await e2e.createDirect('bob')).id, text: 'hello' })).frame);
+const opened = await e2e.open(events[0]);
+console.log(opened.ok ? opened.text : opened.message);
+// @ts-expect-error A message may be unreadable.
+console.log(opened.text);

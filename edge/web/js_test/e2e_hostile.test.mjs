@@ -29,7 +29,8 @@ async function forgeAddition(server, keys, conv, device) {
 test('an event that the server altered, moved or repeated is not shown', async (t) => {
   const server = serve(t);
   const [alice, bob, eve] = await server.users('alice', 'bob', 'eve');
-  const [{ id: conv }, { id: direct }] = [await alice.createRoom({ members: ['bob'] }), await alice.createDirect('bob')];
+  const { id: conv } = await alice.createRoom({ members: ['bob'] });
+  const { id: direct } = await alice.createDirect('bob');
   const [yes, no] = [await alice.send(conv, 'yes'), await alice.send(conv, 'no')];
   const edit = await alice.send(conv, 'maybe', { kind: 'edit', ref: idOf(yes), target: yes });
   assert.deepEqual([await read(bob, yes), await read(bob, no)], ['yes', 'no']);
@@ -49,12 +50,14 @@ test('an event that the server altered, moved or repeated is not shown', async (
     ['malformed', await forge(server, { ...alices, key: eves.key }, conv, 'bob')],
     ['malformed', await forge(server, alices, conv, 'bob', { t: 'signal' })],
     ['malformed', await forge(server, alices, conv, 'bob', { text: ['no'] })],
+    ['malformed', await forge(server, alices, conv, 'bob', { files: [{ id: '../../session', name: 'a', size: 1 }] })],
     ['unknown_device', await forge(server, { ...eves, user: 'alice', root: alices.root }, conv, 'bob')],
     ['unknown_device', await forge(server, { ...eves, user: 'alice' }, conv, 'bob')],
     ['not_member', await forge(server, eves, conv, 'bob')],
     ['not_member', await forge(server, eves, direct, 'bob')],
   ];
   for (const [i, [code, event]] of cases.entries()) assert.equal(await read(bob, event), `(${code})`, `case ${i}`);
+  assert.equal((await bob.open({ ...no, seq: 99, ts: no.ts - 1 })).replaces, idOf(no), 'a copy that sorts earlier');
   assert.equal((await bob.open({ ...yes, mentions: ['bob'], forwarded: 'eve' })).forwarded, undefined);
 });
 
@@ -111,15 +114,17 @@ test('a revoked device sends, approves, adds and calls no more, and what it did 
   assert.equal(await bob.verifySignal(signal), 'offer');
   await assert.rejects(bob.verifySignal({ ...signal, from: 'carol' }), { code: 'mismatch' });
   await assert.rejects(bob.verifySignal({ ...signal, payload: 'offer' }), { code: 'malformed' });
-  await assert.rejects(bob.verifySignal({ conv, from: 'eve', payload: await eve.signSignal(conv, 'x') }), { code: 'not_member' });
+  const outsider = { conv, from: 'eve', payload: await eve.signSignal(conv, 'offer') };
+  await assert.rejects(bob.verifySignal(outsider), { code: 'not_member' });
 
   await alice.revoke(stolen.id);
   const after = [(await parseRecord([...server.set('alice')].find((jws) => payloadOf(jws).t === 'revoke'))).id];
+  const generation = { t: 'generation', ts: 1, n: 99, recipient: eves.recipient, after };
   const accomplice = { ...eves, user: 'alice', root: keys.root };
   server.upload({ user: 'alice' }, await Promise.all([
     signPayload(keys, { t: 'approve', ts: 1, device: eves.id }),
     signPayload(accomplice, { t: 'request', ts: 1, recipient: eves.recipient }),
-    ...[keys, accomplice].map((by) => signPayload(by, { t: 'generation', ts: 1, n: 99, recipient: eves.recipient, after })),
+    ...[keys, accomplice].map((by) => signPayload(by, generation)),
   ]));
   await forgeAddition(server, keys, conv, eve);
   assert.deepEqual(await states(bob, conv), { alice: 'member', bob: 'member', carol: 'member', eve: 'pending' });
@@ -144,7 +149,8 @@ test('a withheld revocation does not get the new key wrapped for the revoked dev
 test('a record that the Go client rejects is invalid here too', async (t) => {
   const [alice] = await serve(t).users('alice');
   const { root, id, key } = await keysOf(alice);
-  const parse = async (rest) => parseRecord(await sign(utf8(`{"user":"alice","root":"${root}","by":"${id}",${rest}}`), key));
+  const start = `"user":"alice","root":"${root}","by":"${id}"`;
+  const parse = async (rest) => parseRecord(await sign(utf8(`{${start},${rest}}`), key));
   assert.ok(await parse('"t":"receipt","ts":1,"ids":null,"later":{"t":1.5,"name":"\\"t\\": 1.5 }"}'));
   const lowOrder = 'age1qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqq5cu47z';
   for (const rest of [

@@ -31,7 +31,7 @@ export class Server {
 
   /** Returns a device that is connected, and has `store` and `send` besides the API. */
   async device(user, store = memoryStore()) {
-    const request = async (frame) => structuredClone(await this.#answer(user, JSON.parse(JSON.stringify(frame))));
+    const request = (frame) => this.request(user, frame);
     const device = await Encryption.open({ user, store, request, now: () => ++this.time });
     Object.assign(device, { user, store });
     device.send = async (conv, text, more) => this.post(user, (await device.seal({ conv, text, ...more })).frame);
@@ -85,6 +85,10 @@ export class Server {
 
   close() {
     for (const device of this.devices) device.close();
+  }
+
+  async request(user, frame) {
+    return structuredClone(await this.#answer(user, JSON.parse(JSON.stringify(frame))));
   }
 
   async #answer(user, frame) {

@@ -1,6 +1,7 @@
 // This device and the user's own records: setting up, approving, revoking and recovering.
 
 import { newRecoveryCode, passphraseOf, verificationCode } from './codes.mjs';
+import { truncate } from './content.mjs';
 import { Devices } from './devices.mjs';
 import { codeOf, EncryptionError } from './errors.mjs';
 import { needsGeneration, nextGeneration, rewrappable, unwrap } from './generations.mjs';
@@ -30,7 +31,7 @@ export async function openVault({ user, root, vault }, code) {
     const { seed, identity } = JSON.parse(await unlock(bytesOf(vault), passphraseOf(code)));
     const signer = { user, root, id: root, key: jwkOf(root, seed) };
     await signRecord(signer, { t: 'receipt', ts: 0 }); // fails for the seed of another key
-    return { signer, seed: String(seed), identity: String(identity) };
+    return { signer, identity: String(identity) };
   } catch {
     throw new EncryptionError('wrong_recovery_code');
   }
@@ -151,8 +152,7 @@ export class Account {
     const isText = !this.#store.holdsCryptoKeys;
     const { id, key } = await newSigningKey(isText);
     const device = { user: this.#user, root, id, key, ...await (isText ? newIdentity() : newNonExtractableIdentity()) };
-    const { read } = new TextEncoder().encodeInto(name, new Uint8Array(MAX_NAME_BYTES));
-    const fields = { t: 'request', ts: this.#now(), recipient: device.recipient, name: name.slice(0, read) };
+    const fields = { t: 'request', ts: this.#now(), recipient: device.recipient, name: truncate(name, MAX_NAME_BYTES) };
     const request = await signRecord(device, fields);
     await this.#store.update(DEVICE, () => device);
     // A browser that can't store these keys must fail here, and not after a reload.

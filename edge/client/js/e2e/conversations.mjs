@@ -173,7 +173,8 @@ export class Conversations {
     if (skipped.includes(this.#user)) throw new EncryptionError('not_ready');
     if (isDirect(conv) && skipped.length > 0) throw new EncryptionError('no_keys', skipped);
     const readers = listed.filter((user) => !skipped.includes(user));
-    return { recipients: readers.flatMap((user) => this.#directory.get({ user }).devices().best?.recipient ?? []), skipped };
+    const recipients = readers.flatMap((user) => this.#directory.get({ user }).devices().best?.recipient ?? []);
+    return { recipients, skipped };
   }
 
   /**

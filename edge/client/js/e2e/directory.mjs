@@ -19,10 +19,14 @@ const MAX_PAGES = 1000;
  * @property {RecordSet} set
  * @property {Promise<void>} loaded
  * @property {boolean} isFresh the latest read is current, because the server announces changes
+ * @property {boolean} [hasFailed] a read or an upload is worth repeating
  * @property {Promise<void>} [reading] the latest read
  */
 
 /** @typedef {{entry: Entry, resolve: () => void, reject: (error: unknown) => void}} Read */
+
+/** The refusals that a later attempt would get too. */
+const FINAL = ['not_found', 'forbidden', 'bad_request', 'unsupported', 'too_large'];
 
 /** What to upload first, in case not everything fits. */
 const PRIORITIES = ['approve', 'revoke', 'remove', 'root', 'create'];
@@ -52,6 +56,7 @@ export class Directory {
   #request;
   #store;
   #onChange;
+  #onFailure;
   /** @type {Map<string, Entry>} By store key. */
   #entries = new Map();
   /** @type {Map<Entry, Read>} The reads that haven't begun. */
@@ -66,12 +71,14 @@ export class Directory {
    * @param {Request} request
    * @param {Store} store
    * @param {(owner: Owner) => void} onChange
+   * @param {() => void} onFailure
    */
-  constructor(user, request, store, onChange) {
+  constructor(user, request, store, onChange, onFailure) {
     this.#user = user;
     this.#request = request;
     this.#store = store;
     this.#onChange = onChange;
+    this.#onFailure = onFailure;
   }
 
   /** @param {Owner} owner */
@@ -123,6 +130,21 @@ export class Directory {
     return [...this.#entries.values()].filter(({ isFresh }) => !isFresh).map(({ set }) => set.owner);
   }
 
+  /** Returns the sets to read again, because a read or an upload has failed. */
+  failed() {
+    return [...this.#entries.values()].filter(({ hasFailed }) => hasFailed).map(({ set }) => set.owner);
+  }
+
+  /**
+   * @param {Entry} entry
+   * @param {unknown} error
+   */
+  #fail(entry, error) {
+    entry.isFresh = false;
+    entry.hasFailed = !FINAL.includes(codeOf(error) ?? '');
+    if (entry.hasFailed) this.#onFailure();
+  }
+
   /**
    * Reads the sets that may have changed. Concurrent calls share their requests.
    * @param {Owner[]} owners
@@ -167,7 +189,7 @@ export class Directory {
         return;
       }
       for (const { entry, reject } of reads) {
-        entry.isFresh = false;
+        this.#fail(entry, error);
         reject(error);
       }
     }
@@ -180,6 +202,8 @@ export class Directory {
     const { sets } = await this.#request({ t: 'records', sets: queries, watch: true });
     const changed = entries.flatMap((entry, i) => {
       if (!sets[i].watched) entry.isFresh = false;
+      if (entry.hasFailed) this.#onChange(entry.set.owner); // what was `unavailable` can be tried again
+      entry.hasFailed = false;
       if (digests[i] && sets[i].digest === digests[i]) return [];
       return [{ entry, page: sets[i], digest: sets[i].digest, signed: [...sets[i].records ?? []] }];
     });
@@ -210,7 +234,7 @@ export class Directory {
     const onServer = new Set(records.map(({ id }) => id));
     const missing = set.records.filter(({ id }) => !onServer.has(id));
     await this.#upload(set, missing).catch((error) => {
-      if (codeOf(error) !== 'too_large') entry.isFresh = false; // the next read tries again
+      if (codeOf(error) !== 'too_large') this.#fail(entry, error);
     });
   }
 
@@ -221,13 +245,14 @@ export class Directory {
    */
   async publish(owner, records) {
     if (records.length === 0) return;
-    const { set, loaded } = this.#entry(owner);
+    const entry = this.#entry(owner);
+    const { set, loaded } = entry;
     await loaded;
     await set.add(records);
     try {
       await this.#upload(set, records);
     } catch (error) {
-      this.invalidate(owner);
+      this.#fail(entry, error);
       if (owner.conv || codeOf(error) !== 'too_large') throw error;
       // A stolen device can't prevent its revocation by filling the set. The read restores as much as fits.
       await this.#request({ t: 'add_records', records: records.map(({ jws }) => jws), replace: true });

@@ -19,7 +19,7 @@ import { Sealer } from './sealer.mjs';
 /** How often a request is repeated after `rate_limited`. */
 const MAX_REPEATS = 10;
 
-/** How long to wait before reading the user's records again, after a failure or if the server announces no changes. */
+/** How long to wait before reading records again, after a failure or if the server announces no changes. */
 const POLL_MS = 10_000;
 
 /** Devices wait a random time before healing a fork. If they all did at once, each round would be a new fork. */
@@ -84,7 +84,7 @@ export class Encryption {
     const replays = new Replays(store);
     this.#user = user;
     this.#store = store;
-    this.#directory = new Directory(user, request, store, (owner) => this.#changed(owner));
+    this.#directory = new Directory(user, request, store, (owner) => this.#changed(owner), () => this.#pollLater());
     this.#account = new Account(user, this.#directory, store, now);
     this.#retries = new Retries(store, now);
     this.#conversations = new Conversations(user, request, this.#directory, this.#account, this.#retries, now);
@@ -154,11 +154,11 @@ export class Encryption {
 
   #healLater() {
     const wait = HEAL_MS.least + Math.random() * HEAL_MS.spread;
-    this.#later('heal', wait, () => this.#account.heal().catch(() => this.#pollLater()));
+    this.#later('heal', wait, () => this.#account.heal().catch(() => {})); // a failure leads to another change
   }
 
   #pollLater() {
-    this.#later('poll', POLL_MS, () => this.refresh().catch(() => {}));
+    this.#later('poll', POLL_MS, () => this.#catchUp([{ user: this.#user }, ...this.#directory.failed()]));
   }
 
   /** @param {Frame} frame */
@@ -173,6 +173,7 @@ export class Encryption {
     } else if (frame.t === 'records_changed') {
       const owner = frame.conv ? { conv: frame.conv } : { user: frame.user };
       this.#directory.invalidate(owner);
+      if (frame.conv) this.#conversations.invalidate(frame.conv);
       this.#catchUp([owner]);
     } else if (frame.t === 'gap' || (frame.t === 'event' && ['join', 'leave'].includes(frame.kind))) {
       if (!isEncrypted(frame.conv)) return;
@@ -183,22 +184,16 @@ export class Encryption {
 
   /** @param {Owner[]} owners */
   async #catchUp(owners) {
-    // Whoever needs a set that can't be read now tries again.
     await Promise.allSettled(owners.map((owner) => this.#directory.sync([owner])));
     if (!this.#directory.isFresh({ user: this.#user })) this.#pollLater();
   }
 
   async refresh() {
     const owner = { user: this.#user };
-    try {
-      this.#directory.invalidate(owner);
-      await this.#directory.sync([owner]);
-      await this.#account.updateCodes();
-      await this.#account.heal();
-    } catch (error) {
-      if (codeOf(error) !== 'unsupported') this.#pollLater();
-      throw error;
-    }
+    this.#directory.invalidate(owner);
+    await this.#directory.sync([owner]);
+    await this.#account.updateCodes();
+    await this.#account.heal();
     if (!this.#directory.isFresh(owner)) this.#pollLater();
   }
 
@@ -231,44 +226,31 @@ export class Encryption {
     })).sort((a, b) => a.ts - b.ts);
   }
 
-  /**
-   * Awaits a change of the user's records. If its upload fails, that is repeated.
-   * @template T
-   * @param {Promise<T>} change
-   */
-  async #uploaded(change) {
-    try {
-      return await change;
-    } finally {
-      if (!this.#directory.isFresh({ user: this.#user })) this.#pollLater();
-    }
-  }
-
   setUp({ name = '' } = {}) {
-    return this.#uploaded(this.#account.setUp(name, false));
+    return this.#account.setUp(name, false);
   }
 
   reset({ name = '' } = {}) {
-    return this.#uploaded(this.#account.setUp(name, true));
+    return this.#account.setUp(name, true);
   }
 
   requestApproval({ name = '' } = {}) {
-    return this.#uploaded(this.#account.requestApproval(name));
+    return this.#account.requestApproval(name);
   }
 
   /** @param {string} code */
   recover(code, { name = '' } = {}) {
-    return this.#uploaded(this.#account.recover(code, name));
+    return this.#account.recover(code, name);
   }
 
   /** @param {string} id */
   approve(id) {
-    return this.#uploaded(this.#account.approve(id));
+    return this.#account.approve(id);
   }
 
   /** @param {string} id */
   revoke(id) {
-    return this.#uploaded(this.#account.revoke(id));
+    return this.#account.revoke(id);
   }
 
   // ---- other users

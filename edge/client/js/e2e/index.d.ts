@@ -168,6 +168,8 @@ export interface Opened {
   edited: boolean;
   /** The sender has reset their key since. */
   formerKey: boolean;
+  /** The ID of a copy of this message that sorts later but was opened first. Don't act on the message twice. */
+  replaces?: string;
 }
 
 export interface Unreadable {

@@ -56,7 +56,7 @@ export class Membership {
         && this.#ending(via, record).every(({ keeps }) => keeps.includes(record.id));
     }));
 
-    /** @type {Map<string, Member & {via: SignedRecord}>} The members by name, with the lowest record that lets each in. */
+    /** @type {Map<string, Member & {via: SignedRecord}>} By name, with the lowest record that lets each in. */
     this.members = new Map();
     for (const record of this.#counting.toSorted((a, b) => compare(b.id, a.id))) {
       for (const { user, root } of namedBy(record)) {

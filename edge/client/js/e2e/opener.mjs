@@ -1,11 +1,12 @@
 // Decrypts and verifies what arrives. Only signed values are returned.
 
+import { describeFile, problemOf } from './content.mjs';
 import { REPLICATION_GRACE_MS } from './conversations.mjs';
 import { codeOf, EncryptionError } from './errors.mjs';
 import { directID, isDirect } from './ids.mjs';
 import { nameOf } from './membership.mjs';
-import { base64, bytesOf, decrypterWith, isForOthers, utf8 } from './primitives.mjs';
-import { MAX_TEXT_BYTES, parseMessage } from './records.mjs';
+import { base64, bytesOf, decrypterWith, isForOthers } from './primitives.mjs';
+import { parseMessage } from './records.mjs';
 
 /** @import { Event } from '../index.js' */
 /** @import { Account } from './account.mjs' */
@@ -21,13 +22,6 @@ const AWAITING_RECORDS = new Set(['no_device', 'not_recipient', 'unknown_device'
 
 /** @param {unknown} error */
 const awaitsRecords = (error) => error instanceof EncryptionError && AWAITING_RECORDS.has(error.code);
-
-/**
- * Applies the limits that the server enforces for plain messages.
- * @param {SignedMessage} message
- */
-const isWithinLimits = ({ text, mentions, files }) => (
-  utf8(text).length <= MAX_TEXT_BYTES && mentions.length <= 50 && files.length <= 10);
 
 /**
  * Checks that an event is what its sender signed.
@@ -132,13 +126,10 @@ export class Opener {
   async #open(event, options) {
     const message = await this.#decrypt(event.data ?? '');
     const { ref, edited } = match(event, message, options);
-    const { set, devices } = this.#signerOf(message);
-    const later = set.roots.slice(set.roots.findIndex(({ root }) => root === message.root) + 1);
-    const ends = [...devices.revokesOf(message.by), ...later.filter(({ root }) => set.saved.accepted.includes(root))];
-    if (ends.some(({ ts }) => Math.max(event.ts, message.ts) > ts)) throw new EncryptionError('revoked_device');
+    const isCurrent = this.#checkSigner(message, Math.max(event.ts, message.ts));
     // A former member's messages stay readable, or any member could erase history with a removal.
     await this.#checkMember(message, 'ever');
-    if (!options.summary && await this.#replays.isReplay(event, message)) throw new EncryptionError('replay');
+    const replaces = options.summary ? undefined : await this.#replays.check(event, message);
     return {
       ok: true,
       kind: event.kind,
@@ -148,12 +139,13 @@ export class Opener {
       thread: message.thread || undefined,
       inThread: message.in_thread,
       mentions: message.mentions,
-      files: message.files,
+      files: message.files.map(describeFile),
       forwarded: message.forwarded || undefined,
       ts: message.ts,
       device: message.by,
       edited,
-      formerKey: message.root !== set.root,
+      formerKey: !isCurrent,
+      replaces,
     };
   }
 
@@ -170,22 +162,26 @@ export class Opener {
       throw new EncryptionError(isForOthers(error) ? 'not_recipient' : 'malformed');
     }
     const message = await parseMessage(jws, 'message');
-    if (!message || !isWithinLimits(message)) throw new EncryptionError('malformed');
+    if (!message || problemOf(message)) throw new EncryptionError('malformed');
     return message;
   }
 
   /**
-   * Checks that the signing device traces back to an accepted root key of its user.
+   * Checks that an accepted root key of the user vouched for the signing device at a time.
    * @param {SignedMessage} message
+   * @param {number} at
+   * @returns {boolean} whether that root key is the current one
    */
-  #signerOf(message) {
-    const { user, root, by } = message;
+  #checkSigner({ user, root, by }, at) {
     const set = this.#directory.get({ user });
     if (!set.hasRoot(root)) throw new EncryptionError('unknown_device');
     if (!set.saved.accepted.includes(root)) throw new EncryptionError('key_changed', [user]);
     const devices = set.devices(root);
     if (!devices.valid.has(by)) throw new EncryptionError('unknown_device');
-    return { set, devices };
+    const later = set.roots.slice(set.roots.findIndex((record) => record.root === root) + 1);
+    const ends = [...devices.revokesOf(by), ...later.filter((record) => set.saved.accepted.includes(record.root))];
+    if (ends.some(({ ts }) => ts < at)) throw new EncryptionError('revoked_device');
+    return later.length === 0;
   }
 
   /**
@@ -206,10 +202,7 @@ export class Opener {
     if (!signal) throw new EncryptionError('malformed');
     if (signal.conv !== conv || signal.user !== from) throw new EncryptionError('mismatch');
     await this.#withRecords(conv, from, this.#now(), async () => {
-      const { set, devices } = this.#signerOf(signal);
-      const isReplaced = signal.root !== set.root;
-      if (isReplaced && !set.saved.accepted.includes(set.root)) throw new EncryptionError('key_changed', [from]);
-      if (isReplaced || !devices.isActive(signal.by)) throw new EncryptionError('revoked_device');
+      if (!this.#checkSigner(signal, Infinity)) throw new EncryptionError('key_changed', [from]);
       await this.#checkMember(signal, 'members');
     });
     return signal.payload;

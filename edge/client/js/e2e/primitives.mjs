@@ -46,7 +46,9 @@ export const randomBytes = (length) => crypto.getRandomValues(new Uint8Array(len
  * @param {Bytes} bytes
  * @param {'SHA-256' | 'SHA-1'} algorithm SHA-1 is for UUIDs only
  */
-export const hash = async (bytes, algorithm = 'SHA-256') => new Uint8Array(await crypto.subtle.digest(algorithm, bytes));
+export async function hash(bytes, algorithm = 'SHA-256') {
+  return new Uint8Array(await crypto.subtle.digest(algorithm, bytes));
+}
 
 /**
  * @param {'Ed25519' | 'X25519'} name

@@ -1,5 +1,6 @@
 // Signed payloads: the records of users and rooms, messages and call signals.
 
+import { isUser } from './content.mjs';
 import { base64url, hash, isRecipient, sign, textOf, unverifiedPayload, utf8, verify } from './primitives.mjs';
 
 /** @import { SigningKey } from './primitives.mjs' */
@@ -11,7 +12,6 @@ import { base64url, hash, isRecipient, sign, textOf, unverifiedPayload, utf8, ve
 export const MAX_KEEPS = 900;
 
 export const MAX_NAME_BYTES = 128;
-export const MAX_TEXT_BYTES = 16 << 10;
 
 // Each of these functions returns a field's value, or its zero value if it is absent. It throws for a wrong type.
 
@@ -101,7 +101,7 @@ export const wrappedContent = object({ after: strings, identities: strings });
 const isKey = (text) => /^[\w-]{42}[AEIMQUYcgkosw048]$/.test(text);
 
 /** @param {Member} candidate */
-const isMember = ({ user, root }) => /^[\w.:@-]{1,64}$/.test(user) && isKey(root);
+const isMember = ({ user, root }) => isUser(user) && isKey(root);
 
 /** @param {ReturnType<typeof recordPayload>} r */
 async function isValid(r) {

@@ -1,6 +1,7 @@
 // Notices when the server delivers a signed message a second time, also after a restart.
 
 import { compare, idOf } from '../order.mjs';
+import { EncryptionError } from './errors.mjs';
 
 /** @import { Event } from '../index.js' */
 /** @import { Store } from './index.js' */
@@ -59,12 +60,13 @@ export class Replays {
   }
 
   /**
-   * Notes a message, and reports whether an earlier event carried it or a later edit replaced it. Of two copies the
-   * earlier one stands, as on the server.
+   * Notes a message, and fails if an earlier event carried it or a later edit replaced it. Of two copies the earlier
+   * one stands, as on the server.
    * @param {Event} event
    * @param {SignedMessage} message
+   * @returns {Promise<string | undefined>} the ID of a later copy that was opened first
    */
-  async isReplay({ origin, seq, ts, n, epoch }, message) {
+  async check({ origin, seq, ts, n, epoch }, message) {
     const position = /** @type {Event} */ ({ origin, seq, ts, n, epoch });
     remember(this.#opened, `${message.conv} ${idOf(position)}`, { from: message.user, key: message.key });
     // A replay has the signed time of its original, so one small entry of the store is enough to look at.
@@ -73,10 +75,16 @@ export class Replays {
     /** @param {Record<string, Event>} [seen] */
     const isFirst = (seen) => !seen?.[name] || compare(position, seen[name]) < 0;
     let seen = await this.#store.get(bucket);
+    let replaces;
     if (isFirst(seen)) {
-      seen = await this.#store.update(bucket, (old) => (isFirst(old) ? { ...old, [name]: position } : old));
+      seen = await this.#store.update(bucket, (old) => {
+        if (!isFirst(old)) return old;
+        replaces = old?.[name] && idOf(old[name]);
+        return { ...old, [name]: position };
+      });
     }
-    if (idOf(seen[name]) !== idOf(position)) return true;
-    return message.kind === 'edit' && this.noteEdit(message.conv, message.target, message.ts) > message.ts;
+    const isOutdated = message.kind === 'edit' && this.noteEdit(message.conv, message.target, message.ts) > message.ts;
+    if (idOf(seen[name]) !== idOf(position) || isOutdated) throw new EncryptionError('replay');
+    return replaces;
   }
 }

@@ -1,10 +1,11 @@
 // Signs and encrypts what this device sends.
 
 import { uuid } from '../uuid.mjs';
+import { describeFile, MAX_TEXT_BYTES, problemOf } from './content.mjs';
 import { EncryptionError } from './errors.mjs';
 import { isEncrypted } from './ids.mjs';
 import { base64, base64url, bytesOf, encrypterTo, utf8 } from './primitives.mjs';
-import { MAX_TEXT_BYTES, signPayload } from './records.mjs';
+import { signPayload } from './records.mjs';
 
 /** @import { Account } from './account.mjs' */
 /** @import { Conversations } from './conversations.mjs' */
@@ -42,16 +43,17 @@ export class Sealer {
    * @returns {Promise<Sealed>}
    */
   async seal(draft) {
-    const { conv, key = uuid(), kind = 'message', text, data, ref, thread, in_thread, mentions, files = [] } = draft;
+    const { conv, key = uuid(), kind = 'message', text, data, ref, thread, in_thread, mentions } = draft;
+    const files = (draft.files ?? []).map(describeFile);
     if (!isEncrypted(conv)) throw new EncryptionError('not_encrypted');
     if (kind === 'delete') return { frame: { t: 'send', conv, key, kind, ref, thread }, skipped: [] };
     if (!KINDS.includes(kind)) throw new TypeError(`kind: ${kind}: want message, edit, reaction or delete`);
-    if (!ref && (kind !== 'message' || in_thread)) throw new TypeError(`ref: missing: want the ID of an event`);
+    if (!ref && kind !== 'message') throw new TypeError(`ref: missing: want the event that the ${kind} is for`);
     if (kind === 'edit' && !draft.target) throw new TypeError('target: missing: want the event that is edited');
-    if (files.some(({ id, identity }) => !id || !identity)) {
-      throw new TypeError('files: want the id of each upload, and the identity from encryptFile');
-    }
+    if (files.some(({ identity }) => !identity)) throw new TypeError('files: want the identity from encryptFile');
     if (utf8(text ?? '').length > MAX_TEXT_BYTES) throw new EncryptionError('too_large');
+    const problem = problemOf({ ...draft, kind, files });
+    if (problem) throw new TypeError(problem);
     const ids = files.map(({ id }) => ({ id }));
     const make = () => this.#seal({ ...draft, key, kind, files });
     const sealed = await (draft.key ? this.#retries.once(conv, key, [kind, text, data, ids], make) : make());
@@ -82,8 +84,7 @@ export class Sealer {
       text,
       data: data && base64url(bytesOf(data)),
       mentions,
-      files: files?.map(({ id, name, type, size, width, height, identity }) => (
-        { id, name, type, size, width, height, identity })),
+      files,
       forwarded,
     });
     const ciphertext = await encrypterTo(recipients).encrypt(jws);

@@ -6,21 +6,22 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { fileStore } from '../../client/js/e2e/file_store.mjs';
-import { idOf } from '../../client/js/order.mjs';
-import { decryptFile, encryptedSize, encryptFile } from '../static/js/e2e/protocol.mjs';
-import { payloadOf, read, refusal, serve, states } from './e2e_server.mjs';
+import { fileStore } from '../../../client/js/e2e/file_store.mjs';
+import { idOf } from '../../../client/js/order.mjs';
+import { decryptFile, encryptedSize, encryptFile } from '../../static/js/e2e/protocol.mjs';
+import { payloadOf, read, refusal, serve, states } from '../../js_test/e2e_server.mjs';
 
 test('a direct conversation carries messages, edits and reactions, and the server sees none of them', async (t) => {
   const server = serve(t);
   const [alice, bob] = await server.users('alice', 'bob');
   const { id: conv } = await alice.createDirect('bob');
-  const files = [{ id: 'f1', name: 'plan.pdf', type: 'application/pdf', size: 3, width: 0, height: 0, identity: 'K' }];
+  const files = [{ id: 'us.f1', name: 'plan', type: 'application/pdf', size: 3, width: 0, height: 0, identity: 'K' }];
   const message = await alice.send(conv, '<b>tea</b> \ud83d', { data: '/+8=', files, mentions: ['bob'] });
-  assert.deepEqual([message.text, message.files], [undefined, [{ id: 'f1' }]]);
+  assert.deepEqual([message.text, message.files], [undefined, [{ id: 'us.f1' }]]);
   assert.doesNotMatch(atob(message.data), /tea|plan/);
   const opened = await bob.open(message);
-  assert.deepEqual([opened.text, opened.data, opened.files, opened.mentions], ['<b>tea</b> \ufffd', '/+8=', files, ['bob']]);
+  assert.deepEqual([opened.text, opened.data], ['<b>tea</b> \ufffd', '/+8=']);
+  assert.deepEqual([opened.files, opened.mentions], [files, ['bob']]);
 
   const about = { ref: idOf(message), target: message };
   assert.equal(await read(alice, await bob.send(conv, '👍', { kind: 'reaction', ...about })), '👍');
@@ -34,6 +35,10 @@ test('a direct conversation carries messages, edits and reactions, and the serve
 
   await assert.rejects(alice.send(conv, 'x'.repeat(16385)), { code: 'too_large' });
   await assert.rejects(alice.send(conv, '\0'.repeat(16384)), { code: 'too_large' });
+  await assert.rejects(alice.send(conv, 'x', { files: [{ ...files[0], size: 0 }] }), /files: want/);
+  const awkward = await alice.send(conv, '', { files: [{ ...files[0], name: `\n${'茶'.repeat(99)}`, type: '' }] });
+  const [{ name, type }] = (await bob.open(awkward)).files;
+  assert.deepEqual([name, type], [` ${'茶'.repeat(84)}`, 'application/octet-stream']);
   await assert.rejects(alice.send(conv, 'x', { kind: 'edit', ref: 'us.a/1' }), /target: missing/);
   await assert.rejects(alice.send((await alice.createDirect('carol')).id, 'x'), { code: 'no_keys', users: ['carol'] });
 });
@@ -171,6 +176,21 @@ test('records that the server has lost or refused are uploaded again', async (t)
   assert.deepEqual([...server.set(conv)].map((jws) => payloadOf(jws).t), ['create']);
   await phone.refresh();
   assert.equal(phone.status, 'revoked');
+});
+
+test('a failed read is repeated in the background, and reported as a change', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const server = serve(t);
+  server.announces = false;
+  const [alice, bob] = await server.users('alice', 'bob');
+  const event = await alice.send((await alice.createDirect('bob')).id, 'hello');
+  server.intercept = () => { throw refusal('unavailable'); };
+  assert.equal(await read(bob, event), '(unavailable)');
+  server.intercept = () => undefined;
+  const changed = new Promise((resolve) => { bob.onChange(({ user }) => user === 'alice' && resolve()); });
+  t.mock.timers.tick(10_000);
+  await changed;
+  assert.equal(await read(bob, event), 'hello');
 });
 
 test('a device can be revoked when the set is full', async (t) => {
