@@ -22,10 +22,10 @@ type Config struct {
 	// Dir is where the device keeps its keys and records, for one user of one deployment. It is created if necessary.
 	// Anyone who can read it can read the user's messages. It has no text of any message.
 	Dir string
-	// Name labels the device in the user's list, such as "Terminal on laptop". It has up to 128 bytes, and isn't secret.
+	// Name labels the device in the user's list, such as "Terminal on laptop". It is public, up to 128 bytes.
 	Name string
 	// Changed is called after keys, devices or members may have changed. It is the time to look for devices that wait
-	// for approval, and to open unreadable messages again. Calls don't overlap, and may use the device but not close it.
+	// for approval, and to open unreadable messages again. It may use the device, but not close it.
 	Changed func()
 }
 
@@ -55,7 +55,8 @@ type Device struct {
 	server server
 	store  store
 	now    func() time.Time
-	stop   func() // ends the goroutine, and waits for it
+	ended  context.Context // ends with Close, or when the client does
+	stop   func()          // ends the goroutines, and waits for them
 
 	mu          sync.Mutex
 	sets        map[setID]*set
@@ -90,13 +91,21 @@ func New(ctx context.Context, c *client.Client, cfg Config) (*Device, error) {
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	ctx, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
+	d.ended = ctx
 	unregister := c.OnRecordsChanged(d.notice)
 	var running sync.WaitGroup
-	running.Go(func() { d.follow(ctx, c.Done(), cfg.Changed) })
+	running.Go(func() { d.follow(ctx, cfg.Changed) })
+	running.Go(func() {
+		select {
+		case <-c.Done():
+			cancel(c.Err())
+		case <-ctx.Done():
+		}
+	})
 	d.stop = func() {
 		unregister()
-		cancel()
+		cancel(client.ErrClosed)
 		running.Wait()
 	}
 	return d, nil
@@ -115,6 +124,7 @@ func newDevice(user string, s server, cfg Config) (*Device, error) {
 		server:    s,
 		store:     store{dir: cfg.Dir},
 		now:       time.Now,
+		ended:     context.Background(),
 		stop:      func() {},
 		sets:      map[setID]*set{},
 		remotes:   map[setID]remote{},
@@ -159,7 +169,7 @@ func (d *Device) nextChange() <-chan struct{} {
 }
 
 // follow keeps the user's own records complete, and reports changes.
-func (d *Device) follow(ctx context.Context, clientDone <-chan struct{}, report func()) {
+func (d *Device) follow(ctx context.Context, report func()) {
 	for {
 		changed := d.nextChange()
 		var retry <-chan time.Time
@@ -181,8 +191,6 @@ func (d *Device) follow(ctx context.Context, clientDone <-chan struct{}, report 
 		select {
 		case <-changed:
 		case <-retry:
-		case <-clientDone:
-			return
 		case <-ctx.Done():
 			return
 		}
@@ -193,7 +201,7 @@ func (d *Device) follow(ctx context.Context, clientDone <-chan struct{}, report 
 func (d *Device) keys() (*keyPair, error) {
 	keys, err := d.store.keys()
 	if keys != nil && keys.User != d.user {
-		return nil, fmt.Errorf("e2e: Dir: %s has the keys of %s: want a directory for %s", d.store.dir, keys.User, d.user)
+		return nil, fmt.Errorf("e2e: Dir: %s has the keys of %s: want one for %s", d.store.dir, keys.User, d.user)
 	}
 	return keys, err
 }

@@ -52,7 +52,7 @@ var sentences = map[string]string{
 		"If it doesn't appear soon, ask them to check their devices.",
 	CodeRevokedDevice: "This message came from a device that its sender had removed. " +
 		"Ask them to send it again from another device.",
-	CodeNotMember: "The sender of this message hasn't been admitted to this conversation. Admit them if they belong here.",
+	CodeNotMember: "The sender of this message hasn't been admitted here. Admit them if they should be a member.",
 	CodeReplay:    "This message is a copy or an older version of another one. You can ignore it.",
 
 	CodeUnsupported: "This server doesn't support end-to-end encryption. Ask your administrator to upgrade it.",
@@ -60,8 +60,9 @@ var sentences = map[string]string{
 		"Set up encryption, approve it from another device, or enter your recovery code.",
 	CodeAlreadySetUp: "Encryption is already set up. " +
 		"To add a device, approve it from another one, or enter your recovery code.",
+	CodeNoKeys: "USERS can't receive encrypted messages yet. " +
+		"Ask them to set up encryption, or to go online if they already have.",
 	CodeNotSetUp:              "You haven't set up encryption yet. Set it up on this device first.",
-	CodeNoKeys:                "USERS can't receive encrypted messages yet. Ask them to set up encryption and go online.",
 	CodeNotAdmitted:           "You haven't been admitted to this encrypted room yet. Ask a member to admit you.",
 	CodeNotEncrypted:          "This conversation isn't end-to-end encrypted. Start an encrypted one instead.",
 	CodeWrongRecoveryCode:     "That recovery code is incorrect. Check it and try again.",

@@ -29,7 +29,9 @@ func (k keyring) find(recipient string) identity {
 
 // without returns the identities that other lacks.
 func (k keyring) without(other keyring) keyring {
-	return slices.DeleteFunc(slices.Clone(k), func(id identity) bool { return other.find(id.Recipient().String()) != nil })
+	return slices.DeleteFunc(slices.Clone(k), func(id identity) bool {
+		return other.find(id.Recipient().String()) != nil
+	})
 }
 
 // unwrap returns k with all identities that it leads to. Each identity opens its own generation, which has earlier

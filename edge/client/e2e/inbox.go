@@ -46,13 +46,17 @@ func (in *Inbox) take(ctx context.Context) (*event.Event, error) {
 	case e := <-in.events:
 		return e, nil
 	case <-ctx.Done():
-		return nil, ctx.Err()
+		return nil, context.Cause(ctx)
 	}
 }
 
-// Receive waits for the next event in an inbox, and opens it. It outlasts lost connections, and skips copies of messages.
-// After an *Error, which says why one message can't be read, call it again.
+// Receive waits for the next event in an inbox, and opens it. It outlasts lost connections, and skips replays.
+// After an *Error, which says why one message can't be read, call it again. It also returns when the device is
+// closed or the client has ended.
 func (d *Device) Receive(ctx context.Context, in *Inbox) (*Message, error) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	defer context.AfterFunc(d.ended, func() { cancel(context.Cause(d.ended)) })()
 	for {
 		e, err := in.take(ctx)
 		if err != nil {
@@ -88,7 +92,7 @@ func (d *Device) openPatiently(ctx context.Context, e *event.Event) (*Message, e
 		case <-timeout:
 			return nil, err
 		case <-ctx.Done():
-			return nil, ctx.Err()
+			return nil, context.Cause(ctx)
 		}
 	}
 }

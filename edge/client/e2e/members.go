@@ -110,7 +110,7 @@ func (d *Device) survey(ctx context.Context, conv event.Conv) (*view, []string, 
 	if !conv.IsEncrypted() {
 		return nil, nil, fail(CodeNotEncrypted)
 	}
-	// A user is listed before their addition is signed. In the other order, a new member could look like one who has left.
+	// A user is listed before their addition is signed. In the other order, they could seem to have left.
 	records, err := d.roomRecords(ctx, always, conv)
 	if err != nil {
 		return nil, nil, err
@@ -134,7 +134,9 @@ func (d *Device) listed(ctx context.Context, conv event.Conv) ([]string, error) 
 		if err != nil {
 			return nil, err
 		}
-		i := slices.IndexFunc(info.Members, func(m wire.Member) bool { return event.EncryptedDirect(d.user, m.User) == conv })
+		i := slices.IndexFunc(info.Members, func(m wire.Member) bool {
+			return event.EncryptedDirect(d.user, m.User) == conv
+		})
 		if i < 0 {
 			return nil, fail(CodeNotEncrypted)
 		}
@@ -229,7 +231,7 @@ func (d *Device) Admit(ctx context.Context, conv event.Conv, users ...string) er
 	var keyless []string
 	for _, user := range users {
 		if !slices.Contains(r.listed, user) {
-			return &wire.Error{Conv: conv, Code: wire.CodeNotFound, Message: user + " isn't in this room. Add them first."}
+			return &wire.Error{Code: wire.CodeNotFound, Message: user + " isn't in this room. Add them first."}
 		}
 		if r.stateOf(user) == MemberNoKeys {
 			keyless = append(keyless, user)

@@ -26,8 +26,8 @@ type content struct {
 	Forwarded string   `json:"forwarded,omitempty"`
 }
 
-// target identifies a message by what its sender has signed. The server chooses event IDs, and could give one to another
-// message.
+// target identifies a message by what its sender has signed. The server chooses event IDs, and could give one to
+// another message.
 type target struct {
 	User string `json:"user"`
 	Key  string `json:"key"`

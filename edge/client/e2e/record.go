@@ -243,8 +243,8 @@ func idsOf(records []*record) (ids []string) {
 	return ids
 }
 
-// settle offers the records to accept until it takes no more of them. It yields the least fixed point of a rule by which
-// records vouch for each other, whatever their order.
+// settle offers the records to accept until it takes no more of them. It yields the least fixed point of a rule by
+// which records vouch for each other, whatever their order.
 func settle(records []*record, accept func(*record) bool) {
 	for rest := slices.Clone(records); ; {
 		before := len(rest)

@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -37,11 +38,12 @@ func (d *Device) checkReplay(e *event.Event, c *content) (replaces event.ID, err
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.opened.Add(eventKey{e.Conv, e.ID()}, target{e.From, e.Key})
-	for _, other := range copies {
-		if !e.Place().Before(other.Place()) {
+	if len(copies) > 0 {
+		first := slices.MinFunc(copies, event.Order)
+		if !e.Place().Before(first.Place()) {
 			return event.ID{}, fail(CodeReplay)
 		}
-		replaces = other.ID()
+		replaces = first.ID()
 	}
 	if key := (editKey{e.Conv, c.Target}); c.Kind == event.KindEdit {
 		if c.TS < d.editedAtLocked(key) {

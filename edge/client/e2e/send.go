@@ -62,8 +62,8 @@ func (d *Device) Send(ctx context.Context, draft Draft) (sent *wire.Sent, skippe
 	return sent, skipped, err
 }
 
-// Seal signs a draft, and encrypts it to the current members. The client's Post or Send takes the result. A draft with a
-// Key is sealed only once, so its retries have the recipients of the first attempt.
+// Seal signs a draft, and encrypts it to the current members. The client's Post or Send takes the result. A draft
+// with a Key is sealed only once, so its retries have the recipients of the first attempt.
 func (d *Device) Seal(ctx context.Context, draft Draft) (f wire.Send, skipped []string, err error) {
 	c, f, err := draft.split()
 	if err != nil {
