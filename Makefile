@@ -84,7 +84,7 @@ lint: $(GOLANGCI) ## run golangci-lint (the first run builds it)
 	GOFLAGS="$$(go env GOFLAGS) -trimpath -race" $(GOLANGCI) run
 
 # These packages start no goroutines, and the race detector makes them ten times slower. make soak uses it for them, too.
-SEQUENTIAL := ./edge/wire ./region/commitlog/state
+SEQUENTIAL := ./edge/client/e2e ./edge/wire ./region/commitlog/state
 # The same goes for these tests of large data, whose packages have other tests for their goroutines.
 BULK_TESTS    := TestFirstLeaderNotifiesOfLateMessagesBeforeManyRows|TestSearchFindsWhatReadingAllMessagesFinds|TestStatementsOfLargeRoomsStayBelow16MiB
 BULK_PACKAGES := ./region/notify ./region/search ./region/store
@@ -179,7 +179,8 @@ check-client: ## run the conformance test on our clients, or on CLIENT="command"
 .PHONY: check-e2e
 check-e2e: ## test end-to-end encryption in the clients, and between them in three regions
 	@.ci/deps
-	go test -count=1 -timeout 10m ./edge/web/browser/protocol
+	go test -count=1 -timeout 10m -skip TestRoomInTwoRegions ./edge/web/browser/protocol ./edge/client/e2e
+	go test -race -count=1 -timeout 10m -run TestRoomInTwoRegions ./edge/client/e2e
 
 .PHONY: check-types
 check-types: ## type-check the JavaScript client with TypeScript

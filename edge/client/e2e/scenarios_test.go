@@ -3,7 +3,6 @@ package e2e
 import (
 	"encoding/json"
 	"os"
-	"slices"
 	"strings"
 	"testing"
 
@@ -63,7 +62,8 @@ func userScenarios(t *testing.T) (all []userVector) {
 	}
 	expect := func(name string, want userResult, unwrap ...unwrapVector) {
 		want.Root = laptop.pair().Root
-		want.Active, want.Waiting, want.Revoked = sorted(want.Active...), sorted(want.Waiting...), sorted(want.Revoked...)
+		want.Waiting, want.Revoked = sorted(want.Waiting...), sorted(want.Revoked...)
+		want.Active = sorted(want.Active...)
 		records := w.home.sets[setID{user: "alice"}]
 		all = append(all, userVector{name, "alice", records, want, append([]unwrapVector{}, unwrap...)})
 	}
@@ -76,7 +76,8 @@ func userScenarios(t *testing.T) (all []userVector) {
 	must(waiting.RequestApproval(t.Context()))
 	expect("an approved device and the recovery code read all generations",
 		userResult{Active: deviceIDs(laptop, phone), Waiting: deviceIDs(waiting), Generation: g2},
-		opens(phone.pair(), g1, g2), opens(must(openVault(laptop.own().record, laptop.code)), g1, g2), opens(waiting.pair()))
+		opens(phone.pair(), g1, g2), opens(must(openVault(laptop.own().record, laptop.code)), g1, g2),
+		opens(waiting.pair()))
 
 	approve := laptop.sign(typeApprove, record{Device: waiting.pair().id()}).jws
 	stranger, _ := w.impostor("mallory", 9)
@@ -108,20 +109,22 @@ func userScenarios(t *testing.T) (all []userVector) {
 		phone.sign(typeGeneration, record{N: 9, Recipient: phone.pair().recipient(), After: revokes}),
 		thief.sign(typeGeneration, record{N: 9, Recipient: thief.pair().recipient(), After: revokes}))
 	expect("a revoke keeps earlier approvals, ends later ones, and is final",
-		userResult{Active: deviceIDs(laptop, tablet), Waiting: deviceIDs(thief), Revoked: deviceIDs(phone), Generation: g4},
+		userResult{
+			Active: deviceIDs(laptop, tablet), Waiting: deviceIDs(thief), Revoked: deviceIDs(phone), Generation: g4,
+		},
 		opens(tablet.pair(), g1, g2, g3, g4), opens(phone.pair(), g1, g2, g3))
 
 	start()
 	w.home.inject(laptop.sign(typeRevoke, record{Device: phone.pair().id()}))
-	expect("no generation excludes the revoked device", userResult{Active: deviceIDs(laptop), Revoked: deviceIDs(phone)})
+	expect("no generation excludes the revoked device",
+		userResult{Active: deviceIDs(laptop), Revoked: deviceIDs(phone)})
 	w.home.inject(phone.sign(typeRevoke, record{Device: laptop.pair().id()}))
 	expect("two devices revoke each other", userResult{Revoked: deviceIDs(laptop, phone)})
 
 	start()
 	laptop.revoke(phone)
 	best, revoke := laptop.own().best, laptop.own().revokes[0]
-	own := setID{user: "alice"}
-	w.home.sets[own] = slices.DeleteFunc(slices.Clone(w.home.sets[own]), func(jws string) bool { return jws == revoke.jws })
+	w.home.withhold(revoke)
 	w.home.inject(phone.sign(typeGeneration, record{N: 1, Recipient: best.Recipient, Wrapped: best.Wrapped}))
 	expect("the generation after a withheld revoke isn't passed on, even from a copy",
 		userResult{Active: deviceIDs(laptop, phone), Generation: best.Recipient},
@@ -236,7 +239,8 @@ func messageScenarios(t *testing.T) (v messageVectors) {
 	accept("a reaction", carol.post(opened.React("👍")), "👍")
 	accept("an edit", edit, "edited")
 	pinned := altered(hello, func(e *event.Event) { e.Data = edit.Data })
-	add(messageVector{Name: "a pin with its edit", Summary: true, Want: messageResult{Text: "edited", Kind: "edit"}}, pinned)
+	add(messageVector{Name: "a pin with its edit", Summary: true, Want: messageResult{Text: "edited", Kind: "edit"}},
+		pinned)
 	refuse("an edit as a message in the timeline", pinned, CodeMismatch)
 	add(messageVector{Name: "a pin with another message's edit", Summary: true, Reason: CodeMismatch},
 		altered(pinned, func(e *event.Event) { e.Key = "other" }))
@@ -249,7 +253,8 @@ func messageScenarios(t *testing.T) (v messageVectors) {
 		Name: "a reply that moved to an unknown event",
 		Want: messageResult{Text: "yes", Kind: event.KindMessage, Ref: reply.Ref.String()},
 	}, moved)
-	add(messageVector{Name: "a reply to another message", Referenced: target{"alice", "other"}, Reason: CodeMismatch}, reply)
+	add(messageVector{Name: "a reply to another message", Referenced: target{"alice", "other"}, Reason: CodeMismatch},
+		reply)
 	refuse("a reply without its ref", altered(reply, func(e *event.Event) { e.Ref = event.ID{} }), CodeMismatch)
 	refuse("an added ref", altered(hello, func(e *event.Event) { e.Ref = reply.ID() }), CodeMismatch)
 	refuse("another sender", altered(hello, func(e *event.Event) { e.From = "carol" }), CodeMismatch)

@@ -25,7 +25,7 @@ type tester interface {
 	Context() context.Context
 }
 
-// world is a deployment without any checks of its own, whose state tests change at will. It isn't safe for concurrent use.
+// world is a deployment without any checks of its own, whose state tests change at will.
 type world struct {
 	t       tester
 	clock   int64
@@ -72,6 +72,11 @@ func (r *region) inject(records ...*record) {
 	for _, signed := range records {
 		r.add(signed.set(), signed.jws)
 	}
+}
+
+func (r *region) withhold(signed *record) {
+	id := signed.set()
+	r.sets[id] = slices.DeleteFunc(slices.Clone(r.sets[id]), func(jws string) bool { return jws == signed.jws })
 }
 
 func (r *region) setMember(conv event.Conv, user string, m membership) {
