@@ -60,6 +60,7 @@ paths:
                 zone: { type: string, pattern: '^[a-z][a-z0-9-]{0,31}$', description: Permanently pins the room to this zone }
                 public: { type: boolean, description: Everyone can find and join the room }
                 announcement: { type: boolean, description: Only owners can post }
+                encrypted: { type: boolean, description: 'Makes it end-to-end encrypted, for good. The idempotency key determines the ID of a room' }
             examples:
               room: { value: { name: Tea, members: [bob, carol] } }
               direct: { value: { kind: dm, members: [bob] } }
@@ -344,7 +345,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: { type: object, required: [ref, reason], properties: { ref: { $ref: '#/components/schemas/eventId' }, reason: { type: string, enum: [spam, harassment, inappropriate, other] } } }
+            schema: { type: object, required: [ref, reason], properties: { ref: { $ref: '#/components/schemas/eventId' }, reason: { type: string, enum: [spam, harassment, inappropriate, other] }, text: { type: string, maxLength: 16384, description: What you have decrypted. Only in an encrypted conversation } } }
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
@@ -741,6 +742,42 @@ paths:
         - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 50, default: 50 } }
       responses:
         '200': { description: The matching profiles, content: { application/json: { schema: { $ref: '#/components/schemas/server.profiles' } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/records:
+    post:
+      operationId: addRecords
+      summary: Add signed records to your own set, or to that of an encrypted conversation
+      tags: [users]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [records]
+              properties:
+                conv: { $ref: '#/components/schemas/conv' }
+                records: { type: array, minItems: 1, maxItems: 100, items: { $ref: '#/components/schemas/signedRecord' } }
+                replace: { type: boolean, description: 'Empties your set first, if the records don''t fit otherwise' }
+      responses:
+        '204': { description: Success }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/records/query:
+    post:
+      operationId: getRecords
+      summary: Get the signed records of users and encrypted conversations
+      tags: [users]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [sets]
+              properties:
+                sets: { type: array, minItems: 1, maxItems: 200, items: { $ref: '#/components/schemas/recordQuery' } }
+      responses:
+        '200': { description: A page of each set, content: { application/json: { schema: { $ref: '#/components/schemas/server.records' } } } }
         default: { $ref: '#/components/responses/problem' }
   /v1/activity:
     get:

@@ -24,6 +24,8 @@ func (s *Server) applyRow(row *state.Row) {
 		s.tokens.Revoke(c.Revocation)
 	case *state.ProfileChanged:
 		s.announceProfile(c.Profile)
+	case *state.RecordSetChanged:
+		s.requests.AnnounceRecords(c.Set)
 	case *state.NotificationsChanged:
 		s.requests.AnnounceNotifications(c.Settings)
 	}

@@ -156,6 +156,8 @@ func (s *Server) welcomeFrame(entry entryPoint, h clientHello) *wire.Welcome {
 		Better:  s.place(entry.nearest),
 		PushKey: s.cfg.Notifier.PushKey(),
 		Zones:   s.region.Zones.Names(),
+
+		Encryption: s.requests.OffersEncryption(s.ctx, h.identity.User),
 	}
 }
 

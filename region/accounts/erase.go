@@ -84,6 +84,7 @@ func (er *Eraser) EraseLocal(ctx context.Context, user string, onlyCount bool) (
 		x.note(errors.Join(er.directory.eraseProfile(ctx, user), er.accounts.eraseNotifications(ctx, user)))
 		x.note(eraseLogin(ctx, er.shards.OfUser(user), user))
 		x.note(er.accounts.eraseSeen(ctx, user))
+		x.note(er.directory.EraseSignedRecords(ctx, user))
 	}
 	for _, sh := range er.shards {
 		x.note(x.eraseJoined(ctx, sh))

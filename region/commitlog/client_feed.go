@@ -106,6 +106,8 @@ func (c *clientFilter) isNeededLocked(r *state.Row) bool {
 	case *state.NotificationsChanged:
 		_, ok := c.users[change.Settings.GetUser()]
 		return ok
+	case *state.RecordSetChanged:
+		return change.Set.GetUser() != "" || c.hasMemberLocked(event.Conv(change.Set.GetConv()), nil)
 	case *state.TokensRevoked:
 		return !state.IsForInvitation(change.Revocation)
 	case *state.BindingChanged, *state.LoginChanged: // for other regions

@@ -8,6 +8,14 @@ const (
 	MaxRecord = 64 << 10
 )
 
+// Encrypted messages and files have the format of age.
+const (
+	// CiphertextPrefix begins their content.
+	CiphertextPrefix = "age-encryption.org/"
+	// CiphertextType is the type of such a file.
+	CiphertextType = "application/vnd.age"
+)
+
 // The ID of an encrypted conversation has one of these UUID versions. So every client and every region knows that it is
 // encrypted, and no server can claim otherwise.
 const (

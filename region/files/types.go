@@ -1,6 +1,7 @@
 package files
 
 import (
+	"bytes"
 	"mime"
 	"strings"
 
@@ -29,6 +30,9 @@ func parseType(stated string) string {
 // refines what the content shows, and never causes a refusal.
 func (f *Files) typeOf(stated string, head []byte) (string, error) {
 	detected, _, _ := strings.Cut(mimetype.Detect(head).String(), ";")
+	if bytes.HasPrefix(head, []byte(event.CiphertextPrefix)) { // random bytes may look like any type
+		detected, stated = event.CiphertextType, ""
+	}
 	if refined := refine(detected, stated); f.permits(refined) {
 		return refined, nil
 	}
@@ -49,7 +53,7 @@ func refine(detected, stated string) string {
 		return family + "/" + container
 	case family == "audio", family == "video", family == "image": // clients show these, so the content must prove them
 		return detected
-	case mayBe(stated, detected):
+	case stated != event.CiphertextType && mayBe(stated, detected):
 		return stated
 	}
 	return detected

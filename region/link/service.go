@@ -129,6 +129,8 @@ func (s *Service) Read(q *linkpb.ReadRequest, stream grpc.ServerStreamingServer[
 				rows.Items = append(rows.Items, state.RevocationItem(c.Revocation))
 			case *state.ProfileChanged:
 				rows.Items = append(rows.Items, state.ProfileItem(c.Profile))
+			case *state.RecordSetChanged:
+				rows.Items = append(rows.Items, state.RecordSetItem(c.Set))
 			case *state.BindingChanged:
 				rows.Items = append(rows.Items, state.BindingItem(c.Binding))
 			case *state.LoginChanged:

@@ -57,9 +57,10 @@ func (w *worker) contentOf(n *notification, names map[string]string) content {
 }
 
 // hidesContentOf reports whether the notifications of a conversation have no names and texts. Those of a pinned room never
-// have any: push services, mail servers and the webhook may store them outside its zone.
+// have any: push services, mail servers and the webhook may store them outside its zone. Nor do those of an encrypted
+// conversation.
 func (w *worker) hidesContentOf(chat *state.View) bool {
-	return w.cfg.HidesContent || chat.ID.IsPinned()
+	return w.cfg.HidesContent || chat.ID.IsPinned() || chat.ID.IsEncrypted()
 }
 
 // textOf returns the text of a message without its formatting, or the names of its files. It describes a call.

@@ -175,6 +175,7 @@ type AskRequest struct {
 	//	*AskRequest_Threads
 	//	*AskRequest_ThreadMarks
 	//	*AskRequest_Reported
+	//	*AskRequest_RecordSets
 	//	*AskRequest_Forwarded
 	//	*AskRequest_Retention
 	//	*AskRequest_StorePosition
@@ -609,6 +610,15 @@ func (x *AskRequest) GetReported() *logpb.Report {
 	return nil
 }
 
+func (x *AskRequest) GetRecordSets() *logpb.RecordSets {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_RecordSets); ok {
+			return x.RecordSets
+		}
+	}
+	return nil
+}
+
 func (x *AskRequest) GetForwarded() *ForwardedQuery {
 	if x != nil {
 		if x, ok := x.Of.(*AskRequest_Forwarded); ok {
@@ -842,6 +852,10 @@ type AskRequest_Reported struct {
 	Reported *logpb.Report `protobuf:"bytes,1600,opt,name=reported,proto3,oneof"`
 }
 
+type AskRequest_RecordSets struct {
+	RecordSets *logpb.RecordSets `protobuf:"bytes,2000,opt,name=record_sets,json=recordSets,proto3,oneof"`
+}
+
 type AskRequest_Forwarded struct {
 	Forwarded *ForwardedQuery `protobuf:"bytes,890,opt,name=forwarded,proto3,oneof"`
 }
@@ -949,6 +963,8 @@ func (*AskRequest_Threads) isAskRequest_Of() {}
 func (*AskRequest_ThreadMarks) isAskRequest_Of() {}
 
 func (*AskRequest_Reported) isAskRequest_Of() {}
+
+func (*AskRequest_RecordSets) isAskRequest_Of() {}
 
 func (*AskRequest_Forwarded) isAskRequest_Of() {}
 
@@ -2450,6 +2466,7 @@ type AskReply struct {
 	IsMoving             bool                          `protobuf:"varint,211,opt,name=is_moving,json=isMoving,proto3" json:"is_moving,omitempty"`
 	Inventory            *Inventory                    `protobuf:"bytes,950,opt,name=inventory,proto3" json:"inventory,omitempty"`
 	Listed               []*logpb.Listed               `protobuf:"bytes,1500,rep,name=listed,proto3" json:"listed,omitempty"`
+	RecordSets           *logpb.RecordSets             `protobuf:"bytes,2000,opt,name=record_sets,json=recordSets,proto3" json:"record_sets,omitempty"`
 	Retention            *logpb.RetentionReply         `protobuf:"bytes,1550,opt,name=retention,proto3" json:"retention,omitempty"`
 	Contacts             []*Contact                    `protobuf:"bytes,270,rep,name=contacts,proto3" json:"contacts,omitempty"`
 	Bots                 []*logpb.Bot                  `protobuf:"bytes,330,rep,name=bots,proto3" json:"bots,omitempty"`
@@ -2665,6 +2682,13 @@ func (x *AskReply) GetInventory() *Inventory {
 func (x *AskReply) GetListed() []*logpb.Listed {
 	if x != nil {
 		return x.Listed
+	}
+	return nil
+}
+
+func (x *AskReply) GetRecordSets() *logpb.RecordSets {
+	if x != nil {
+		return x.RecordSets
 	}
 	return nil
 }
@@ -3445,7 +3469,7 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xbd\x13\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xfc\x13\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -3497,7 +3521,9 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\bmessages\x18\xbf\x06 \x01(\v2\x1e.parley.query.v1.MessagesQueryH\x00R\bmessages\x128\n" +
 	"\athreads\x18\xa4\r \x01(\v2\x1b.parley.log.v1.ThreadsQueryH\x00R\athreads\x12D\n" +
 	"\fthread_marks\x18\xa5\r \x01(\v2\x1e.parley.query.v1.MessagesQueryH\x00R\vthreadMarks\x124\n" +
-	"\breported\x18\xc0\f \x01(\v2\x15.parley.log.v1.ReportH\x00R\breported\x12@\n" +
+	"\breported\x18\xc0\f \x01(\v2\x15.parley.log.v1.ReportH\x00R\breported\x12=\n" +
+	"\vrecord_sets\x18\xd0\x0f \x01(\v2\x19.parley.log.v1.RecordSetsH\x00R\n" +
+	"recordSets\x12@\n" +
 	"\tforwarded\x18\xfa\x06 \x01(\v2\x1f.parley.query.v1.ForwardedQueryH\x00R\tforwarded\x12>\n" +
 	"\tretention\x18\x8e\f \x01(\v2\x1d.parley.log.v1.RetentionQueryH\x00R\tretention\x12(\n" +
 	"\x0estore_position\x18\xc0\a \x01(\bH\x00R\rstorePosition\x12$\n" +
@@ -3626,7 +3652,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\rthread_origin\x18\xfc\x02 \x01(\tR\fthreadOrigin\x12\x1e\n" +
 	"\n" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
-	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\xbd\x11\n" +
+	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\xfa\x11\n" +
 	"\bAskReply\x126\n" +
 	"\tfailovers\x18\x98\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x19\n" +
 	"\blast_row\x18\x01 \x01(\x04R\alastRow\x126\n" +
@@ -3656,7 +3682,9 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"not_member\x18= \x01(\bR\tnotMember\x12\x1c\n" +
 	"\tis_moving\x18\xd3\x01 \x01(\bR\bisMoving\x129\n" +
 	"\tinventory\x18\xb6\a \x01(\v2\x1a.parley.query.v1.InventoryR\tinventory\x12.\n" +
-	"\x06listed\x18\xdc\v \x03(\v2\x15.parley.log.v1.ListedR\x06listed\x12<\n" +
+	"\x06listed\x18\xdc\v \x03(\v2\x15.parley.log.v1.ListedR\x06listed\x12;\n" +
+	"\vrecord_sets\x18\xd0\x0f \x01(\v2\x19.parley.log.v1.RecordSetsR\n" +
+	"recordSets\x12<\n" +
 	"\tretention\x18\x8e\f \x01(\v2\x1d.parley.log.v1.RetentionReplyR\tretention\x125\n" +
 	"\bcontacts\x18\x8e\x02 \x03(\v2\x18.parley.query.v1.ContactR\bcontacts\x12'\n" +
 	"\x04bots\x18\xca\x02 \x03(\v2\x12.parley.log.v1.BotR\x04bots\x121\n" +
@@ -3801,36 +3829,37 @@ var file_region_querypb_query_proto_goTypes = []any{
 	(*logpb.RoomsQuery)(nil),           // 37: parley.log.v1.RoomsQuery
 	(*logpb.ThreadsQuery)(nil),         // 38: parley.log.v1.ThreadsQuery
 	(*logpb.Report)(nil),               // 39: parley.log.v1.Report
-	(*logpb.RetentionQuery)(nil),       // 40: parley.log.v1.RetentionQuery
-	(*logpb.Invitation)(nil),           // 41: parley.log.v1.Invitation
-	(*logpb.UserHome)(nil),             // 42: parley.log.v1.UserHome
-	(*logpb.Zone)(nil),                 // 43: parley.log.v1.Zone
-	(*logpb.Pos)(nil),                  // 44: parley.log.v1.Pos
-	(*logpb.Failover)(nil),             // 45: parley.log.v1.Failover
-	(*logpb.Bootstrap)(nil),            // 46: parley.log.v1.Bootstrap
-	(*logpb.LinkPosition)(nil),         // 47: parley.log.v1.LinkPosition
-	(*logpb.Event)(nil),                // 48: parley.log.v1.Event
-	(*logpb.ListedRooms)(nil),          // 49: parley.log.v1.ListedRooms
-	(*logpb.Member)(nil),               // 50: parley.log.v1.Member
-	(*logpb.ConversationSnapshot)(nil), // 51: parley.log.v1.ConversationSnapshot
-	(*logpb.ReplicationItem)(nil),      // 52: parley.log.v1.ReplicationItem
-	(*logpb.Listed)(nil),               // 53: parley.log.v1.Listed
-	(*logpb.RetentionReply)(nil),       // 54: parley.log.v1.RetentionReply
-	(*logpb.Bot)(nil),                  // 55: parley.log.v1.Bot
-	(*logpb.Account)(nil),              // 56: parley.log.v1.Account
-	(*logpb.FileUse)(nil),              // 57: parley.log.v1.FileUse
-	(*logpb.Profile)(nil),              // 58: parley.log.v1.Profile
-	(*logpb.Binding)(nil),              // 59: parley.log.v1.Binding
-	(*logpb.Logins)(nil),               // 60: parley.log.v1.Logins
-	(*logpb.ExportPosition)(nil),       // 61: parley.log.v1.ExportPosition
-	(*logpb.NotificationSettings)(nil), // 62: parley.log.v1.NotificationSettings
-	(*logpb.Notice)(nil),               // 63: parley.log.v1.Notice
-	(*logpb.ActivityPage)(nil),         // 64: parley.log.v1.ActivityPage
-	(*logpb.ThreadView)(nil),           // 65: parley.log.v1.ThreadView
-	(*logpb.ThreadMark)(nil),           // 66: parley.log.v1.ThreadMark
-	(*logpb.Placement)(nil),            // 67: parley.log.v1.Placement
-	(*logpb.KeysInUse)(nil),            // 68: parley.log.v1.KeysInUse
-	(*logpb.RoomSettings)(nil),         // 69: parley.log.v1.RoomSettings
+	(*logpb.RecordSets)(nil),           // 40: parley.log.v1.RecordSets
+	(*logpb.RetentionQuery)(nil),       // 41: parley.log.v1.RetentionQuery
+	(*logpb.Invitation)(nil),           // 42: parley.log.v1.Invitation
+	(*logpb.UserHome)(nil),             // 43: parley.log.v1.UserHome
+	(*logpb.Zone)(nil),                 // 44: parley.log.v1.Zone
+	(*logpb.Pos)(nil),                  // 45: parley.log.v1.Pos
+	(*logpb.Failover)(nil),             // 46: parley.log.v1.Failover
+	(*logpb.Bootstrap)(nil),            // 47: parley.log.v1.Bootstrap
+	(*logpb.LinkPosition)(nil),         // 48: parley.log.v1.LinkPosition
+	(*logpb.Event)(nil),                // 49: parley.log.v1.Event
+	(*logpb.ListedRooms)(nil),          // 50: parley.log.v1.ListedRooms
+	(*logpb.Member)(nil),               // 51: parley.log.v1.Member
+	(*logpb.ConversationSnapshot)(nil), // 52: parley.log.v1.ConversationSnapshot
+	(*logpb.ReplicationItem)(nil),      // 53: parley.log.v1.ReplicationItem
+	(*logpb.Listed)(nil),               // 54: parley.log.v1.Listed
+	(*logpb.RetentionReply)(nil),       // 55: parley.log.v1.RetentionReply
+	(*logpb.Bot)(nil),                  // 56: parley.log.v1.Bot
+	(*logpb.Account)(nil),              // 57: parley.log.v1.Account
+	(*logpb.FileUse)(nil),              // 58: parley.log.v1.FileUse
+	(*logpb.Profile)(nil),              // 59: parley.log.v1.Profile
+	(*logpb.Binding)(nil),              // 60: parley.log.v1.Binding
+	(*logpb.Logins)(nil),               // 61: parley.log.v1.Logins
+	(*logpb.ExportPosition)(nil),       // 62: parley.log.v1.ExportPosition
+	(*logpb.NotificationSettings)(nil), // 63: parley.log.v1.NotificationSettings
+	(*logpb.Notice)(nil),               // 64: parley.log.v1.Notice
+	(*logpb.ActivityPage)(nil),         // 65: parley.log.v1.ActivityPage
+	(*logpb.ThreadView)(nil),           // 66: parley.log.v1.ThreadView
+	(*logpb.ThreadMark)(nil),           // 67: parley.log.v1.ThreadMark
+	(*logpb.Placement)(nil),            // 68: parley.log.v1.Placement
+	(*logpb.KeysInUse)(nil),            // 69: parley.log.v1.KeysInUse
+	(*logpb.RoomSettings)(nil),         // 70: parley.log.v1.RoomSettings
 }
 var file_region_querypb_query_proto_depIdxs = []int32{
 	21, // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
@@ -3858,73 +3887,75 @@ var file_region_querypb_query_proto_depIdxs = []int32{
 	38, // 22: parley.query.v1.AskRequest.threads:type_name -> parley.log.v1.ThreadsQuery
 	20, // 23: parley.query.v1.AskRequest.thread_marks:type_name -> parley.query.v1.MessagesQuery
 	39, // 24: parley.query.v1.AskRequest.reported:type_name -> parley.log.v1.Report
-	10, // 25: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
-	40, // 26: parley.query.v1.AskRequest.retention:type_name -> parley.log.v1.RetentionQuery
-	0,  // 27: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
-	30, // 28: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
-	6,  // 29: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
-	41, // 30: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
-	42, // 31: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
-	7,  // 32: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
-	43, // 33: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
-	1,  // 34: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
-	4,  // 35: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
-	5,  // 36: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
-	44, // 37: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
-	44, // 38: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
-	44, // 39: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
-	45, // 40: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
-	46, // 41: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
-	47, // 42: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
-	48, // 43: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
-	30, // 44: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
-	49, // 45: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
-	50, // 46: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
-	51, // 47: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	52, // 48: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
-	44, // 49: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
-	42, // 50: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
-	33, // 51: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
-	5,  // 52: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
-	53, // 53: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
-	54, // 54: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
-	29, // 55: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
-	55, // 56: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
-	56, // 57: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
-	57, // 58: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
-	58, // 59: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
-	59, // 60: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
-	60, // 61: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
-	41, // 62: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
-	61, // 63: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
-	62, // 64: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
-	63, // 65: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
-	26, // 66: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
-	64, // 67: parley.query.v1.AskReply.activity:type_name -> parley.log.v1.ActivityPage
-	65, // 68: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
-	66, // 69: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
-	44, // 70: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
-	43, // 71: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
-	67, // 72: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
-	68, // 73: parley.query.v1.AskReply.keys_in_use:type_name -> parley.log.v1.KeysInUse
-	28, // 74: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
-	27, // 75: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
-	48, // 76: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
-	48, // 77: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
-	50, // 78: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
-	44, // 79: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
-	44, // 80: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
-	48, // 81: parley.query.v1.View.last:type_name -> parley.log.v1.Event
-	48, // 82: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
-	44, // 83: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
-	31, // 84: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	69, // 85: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
-	43, // 86: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
-	87, // [87:87] is the sub-list for method output_type
-	87, // [87:87] is the sub-list for method input_type
-	87, // [87:87] is the sub-list for extension type_name
-	87, // [87:87] is the sub-list for extension extendee
-	0,  // [0:87] is the sub-list for field type_name
+	40, // 25: parley.query.v1.AskRequest.record_sets:type_name -> parley.log.v1.RecordSets
+	10, // 26: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
+	41, // 27: parley.query.v1.AskRequest.retention:type_name -> parley.log.v1.RetentionQuery
+	0,  // 28: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
+	30, // 29: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
+	6,  // 30: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
+	42, // 31: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
+	43, // 32: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
+	7,  // 33: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
+	44, // 34: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
+	1,  // 35: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
+	4,  // 36: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
+	5,  // 37: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
+	45, // 38: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
+	45, // 39: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
+	45, // 40: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
+	46, // 41: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
+	47, // 42: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
+	48, // 43: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
+	49, // 44: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
+	30, // 45: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
+	50, // 46: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
+	51, // 47: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
+	52, // 48: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	53, // 49: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
+	45, // 50: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
+	43, // 51: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
+	33, // 52: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
+	5,  // 53: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
+	54, // 54: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
+	40, // 55: parley.query.v1.AskReply.record_sets:type_name -> parley.log.v1.RecordSets
+	55, // 56: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
+	29, // 57: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
+	56, // 58: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
+	57, // 59: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
+	58, // 60: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
+	59, // 61: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
+	60, // 62: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
+	61, // 63: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
+	42, // 64: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
+	62, // 65: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
+	63, // 66: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
+	64, // 67: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
+	26, // 68: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
+	65, // 69: parley.query.v1.AskReply.activity:type_name -> parley.log.v1.ActivityPage
+	66, // 70: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
+	67, // 71: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
+	45, // 72: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
+	44, // 73: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
+	68, // 74: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
+	69, // 75: parley.query.v1.AskReply.keys_in_use:type_name -> parley.log.v1.KeysInUse
+	28, // 76: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
+	27, // 77: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
+	49, // 78: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
+	49, // 79: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
+	51, // 80: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
+	45, // 81: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
+	45, // 82: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
+	49, // 83: parley.query.v1.View.last:type_name -> parley.log.v1.Event
+	49, // 84: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
+	45, // 85: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
+	31, // 86: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
+	70, // 87: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
+	44, // 88: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	89, // [89:89] is the sub-list for method output_type
+	89, // [89:89] is the sub-list for method input_type
+	89, // [89:89] is the sub-list for extension type_name
+	89, // [89:89] is the sub-list for extension extendee
+	0,  // [0:89] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }
@@ -3975,6 +4006,7 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_Threads)(nil),
 		(*AskRequest_ThreadMarks)(nil),
 		(*AskRequest_Reported)(nil),
+		(*AskRequest_RecordSets)(nil),
 		(*AskRequest_Forwarded)(nil),
 		(*AskRequest_Retention)(nil),
 		(*AskRequest_StorePosition)(nil),

@@ -1113,6 +1113,33 @@ func (m *AskRequest_KeysInUse) MarshalToSizedBufferVT(dAtA []byte) (int, error) 
 	dAtA[i] = 0xe0
 	return len(dAtA) - i, nil
 }
+func (m *AskRequest_RecordSets) MarshalToVT(dAtA []byte) (int, error) {
+	size := m.SizeVT()
+	return m.MarshalToSizedBufferVT(dAtA[:size])
+}
+
+func (m *AskRequest_RecordSets) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.RecordSets != nil {
+		size, err := m.RecordSets.MarshalToSizedBufferVT(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(size))
+		i--
+		dAtA[i] = 0x7d
+		i--
+		dAtA[i] = 0x82
+	} else {
+		i = protohelpers.EncodeVarint(dAtA, i, 0)
+		i--
+		dAtA[i] = 0x7d
+		i--
+		dAtA[i] = 0x82
+	}
+	return len(dAtA) - i, nil
+}
 func (m *SearchQuery) MarshalVT() (dAtA []byte, err error) {
 	if m == nil {
 		return nil, nil
@@ -2509,6 +2536,18 @@ func (m *AskReply) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 	if m.unknownFields != nil {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
+	}
+	if m.RecordSets != nil {
+		size, err := m.RecordSets.MarshalToSizedBufferVT(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(size))
+		i--
+		dAtA[i] = 0x7d
+		i--
+		dAtA[i] = 0x82
 	}
 	if m.KeysInUse != nil {
 		size, err := m.KeysInUse.MarshalToSizedBufferVT(dAtA[:i])
@@ -4296,6 +4335,20 @@ func (m *AskRequest_KeysInUse) SizeVT() (n int) {
 	n += 3
 	return n
 }
+func (m *AskRequest_RecordSets) SizeVT() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.RecordSets != nil {
+		l = m.RecordSets.SizeVT()
+		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
+	} else {
+		n += 3
+	}
+	return n
+}
 func (m *SearchQuery) SizeVT() (n int) {
 	if m == nil {
 		return 0
@@ -5075,6 +5128,10 @@ func (m *AskReply) SizeVT() (n int) {
 	}
 	if m.KeysInUse != nil {
 		l = m.KeysInUse.SizeVT()
+		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	if m.RecordSets != nil {
+		l = m.RecordSets.SizeVT()
 		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
 	n += len(m.unknownFields)
@@ -7075,6 +7132,47 @@ func (m *AskRequest) UnmarshalVT(dAtA []byte) error {
 			}
 			b := bool(v != 0)
 			m.Of = &AskRequest_KeysInUse{KeysInUse: b}
+		case 2000:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field RecordSets", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if oneof, ok := m.Of.(*AskRequest_RecordSets); ok {
+				if err := oneof.RecordSets.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+					return err
+				}
+			} else {
+				v := &logpb.RecordSets{}
+				if err := v.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+					return err
+				}
+				m.Of = &AskRequest_RecordSets{RecordSets: v}
+			}
+			iNdEx = postIndex
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
@@ -12062,6 +12160,42 @@ func (m *AskReply) UnmarshalVT(dAtA []byte) error {
 				m.KeysInUse = &logpb.KeysInUse{}
 			}
 			if err := m.KeysInUse.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 2000:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field RecordSets", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if m.RecordSets == nil {
+				m.RecordSets = &logpb.RecordSets{}
+			}
+			if err := m.RecordSets.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
 				return err
 			}
 			iNdEx = postIndex

@@ -379,7 +379,7 @@ func (ix *indexer) put(ctx context.Context, b *batch, sources []source) error {
 	}
 	for _, s := range complete {
 		var d *document
-		if e := s.message; e.Kind == event.KindMessage && !e.IsDeleted() {
+		if e := s.message; e.Kind == event.KindMessage && !e.IsDeleted() && !e.Conv.IsEncrypted() {
 			text := e.Text
 			if s.edit != nil {
 				text = s.edit.Text

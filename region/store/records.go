@@ -81,7 +81,7 @@ func (w *writer) startRecords(ctx context.Context, at position, restored uint32)
 func (w *writer) changedRecords(ctx context.Context, rows []*state.Row) (recordColumns, error) {
 	sources := make(map[string]struct{})
 	for _, row := range rows {
-		if source := state.RecordSource(row); source != nil {
+		for _, source := range state.RecordSources(row) {
 			sources[string(source)] = struct{}{}
 		}
 	}

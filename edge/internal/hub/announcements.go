@@ -2,6 +2,7 @@ package hub
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/parley-chat/parley/edge/internal/limits"
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
@@ -94,6 +95,7 @@ func announcement(id event.Conv, info *state.ConversationInfo, user string) *wir
 			c.Role = event.RoleOwner
 		}
 	}
+	addEncryption(c)
 	for _, m := range info.ReadMarks {
 		if m.GetUser() == user {
 			c.Read = logpb.ToCursor(m.GetUpto())
@@ -122,6 +124,7 @@ func Describe(views []*state.View) []*wire.Conversation {
 			Zone:        v.Zone.GetName(),
 		}
 		addSettings(out[i], v.Settings)
+		addEncryption(out[i])
 		out[i].RetentionDays, out[i].ExpiredBefore = int(v.RetentionDays), v.ExpiredBefore
 		if v.Unread != nil {
 			out[i].Unread = &wire.Unread{Messages: v.Unread.Messages, Mentions: v.Unread.Mentions, More: v.Unread.More}
@@ -147,6 +150,19 @@ func listed(e *event.Event) *event.Event {
 
 func addSettings(c *wire.Conversation, x *logpb.RoomSettings) {
 	c.Public, c.Announcement, c.Archived = x.IsPublic(), x.IsAnnouncement(), x.IsArchived()
+}
+
+// addEncryption marks an encrypted conversation. It presents a direct one as a room with a name, because released
+// clients expect one direct conversation with each user, and must keep the plain one.
+func addEncryption(c *wire.Conversation) {
+	if c.Encrypted, c.Direct = c.ID.IsEncrypted(), c.ID.IsEncryptedDirect(); !c.Direct {
+		return
+	}
+	var users []string
+	for _, m := range c.Members {
+		users = append(users, m.User)
+	}
+	c.Kind, c.Name = event.ConvRoom, strings.Join(users, ", ")+" (encrypted)"
 }
 
 // announceDeletionLocked tells a client that a room is gone, as if it had resumed with the room's cursor.

@@ -19,6 +19,7 @@ type block struct {
 // applyBlockLocked applies a user's block, or its end, to the sessions of both users of a direct conversation. The hub
 // calls it for each read mark of that user, whether the block has changed or not.
 func (lc *localConversation) applyBlockLocked(user string, isBlocking bool) {
+	plain, _ := lc.id.DirectPair()
 	for u := range lc.users {
 		for _, s := range u.sessions {
 			w := s.watches
@@ -29,11 +30,11 @@ func (lc *localConversation) applyBlockLocked(user string, isBlocking bool) {
 					w.blocks = make(map[block]struct{}, 1)
 				}
 				w.blocks[block{lc.id, user}] = struct{}{}
-				go w.onBlock(lc.id) // ends with the session at the latest
+				go w.onBlock(plain) // ends with the session at the latest
 			case !isBlocking:
 				delete(w.blocks, block{lc.id, user})
-				if other, hidden := w.blockedUsers[lc.id]; hidden {
-					delete(w.blockedUsers, lc.id)
+				if other, hidden := w.blockedUsers[plain]; hidden {
+					delete(w.blockedUsers, plain)
 					go w.refreshVisibility(other) // ends with the session at the latest
 				}
 			}

@@ -38,6 +38,9 @@ func addBot(ctx context.Context, s *Session, f *wire.AddBot) (wire.ServerFrame, 
 		if view == nil || view.Role != event.RoleOwner {
 			return nil, refusal(state.Forbidden, "convs: you are not an owner of room %s", conv)
 		}
+		if conv.IsEncrypted() && f.Access == wire.AccessWrite { // it couldn't read the members' keys
+			return nil, refusal(state.Forbidden, "Webhooks can't post in an end-to-end encrypted room.")
+		}
 	}
 	bot := &logpb.Bot{User: user, Access: f.Access}
 	if f.Adopt != "" {
@@ -193,6 +196,9 @@ func deleteBot(ctx context.Context, s *Session, id uint64, bot *logpb.Bot) (wire
 		return nil, err
 	}
 	if err := s.Region.Directory.SetProfile(ctx, &logpb.Profile{User: user}); err != nil {
+		return nil, err
+	}
+	if err := s.Region.Directory.EraseSignedRecords(ctx, user); err != nil {
 		return nil, err
 	}
 	for _, shard := range s.Region.Shards() {

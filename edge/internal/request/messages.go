@@ -112,6 +112,9 @@ const forwardTimeout = 3 * time.Second
 // checkForwarded returns the files of a forwarded message, and the author of the original. The author is
 // state.UnknownAuthor unless the user can read the original, and it has the same text and files.
 func checkForwarded(s *Session, f *wire.Send) ([]*logpb.File, string, error) {
+	if f.Forward.Conv.IsEncrypted() {
+		return nil, "", refusal(state.Forbidden, "Encrypted messages can't be forwarded. Send a copy instead.")
+	}
 	ctx, cancel := context.WithTimeout(s.Context, forwardTimeout)
 	defer cancel()
 	if err := s.Region.Peers.CheckField(ctx, s.Region.ShardOf(f.Conv), "forward"); err != nil {

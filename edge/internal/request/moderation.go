@@ -32,6 +32,9 @@ var reportPolicy = policy.Policy{
 
 // report reads the message as the user, so nobody can show the administrators what they cannot read themselves.
 func report(ctx context.Context, s *Session, f *wire.Report) (wire.ServerFrame, error) {
+	if f.Text != "" && !f.Conv.IsEncrypted() {
+		return nil, refusal(state.BadRequest, "text: only allowed in an encrypted conversation")
+	}
 	if err := s.checkMember(ctx, f.Conv); err != nil {
 		return nil, err
 	}
@@ -53,6 +56,8 @@ func report(ctx context.Context, s *Session, f *wire.Report) (wire.ServerFrame, 
 		Author:   page.Events[0].From,
 		Reporter: s.User,
 		Reason:   f.Reason,
+		Text:     f.Text,
+		Sent:     page.Events[0].Stamp.TS,
 	}})
 }
 

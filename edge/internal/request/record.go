@@ -19,6 +19,7 @@ var records = newTable(
 	botRecords,
 	callRecords,
 	conversationRecords,
+	encryptionRecords,
 	fileRecords,
 	historyRecords,
 	invitationRecords,

@@ -64,7 +64,7 @@ func TestBotAccessOfFrames(t *testing.T) {
 	reads := []string{
 		wire.TypeHistory, wire.TypeSearch, wire.TypePins, wire.TypeInfo, wire.TypeFile, wire.TypeMembers, wire.TypeMark,
 		wire.TypeList, wire.TypeWatch, wire.TypeUnwatch, wire.TypeUsers, wire.TypeBans,
-		wire.TypeThread, wire.TypeThreads, wire.TypeActivity,
+		wire.TypeThread, wire.TypeThreads, wire.TypeActivity, wire.TypeRecords, wire.TypeAddRecords,
 	}
 	require.ElementsMatch(t, slices.Concat(always, writes), permitted(&policy.Scope{Access: wire.AccessWrite}))
 	require.ElementsMatch(t, slices.Concat(always, reads), permitted(&policy.Scope{Access: wire.AccessRead}))

@@ -30,6 +30,11 @@ func create(ctx context.Context, s *Session, f *wire.Create) (wire.ServerFrame, 
 	if f.Kind == event.ConvDM && len(others) > 1 {
 		return nil, refusal(state.BadRequest, "members: want at most one other user in a direct conversation")
 	}
+	if f.Encrypted {
+		if err := s.checkEncryption(ctx, s.User); err != nil {
+			return nil, err
+		}
+	}
 	members, err := s.membersNamed(ctx, append([]string{s.User}, others...), f.DisplayNames)
 	if err != nil {
 		return nil, err
@@ -69,6 +74,10 @@ func create(ctx context.Context, s *Session, f *wire.Create) (wire.ServerFrame, 
 // conversationOf returns the ID of the conversation to create. The user is the first of its members.
 func conversationOf(s *Session, f *wire.Create, members []event.Member) event.Conv {
 	switch {
+	case f.Encrypted && f.Kind == event.ConvDM:
+		return event.EncryptedDirect(s.User, members[len(members)-1].User)
+	case f.Encrypted:
+		return event.EncryptedRoom(s.User, f.Key, f.Zone)
 	case f.Kind == event.ConvDM:
 		return event.Direct(s.User, members[len(members)-1].User)
 	case f.Zone != "":

@@ -51,6 +51,9 @@ type Node struct {
 	Logger            *slog.Logger
 
 	knowsCalls atomic.Bool // the region has finalized the version with calls
+
+	recordWatches   recordWatches
+	knowsEncryption atomic.Bool // this region has finalized the upgrade that brings it
 }
 
 // Session is the sender of a request: who they are, and the parts of their session.

@@ -81,7 +81,8 @@ func (n *Node) DeliverTyping(signal *presencepb.Signal) {
 
 // isBlocked reports whether one of the two users of a direct conversation has blocked the other.
 func isBlocked(ctx context.Context, s *Session, conv event.Conv, members []event.Member) (bool, error) {
-	if len(members) != 2 || event.Direct(members[0].User, members[1].User) != conv {
+	plain, _ := conv.DirectPair()
+	if len(members) != 2 || event.Direct(members[0].User, members[1].User) != plain {
 		return false, nil
 	}
 	view, err := s.Region.ShardOf(conv).View(ctx, conv, s.User)

@@ -1977,6 +1977,8 @@ type Command struct {
 	DropReplica         *DropReplica           `protobuf:"bytes,10,opt,name=drop_replica,json=dropReplica,proto3" json:"drop_replica,omitempty"`
 	EraseEvents         *EraseEvents           `protobuf:"bytes,11,opt,name=erase_events,json=eraseEvents,proto3" json:"erase_events,omitempty"`
 	ReportMessage       *Report                `protobuf:"bytes,1600,opt,name=report_message,json=reportMessage,proto3" json:"report_message,omitempty"`                  // from version 4 on: conv, message, author, reporter and reason
+	AddRecords          *AddRecords            `protobuf:"bytes,2000,opt,name=add_records,json=addRecords,proto3" json:"add_records,omitempty"`                           // from version 4 on
+	EraseRecords        string                 `protobuf:"bytes,2001,opt,name=erase_records,json=eraseRecords,proto3" json:"erase_records,omitempty"`                     // from version 4 on: the signed records of this user
 	ResolveReports      *Report                `protobuf:"bytes,1601,opt,name=resolve_reports,json=resolveReports,proto3" json:"resolve_reports,omitempty"`               // from version 4 on: conv, message, outcome and resolved_by
 	DeleteMessage       *ConversationChange    `protobuf:"bytes,1602,opt,name=delete_message,json=deleteMessage,proto3" json:"delete_message,omitempty"`                  // from version 4 on: an administrator deletes an event
 	SetRetention        *Retention             `protobuf:"bytes,1550,opt,name=set_retention,json=setRetention,proto3" json:"set_retention,omitempty"`                     // from version 4 on
@@ -2150,6 +2152,20 @@ func (x *Command) GetReportMessage() *Report {
 		return x.ReportMessage
 	}
 	return nil
+}
+
+func (x *Command) GetAddRecords() *AddRecords {
+	if x != nil {
+		return x.AddRecords
+	}
+	return nil
+}
+
+func (x *Command) GetEraseRecords() string {
+	if x != nil {
+		return x.EraseRecords
+	}
+	return ""
 }
 
 func (x *Command) GetResolveReports() *Report {
@@ -3706,16 +3722,17 @@ type UserHome struct {
 	// With a revocation, user is a reserved name. Programs without revocations treat such a row as that of a user who never signs in, and
 	// forward it unchanged.
 	Revocation    *Revocation           `protobuf:"bytes,90,opt,name=revocation,proto3" json:"revocation,omitempty"`
-	Profile       *Profile              `protobuf:"bytes,380,opt,name=profile,proto3" json:"profile,omitempty"`             // likewise
-	Binding       *Binding              `protobuf:"bytes,870,opt,name=binding,proto3" json:"binding,omitempty"`             // likewise
-	Login         *Login                `protobuf:"bytes,1300,opt,name=login,proto3" json:"login,omitempty"`                // likewise
-	Notifications *NotificationSettings `protobuf:"bytes,520,opt,name=notifications,proto3" json:"notifications,omitempty"` // likewise
-	Bot           *Bot                  `protobuf:"bytes,560,opt,name=bot,proto3" json:"bot,omitempty"`                     // likewise
-	Audit         *AuditEntry           `protobuf:"bytes,1500,opt,name=audit,proto3" json:"audit,omitempty"`                // likewise
-	Retention     *Retention            `protobuf:"bytes,1550,opt,name=retention,proto3" json:"retention,omitempty"`        // likewise
-	Report        *Report               `protobuf:"bytes,1600,opt,name=report,proto3" json:"report,omitempty"`              // likewise
-	Account       *Account              `protobuf:"bytes,820,opt,name=account,proto3" json:"account,omitempty"`             // likewise
-	Notices       *Notices              `protobuf:"bytes,750,opt,name=notices,proto3" json:"notices,omitempty"`             // likewise
+	Profile       *Profile              `protobuf:"bytes,380,opt,name=profile,proto3" json:"profile,omitempty"`                       // likewise
+	Binding       *Binding              `protobuf:"bytes,870,opt,name=binding,proto3" json:"binding,omitempty"`                       // likewise
+	Login         *Login                `protobuf:"bytes,1300,opt,name=login,proto3" json:"login,omitempty"`                          // likewise
+	Notifications *NotificationSettings `protobuf:"bytes,520,opt,name=notifications,proto3" json:"notifications,omitempty"`           // likewise
+	Bot           *Bot                  `protobuf:"bytes,560,opt,name=bot,proto3" json:"bot,omitempty"`                               // likewise
+	Audit         *AuditEntry           `protobuf:"bytes,1500,opt,name=audit,proto3" json:"audit,omitempty"`                          // likewise
+	Retention     *Retention            `protobuf:"bytes,1550,opt,name=retention,proto3" json:"retention,omitempty"`                  // likewise
+	Report        *Report               `protobuf:"bytes,1600,opt,name=report,proto3" json:"report,omitempty"`                        // likewise
+	RecordSet     *RecordSet            `protobuf:"bytes,2000,opt,name=record_set,json=recordSet,proto3" json:"record_set,omitempty"` // likewise
+	Account       *Account              `protobuf:"bytes,820,opt,name=account,proto3" json:"account,omitempty"`                       // likewise
+	Notices       *Notices              `protobuf:"bytes,750,opt,name=notices,proto3" json:"notices,omitempty"`                       // likewise
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3844,6 +3861,13 @@ func (x *UserHome) GetRetention() *Retention {
 func (x *UserHome) GetReport() *Report {
 	if x != nil {
 		return x.Report
+	}
+	return nil
+}
+
+func (x *UserHome) GetRecordSet() *RecordSet {
+	if x != nil {
+		return x.RecordSet
 	}
 	return nil
 }
@@ -6591,7 +6615,7 @@ var File_region_commitlog_logpb_log_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
-	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a#region/commitlog/logpb/fields.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/placement.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xe0\x04\n" +
+	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a#region/commitlog/logpb/fields.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/placement.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xe0\x04\n" +
 	"\x05Event\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -6783,7 +6807,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\aversion\x18\x05 \x01(\rR\aversion\x12\x15\n" +
 	"\x06in_use\x18Z \x01(\rR\x05inUse\x12%\n" +
 	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12F\n" +
-	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\xe7\x1c\n" +
+	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\xca\x1d\n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
@@ -6800,7 +6824,10 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\fdrop_replica\x18\n" +
 	" \x01(\v2\x1a.parley.log.v1.DropReplicaR\vdropReplica\x12=\n" +
 	"\ferase_events\x18\v \x01(\v2\x1a.parley.log.v1.EraseEventsR\veraseEvents\x12=\n" +
-	"\x0ereport_message\x18\xc0\f \x01(\v2\x15.parley.log.v1.ReportR\rreportMessage\x12?\n" +
+	"\x0ereport_message\x18\xc0\f \x01(\v2\x15.parley.log.v1.ReportR\rreportMessage\x12;\n" +
+	"\vadd_records\x18\xd0\x0f \x01(\v2\x19.parley.log.v1.AddRecordsR\n" +
+	"addRecords\x12$\n" +
+	"\rerase_records\x18\xd1\x0f \x01(\tR\feraseRecords\x12?\n" +
 	"\x0fresolve_reports\x18\xc1\f \x01(\v2\x15.parley.log.v1.ReportR\x0eresolveReports\x12I\n" +
 	"\x0edelete_message\x18\xc2\f \x01(\v2!.parley.log.v1.ConversationChangeR\rdeleteMessage\x12>\n" +
 	"\rset_retention\x18\x8e\f \x01(\v2\x18.parley.log.v1.RetentionR\fsetRetention\x12,\n" +
@@ -6976,7 +7003,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x05event\x18\xbf\x06 \x01(\v2\x12.parley.log.v1.PosR\x05event\x12\x1b\n" +
 	"\bsettings\x18\xf8\n" +
 	" \x03(\tR\bsettings\x12(\n" +
-	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\xc4\x05\n" +
+	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\xfe\x05\n" +
 	"\bUserHome\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x12\x1b\n" +
@@ -6995,7 +7022,9 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x03bot\x18\xb0\x04 \x01(\v2\x12.parley.log.v1.BotR\x03bot\x120\n" +
 	"\x05audit\x18\xdc\v \x01(\v2\x19.parley.log.v1.AuditEntryR\x05audit\x127\n" +
 	"\tretention\x18\x8e\f \x01(\v2\x18.parley.log.v1.RetentionR\tretention\x12.\n" +
-	"\x06report\x18\xc0\f \x01(\v2\x15.parley.log.v1.ReportR\x06report\x121\n" +
+	"\x06report\x18\xc0\f \x01(\v2\x15.parley.log.v1.ReportR\x06report\x128\n" +
+	"\n" +
+	"record_set\x18\xd0\x0f \x01(\v2\x18.parley.log.v1.RecordSetR\trecordSet\x121\n" +
 	"\aaccount\x18\xb4\x06 \x01(\v2\x16.parley.log.v1.AccountR\aaccount\x121\n" +
 	"\anotices\x18\xee\x05 \x01(\v2\x16.parley.log.v1.NoticesR\anotices\"\xa4\x03\n" +
 	"\aProfile\x12\x12\n" +
@@ -7356,19 +7385,21 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*Zone)(nil),                 // 68: parley.log.v1.Zone
 	(*FieldStamps)(nil),          // 69: parley.log.v1.FieldStamps
 	(*Report)(nil),               // 70: parley.log.v1.Report
-	(*Retention)(nil),            // 71: parley.log.v1.Retention
-	(*Measurements)(nil),         // 72: parley.log.v1.Measurements
-	(*AuditEntry)(nil),           // 73: parley.log.v1.AuditEntry
-	(*Seen)(nil),                 // 74: parley.log.v1.Seen
-	(*Binding)(nil),              // 75: parley.log.v1.Binding
-	(*Reservation)(nil),          // 76: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 77: parley.log.v1.LoginChange
-	(*Login)(nil),                // 78: parley.log.v1.Login
-	(*Newcomers)(nil),            // 79: parley.log.v1.Newcomers
-	(*Account)(nil),              // 80: parley.log.v1.Account
-	(*KeysInUse)(nil),            // 81: parley.log.v1.KeysInUse
-	(*Placement)(nil),            // 82: parley.log.v1.Placement
-	(*DeliveryTrace)(nil),        // 83: parley.log.v1.DeliveryTrace
+	(*AddRecords)(nil),           // 71: parley.log.v1.AddRecords
+	(*Retention)(nil),            // 72: parley.log.v1.Retention
+	(*Measurements)(nil),         // 73: parley.log.v1.Measurements
+	(*AuditEntry)(nil),           // 74: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 75: parley.log.v1.Seen
+	(*Binding)(nil),              // 76: parley.log.v1.Binding
+	(*Reservation)(nil),          // 77: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 78: parley.log.v1.LoginChange
+	(*Login)(nil),                // 79: parley.log.v1.Login
+	(*Newcomers)(nil),            // 80: parley.log.v1.Newcomers
+	(*Account)(nil),              // 81: parley.log.v1.Account
+	(*KeysInUse)(nil),            // 82: parley.log.v1.KeysInUse
+	(*Placement)(nil),            // 83: parley.log.v1.Placement
+	(*RecordSet)(nil),            // 84: parley.log.v1.RecordSet
+	(*DeliveryTrace)(nil),        // 85: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	3,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
@@ -7418,128 +7449,130 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	34,  // 44: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
 	32,  // 45: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
 	70,  // 46: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
-	70,  // 47: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
-	36,  // 48: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
-	71,  // 49: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
-	72,  // 50: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	73,  // 51: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	74,  // 52: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
-	21,  // 53: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	75,  // 54: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	75,  // 55: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	76,  // 56: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	76,  // 57: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	77,  // 58: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	78,  // 59: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
-	11,  // 60: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
-	13,  // 61: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
-	36,  // 62: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	36,  // 63: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
-	36,  // 64: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	51,  // 65: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	79,  // 66: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
-	25,  // 67: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	30,  // 68: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
-	26,  // 69: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
-	27,  // 70: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
-	28,  // 71: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	80,  // 72: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
-	22,  // 73: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
-	31,  // 74: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	38,  // 75: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	40,  // 76: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
-	52,  // 77: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	46,  // 78: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	48,  // 79: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	37,  // 80: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	29,  // 81: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	50,  // 82: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	43,  // 83: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	51,  // 84: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	81,  // 85: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
-	82,  // 86: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
-	37,  // 87: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	37,  // 88: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	4,   // 89: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	8,   // 90: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	4,   // 91: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	0,   // 92: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	4,   // 93: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	3,   // 94: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	4,   // 95: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	68,  // 96: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	21,  // 97: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	38,  // 98: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	75,  // 99: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	78,  // 100: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
-	41,  // 101: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	22,  // 102: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	73,  // 103: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
-	71,  // 104: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
-	70,  // 105: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
-	80,  // 106: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	48,  // 107: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	69,  // 108: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	39,  // 109: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	38,  // 110: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	39,  // 111: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	44,  // 112: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	45,  // 113: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	42,  // 114: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	69,  // 115: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	44,  // 116: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	45,  // 117: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	42,  // 118: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	4,   // 119: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	4,   // 120: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	4,   // 121: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	47,  // 122: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	47,  // 123: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	47,  // 124: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	47,  // 125: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	49,  // 126: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 127: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	49,  // 128: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 129: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	55,  // 130: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	54,  // 131: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 132: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	6,   // 133: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	56,  // 134: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	11,  // 135: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	83,  // 136: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	37,  // 137: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	4,   // 138: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	4,   // 139: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	4,   // 140: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	60,  // 141: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	59,  // 142: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	10,  // 143: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	4,   // 144: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	4,   // 145: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	8,   // 146: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	67,  // 147: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	68,  // 148: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	4,   // 149: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	19,  // 150: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	24,  // 151: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	29,  // 152: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	65,  // 153: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	6,   // 154: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	11,  // 155: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	83,  // 156: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	37,  // 157: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	11,  // 158: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	4,   // 159: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	3,   // 160: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	11,  // 161: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	67,  // 162: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	68,  // 163: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	164, // [164:164] is the sub-list for method output_type
-	164, // [164:164] is the sub-list for method input_type
-	164, // [164:164] is the sub-list for extension type_name
-	164, // [164:164] is the sub-list for extension extendee
-	0,   // [0:164] is the sub-list for field type_name
+	71,  // 47: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
+	70,  // 48: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
+	36,  // 49: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
+	72,  // 50: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	73,  // 51: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	74,  // 52: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	75,  // 53: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	21,  // 54: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
+	76,  // 55: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	76,  // 56: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	77,  // 57: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	77,  // 58: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	78,  // 59: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	79,  // 60: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	11,  // 61: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
+	13,  // 62: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
+	36,  // 63: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	36,  // 64: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
+	36,  // 65: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
+	51,  // 66: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	80,  // 67: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	25,  // 68: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
+	30,  // 69: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	26,  // 70: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
+	27,  // 71: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
+	28,  // 72: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
+	81,  // 73: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	22,  // 74: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
+	31,  // 75: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	38,  // 76: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	40,  // 77: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
+	52,  // 78: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	46,  // 79: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	48,  // 80: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	37,  // 81: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	29,  // 82: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
+	50,  // 83: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	43,  // 84: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	51,  // 85: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	82,  // 86: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
+	83,  // 87: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	37,  // 88: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	37,  // 89: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	4,   // 90: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	8,   // 91: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	4,   // 92: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	0,   // 93: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	4,   // 94: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	3,   // 95: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	4,   // 96: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	68,  // 97: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	21,  // 98: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	38,  // 99: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	76,  // 100: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	79,  // 101: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
+	41,  // 102: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	22,  // 103: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	74,  // 104: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
+	72,  // 105: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
+	70,  // 106: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
+	84,  // 107: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
+	81,  // 108: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	48,  // 109: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	69,  // 110: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	39,  // 111: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	38,  // 112: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	39,  // 113: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	44,  // 114: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	45,  // 115: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	42,  // 116: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	69,  // 117: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	44,  // 118: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	45,  // 119: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	42,  // 120: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	4,   // 121: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	4,   // 122: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	4,   // 123: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	47,  // 124: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	47,  // 125: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	47,  // 126: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	47,  // 127: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	49,  // 128: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 129: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	49,  // 130: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 131: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	55,  // 132: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	54,  // 133: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 134: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	6,   // 135: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	56,  // 136: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	11,  // 137: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	85,  // 138: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	37,  // 139: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	4,   // 140: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	4,   // 141: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	4,   // 142: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	60,  // 143: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	59,  // 144: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	10,  // 145: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	4,   // 146: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	4,   // 147: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	8,   // 148: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	67,  // 149: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	68,  // 150: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	4,   // 151: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	19,  // 152: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	24,  // 153: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	29,  // 154: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	65,  // 155: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	6,   // 156: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	11,  // 157: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	85,  // 158: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	37,  // 159: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	11,  // 160: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	4,   // 161: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	3,   // 162: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	11,  // 163: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	67,  // 164: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	68,  // 165: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	166, // [166:166] is the sub-list for method output_type
+	166, // [166:166] is the sub-list for method input_type
+	166, // [166:166] is the sub-list for extension type_name
+	166, // [166:166] is the sub-list for extension extendee
+	0,   // [0:166] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -7551,6 +7584,7 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_administration_proto_init()
 	file_region_commitlog_logpb_binding_proto_init()
 	file_region_commitlog_logpb_encryption_proto_init()
+	file_region_commitlog_logpb_record_sets_proto_init()
 	file_region_commitlog_logpb_fields_proto_init()
 	file_region_commitlog_logpb_login_proto_init()
 	file_region_commitlog_logpb_measurements_proto_init()

@@ -48,6 +48,7 @@ const (
 	NotFound   Code = "not_found"
 	Conflict   Code = "conflict"
 	BadRequest Code = "bad_request"
+	TooLarge   Code = "too_large"
 	// Unsupported means that the log does not know the command until the region's upgrade is finalized, or that another
 	// voter or region runs an earlier version, which would lose a part of the request.
 	Unsupported Code = "unsupported"

@@ -50,6 +50,8 @@ var commands = []command{
 	signal(3, (*logpb.Command).GetIndexThreads, (*txn).indexEarlier),
 	field(3, (*logpb.Command).GetPutProfile, (*txn).putProfile),
 	field(versionFields, (*logpb.Command).GetChangeProfile, (*txn).changeProfile),
+	field(VersionEncryption, (*logpb.Command).GetAddRecords, (*txn).addRecords),
+	field(VersionEncryption, (*logpb.Command).GetEraseRecords, (*txn).eraseRecords),
 	field(3, (*logpb.Command).GetInvitation, (*txn).changeInvitation),
 	field(3, (*logpb.Command).GetChangeNotifications, (*txn).changeNotifications),
 	field(3, (*logpb.Command).GetNotices, (*txn).changeNotices),

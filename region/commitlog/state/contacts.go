@@ -44,11 +44,13 @@ func (r Reader) Contacts(user string, others []string) (contacts []Contact, err 
 			continue
 		}
 		s.undecided = append(s.undecided, other)
-		direct := event.Direct(user, other)
-		if i, ok := slices.BinarySearchFunc(joined, direct, compareConvs); ok {
-			joined = slices.Delete(joined, i, i+1)
-			if err := s.examineDirect(direct, other); err != nil {
-				return nil, err
+		plain, encrypted := event.Direct(user, other).DirectPair()
+		for _, direct := range [...]event.Conv{plain, encrypted} {
+			if i, ok := slices.BinarySearchFunc(joined, direct, compareConvs); ok {
+				joined = slices.Delete(joined, i, i+1)
+				if err := s.examineDirect(direct, other); err != nil {
+					return nil, err
+				}
 			}
 		}
 	}

@@ -67,5 +67,8 @@ func (t *txn) createConversation(m *logpb.ConversationChange, zone *logpb.Zone) 
 	if t.version >= VersionRooms && c.kind == event.ConvRoom {
 		return t.createRoom(c, m, members)
 	}
+	if t.version >= VersionEncryption && c.kind == event.ConvDM {
+		return t.createDirect(c, m.GetBy(), members)
+	}
 	return t.changeMembers(c, m.GetBy(), event.KindJoin, members)
 }

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"math"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -10,6 +11,59 @@ import (
 // The members of a direct conversation never change. Each of the two can leave it, which hides it from their list
 // until there is a new message, and can block the other one. These settings travel with the user's read mark, and the
 // other user is not told. The latest change of each setting counts: see fields.go.
+//
+// Two users may have both a plain and an encrypted conversation, in the same shard. A block in either holds in both.
+
+// otherDirect returns the other conversation of the two users of c, or nil.
+func (t *txn) otherDirect(c *conversation) (*conversation, error) {
+	if c.kind != event.ConvDM || t.version < VersionEncryption {
+		return nil, nil
+	}
+	plain, encrypted := c.id.DirectPair()
+	if c.id == plain {
+		return t.loadConversation(encrypted)
+	}
+	return t.loadConversation(plain)
+}
+
+// shareBlocks sets hasBlocks of both conversations of two users, if either has it.
+func (t *txn) shareBlocks(c *conversation) error {
+	other, err := t.otherDirect(c)
+	if other != nil && c.hasBlocks != other.hasBlocks {
+		c.hasBlocks, other.hasBlocks = true, true
+		t.markDirty(c)
+		t.markDirty(other)
+	}
+	return err
+}
+
+// createDirect creates a direct conversation, unless its creator is blocked in the other one.
+func (t *txn) createDirect(c *conversation, by string, members []event.Member) (Result, error) {
+	hasBlocked, isBlocked, err := t.blocksBetween(c.id, by)
+	if err != nil || isBlocked {
+		return refuse(Forbidden, "This conversation can't be started."), err
+	}
+	r, err := t.changeMembers(c, by, event.KindJoin, members)
+	if err == nil && r.Refusal == nil && hasBlocked {
+		_, err = t.changeDMSettings(c, by, BlockUser) // for the user's clients
+	}
+	if err != nil || r.Refusal != nil {
+		return r, err
+	}
+	return r, t.shareBlocks(c)
+}
+
+// changeDirect is changeDMSettings, and blocks or unblocks in the other conversation of the two users as well.
+func (t *txn) changeDirect(c *conversation, user, kind string) (Result, error) {
+	other, err := t.otherDirect(c)
+	if other != nil && (kind == BlockUser || kind == UnblockUser) {
+		_, err = t.changeDMSettings(other, user, kind)
+	}
+	if err != nil {
+		return Result{}, err
+	}
+	return t.changeDMSettings(c, user, kind)
+}
 
 // changeDMSettings changes a member's settings: leave or reopen the conversation, block or unblock the other user.
 func (t *txn) changeDMSettings(c *conversation, user, kind string) (Result, error) {
@@ -116,6 +170,9 @@ func (t *txn) applyDMSettings(c *conversation, user string, settings *logpb.DMSe
 	if settings.GetBlocks() && !c.hasBlocks {
 		c.hasBlocks = true
 		t.markDirty(c)
+		if err := t.shareBlocks(c); err != nil {
+			return nil, err
+		}
 	}
 	return m, t.put(readMarkKey(c.id, user), m)
 }
@@ -175,15 +232,17 @@ func (t *txn) isBlocked(c *conversation, user string) (bool, error) {
 // blocksBetween reports whether a user of a direct conversation has blocked the other one, and whether the other has
 // blocked them.
 func (r Reader) blocksBetween(conv event.Conv, user string) (hasBlocked, isBlocked bool, err error) {
-	marks, err := r.readMarks(conv)
-	for _, m := range marks {
+	plain, encrypted := conv.DirectPair()
+	marks, err := r.readMarks(plain)
+	otherMarks, otherErr := r.readMarks(encrypted)
+	for _, m := range append(marks, otherMarks...) {
 		if m.GetUser() == user {
-			hasBlocked = m.GetDmSettings().GetBlocks()
+			hasBlocked = hasBlocked || m.GetDmSettings().GetBlocks()
 		} else {
 			isBlocked = isBlocked || m.GetDmSettings().GetBlocks()
 		}
 	}
-	return hasBlocked, isBlocked, err
+	return hasBlocked, isBlocked, cmp.Or(err, otherErr)
 }
 
 // isHiddenFor reports whether a user has left a direct conversation that has no new messages since.

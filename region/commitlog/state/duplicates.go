@@ -1,6 +1,8 @@
 package state
 
 import (
+	"cmp"
+
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -246,7 +248,7 @@ func (t *txn) deleteEditsAndPin(c *conversation, id event.ID) error {
 		err = t.deletePin(c.id, id)
 	}
 	if err == nil && t.version >= 4 {
-		err = t.deleteRemovedFiles(c.id, id)
+		err = cmp.Or(t.deleteRemovedFiles(c.id, id), t.deleteReportedTexts(c.id, isAbout(id)))
 	}
 	if err != nil {
 		return err

@@ -28,6 +28,10 @@ func (t *txn) eraseEvents(x *logpb.EraseEvents) (Result, error) {
 	if err := t.eraseThreadMarks(c, x.GetUser()); err != nil {
 		return Result{}, err
 	}
+	isReporter := func(report *logpb.Report) bool { return report.GetReporter() == x.GetUser() }
+	if err := t.deleteReportedTexts(id, isReporter); err != nil {
+		return Result{}, err
+	}
 	result := Result{}
 	for _, p := range x.GetEvents() {
 		e := &event.Event{Conv: id, From: x.GetUser(), Kind: event.KindDelete, Ref: event.ID{Origin: p.GetOrigin(), Seq: p.GetSeq()}}

@@ -52,6 +52,9 @@ func (t *txn) expireIn(id event.Conv, installation *logpb.Retention, limit int) 
 	if err != nil {
 		return 0, err
 	}
+	if err := t.deleteReportedTexts(id, wasSentBefore(before)); err != nil { // also below the history start
+		return 0, err
+	}
 	events, err := t.expiredEvents(c, before, installation.GetClock(), limit)
 	if err != nil || len(events) == 0 {
 		return 0, err
@@ -161,7 +164,9 @@ func (r Reader) expiring(installation *logpb.Retention, id event.Conv) (Expiring
 		return Expiring{}, err
 	}
 	events, err := r.expiredEvents(c, before, installation.GetClock(), 1)
-	return Expiring{Conv: id, Before: before, IsDue: len(events) > 0, Older: c.historyStart}, err
+	reports, reportsErr := r.reportsWithText(id, wasSentBefore(before))
+	isDue := len(events)+len(reports) > 0
+	return Expiring{Conv: id, Before: before, IsDue: isDue, Older: c.historyStart}, cmp.Or(err, reportsErr)
 }
 
 // countMessagesBefore returns a lower bound of the messages from before a time: in a conversation or, if conv is empty,

@@ -40,6 +40,12 @@ const (
 	tableReport      = ')' // ID -> Report
 	tableReportIndex = '[' // 'o' (open) or 'c' (closed), time, ID -> nothing; 'u', reporter, 0, ID of an open one
 
+	// A set is 'u', user, 0 or 'c', conversation.
+	tableRecordSet    = '2' // set -> RecordSet, without records
+	tableSignedRecord = '3' // set, hash -> SignedRecord, without its text
+	tableRecordText   = '4' // set, hash -> SignedRecord, with only its text
+	tableReportedText = '5' // ID of a report -> Report, with only its text
+
 	tablePlacement = 'V' // -> Placement
 	tableKeysInUse = '0' // -> KeysInUse
 

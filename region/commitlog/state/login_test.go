@@ -124,7 +124,7 @@ func TestOldRecordsAndRowsRetainNoErasedCredentials(t *testing.T) {
 	records, _, err := aa.AllRecords(nil)
 	require.NoError(t, err)
 	require.Len(t, records, 1)
-	require.Equal(t, records[0].Key, RecordSource(aa.live[len(aa.live)-1]))
+	require.Equal(t, records[0].Key, recordSource(aa.live[len(aa.live)-1]))
 	early, _ := RecordPrefixes(VersionLogins)
 	require.Contains(t, early, records[0].Key[:1])
 

@@ -133,6 +133,9 @@ func (t *txn) writeMemberEvent(c *conversation, e *event.Event) (Result, error) 
 		if c.settings.IsArchived() {
 			return refuseArchived(), nil
 		}
+		if refusal := t.checkMemberLimit(c, len(changed)); refusal != nil {
+			return Result{Refusal: refusal}, nil
+		}
 		if r, err := t.checkBans(c, changed, refuseBannedJoin); err != nil || r.Refusal != nil {
 			return r, err
 		}

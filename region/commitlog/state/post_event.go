@@ -58,6 +58,9 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 	if refusal, err := t.checkBlocksFor(c, e); refusal != nil || err != nil {
 		return Result{Refusal: refusal}, err
 	}
+	if refusal := t.checkCiphertext(c, e); refusal != nil {
+		return Result{Refusal: refusal}, nil
+	}
 	if refusal, err := t.checkSettingsFor(c, e, member); refusal != nil || err != nil {
 		return Result{Refusal: refusal}, err
 	}

@@ -58,6 +58,9 @@ func removeContent(x *logpb.Row) {
 	if l := x.GetUserHome().GetLogin(); l != nil {
 		x.UserHome, x.LacksContent = LoginItem(&logpb.Login{User: l.GetUser()}).GetUserHome(), true
 	}
+	if set := x.GetUserHome().GetRecordSet(); set != nil {
+		x.UserHome, x.LacksContent = RecordSetItem(withoutTexts(set)).GetUserHome(), true
+	}
 	if x.GetInfo().GetTopic() != "" {
 		x.Info.Topic, x.LacksContent = "", true
 	}
@@ -84,6 +87,9 @@ func (r Reader) addContent(x *logpb.Row) error {
 	if l := x.GetUserHome().GetLogin(); l != nil {
 		_, err := r.get(loginKey(l.GetUser()), l)
 		return err
+	}
+	if set := x.GetUserHome().GetRecordSet(); set != nil {
+		return r.addTexts(set)
 	}
 	conv := x.GetConv()
 	if x.GetSnapshot() != nil {

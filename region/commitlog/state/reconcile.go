@@ -109,6 +109,8 @@ func (r Reader) reconciledTables(region string, add func(*logpb.ReplicationItem)
 			add(ProfileItem(x))
 			return err
 		}},
+		{tableRecordSet, recordSetsFor(add)},
+		{tableSignedRecord, r.signedRecordsFor(region, add)},
 		{tableRetention, retentionsFor(region, add)},
 		{tableBot, func(_, value []byte) error {
 			b := &logpb.Bot{}

@@ -39,6 +39,9 @@ func RecordPrefixes(version uint32) (early, late [][]byte) {
 	if version >= VersionThreads {
 		late = append(late, []byte{tableThreadMark})
 	}
+	if version >= VersionEncryption {
+		late = append(late, []byte{tableRecordSet}, []byte{tableSignedRecord})
+	}
 	if version >= VersionRooms {
 		early = append(early, []byte{tableConv})
 	}
@@ -63,12 +66,23 @@ func ThreadRecordsRange(conv event.Conv) (from, to []byte) {
 func UserRecordKeys(user string) [][]byte {
 	return [][]byte{
 		profileKey(user), notificationsKey(user), bindingKey(user), loginKey(user), accountKey(user), botKey(user),
-		revocationKey(&logpb.Revocation{User: user}),
+		revocationKey(&logpb.Revocation{User: user}), setKey(tableRecordSet, &logpb.RecordSet{User: user}),
 	}
 }
 
-// RecordSource returns the key under which Records finds what a row may have changed, or nil.
-func RecordSource(row *Row) []byte {
+// RecordSources returns the keys under which Records finds what a row may have changed.
+func RecordSources(row *Row) [][]byte {
+	if c, ok := row.Change.(*RecordSetChanged); ok {
+		return recordSetSources(c.Set)
+	}
+	if source := recordSource(row); source != nil {
+		return [][]byte{source}
+	}
+	return nil
+}
+
+// recordSource is RecordSources for the rows that have one at most.
+func recordSource(row *Row) []byte {
 	switch c := row.Change.(type) {
 	case *TokensRevoked:
 		return revocationKey(c.Revocation)
@@ -111,13 +125,13 @@ func RecordSource(row *Row) []byte {
 	return nil
 }
 
-// Records returns the records for a result of RecordSource.
+// Records returns the records for a result of RecordSources.
 func (r Reader) Records(source []byte) (records []Record, err error) {
 	err = r.scan(source, append(bytes.Clone(source), 0), func(key, value []byte) (bool, error) {
 		records, err = r.decodeRecords(key, value)
 		return false, err
 	})
-	if len(records) == 0 && source[0] == tableThreadMark {
+	if len(records) == 0 && (source[0] == tableThreadMark || source[0] == tableSignedRecord) {
 		records = []Record{{Key: source}} // it was removed
 	}
 	return records, err
@@ -125,8 +139,8 @@ func (r Reader) Records(source []byte) (records []Record, err error) {
 
 // recordTables are the tables in which AllRecords finds records, in ascending order.
 var recordTables = []byte{
-	tableRetention, tableReport, tableAudit, tableLogin, tableBot, tableAccount, tableBinding, tableProfile,
-	tableNotifications, tableThreadMark, tableConv, tableRevocation,
+	tableRetention, tableReport, tableRecordSet, tableSignedRecord, tableAudit, tableLogin, tableBot, tableAccount,
+	tableBinding, tableProfile, tableNotifications, tableThreadMark, tableConv, tableRevocation,
 }
 
 // AllRecords returns a page of all records. start is nil for the first call, and then next from the call before. next is

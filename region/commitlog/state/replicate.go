@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -67,6 +68,7 @@ type itemPlan struct {
 
 	keepsPosition bool         // see txn.keepsPosition
 	deleted       []event.Conv // the rooms whose tombstones are planned
+	recordSets    []string     // the keys of the sets that are planned to change
 }
 
 // planItems plans all items. It does not change the state.
@@ -88,6 +90,8 @@ func (p *itemPlan) planItems(items []*logpb.ReplicationItem) (*Refusal, error) {
 			refusal = p.planRevocation(item.GetUserHome().GetRevocation())
 		case item.GetUserHome().GetProfile() != nil && p.t.version >= 3:
 			refusal = p.planProfile(item.GetUserHome().GetProfile())
+		case item.GetUserHome().GetRecordSet() != nil && p.t.version >= VersionEncryption:
+			refusal = p.planRecordSet(item.GetUserHome().GetRecordSet())
 		case item.GetUserHome().GetBinding() != nil && p.t.version >= VersionBindings:
 			refusal = p.planBinding(item.GetUserHome().GetBinding())
 		case item.GetUserHome().GetLogin() != nil && p.t.version >= VersionLogins:
@@ -350,7 +354,7 @@ func (t *txn) startReplica(from string, conv event.Conv, snapshot *logpb.Convers
 		c.historyRegion, c.historyStartStamp = from, c.latestStamp
 	}
 	t.markDirty(c)
-	if err := t.mergeAttributes(c, snapshot); err != nil {
+	if err := cmp.Or(t.mergeAttributes(c, snapshot), t.shareBlocks(c)); err != nil {
 		return err
 	}
 	info := c.info()

@@ -18,7 +18,8 @@ import (
 
 // A report asks the administrators to review a message. It names the message and the edit that had its text, and copies
 // nothing, so whatever deletes the message also takes it from the administrators. Every region in the conversation's
-// zone stores the report, in the conversation's shard. A report changes only by being closed, and then expires.
+// zone stores the report, in the conversation's shard. A report changes only by being closed, and then expires. For
+// encrypted messages, see reported_texts.go.
 
 const (
 	// maxOpenReports is how many open reports a user may have in a shard.
@@ -120,6 +121,9 @@ func (t *txn) reportMessage(q *logpb.Report) (Result, error) {
 		Reason:   q.GetReason(),
 		Time:     t.now,
 	}
+	if t.isEncrypted(c) {
+		x.HasText, x.Sent = q.GetText() != "", q.GetSent()
+	}
 	x.Id = appendReportHash(reportsOfMessage(x), fmt.Sprint(t.origin(), " ", t.s.meta.GetRows()))
 	switch edit, err := t.LatestEdit(conv, id); {
 	case err != nil:
@@ -129,11 +133,11 @@ func (t *txn) reportMessage(q *logpb.Report) (Result, error) {
 	case message == nil:
 		x.Older = c.historyStart.String()
 	}
-	return t.addReport(x)
+	return t.addReport(x, q.GetText())
 }
 
 // addReport stores a new report, unless its reporter has the same one open, or too many.
-func (t *txn) addReport(x *logpb.Report) (Result, error) {
+func (t *txn) addReport(x *logpb.Report, text string) (Result, error) {
 	count, isRepeated, prefix := 0, false, reporterPrefix(x.GetReporter())
 	err := t.eachIndexedReport(prefix, keyAfter(prefix), func(_ []byte, old *logpb.Report) bool {
 		count++
@@ -146,7 +150,10 @@ func (t *txn) addReport(x *logpb.Report) (Result, error) {
 	case count >= maxOpenReports:
 		return refuse(Conflict, "You have too many open reports. Wait until an administrator has reviewed them."), nil
 	}
-	return Result{}, t.mergeReport(x)
+	if x.GetHasText() {
+		err = t.put(reportedTextKey(x.GetId()), &logpb.Report{Text: text})
+	}
+	return Result{}, cmp.Or(err, t.mergeReport(x))
 }
 
 func reportedID(x *logpb.Report) (event.Conv, event.ID, error) {
@@ -259,7 +266,7 @@ func (t *txn) removeReport(x *logpb.Report) (err error) {
 	for _, key := range append(reportIndexKeys(x), reportKey(x.GetId())) {
 		err = errors.Join(err, t.delete(key))
 	}
-	return err
+	return errors.Join(err, t.deleteReportedText(x))
 }
 
 // pruneReports removes some of the reports that have expired.
@@ -304,7 +311,7 @@ func (r Reader) listReport(q *logpb.ListQuery) ([]*logpb.Listed, error) {
 	if x == nil || isHidden(x, q) {
 		return nil, err
 	}
-	return []*logpb.Listed{{Report: x}}, nil
+	return []*logpb.Listed{{Report: x}}, r.addReportedText(x)
 }
 
 // Reported returns a reported message, followed by the edit that had its text at the time if there was one. It returns

@@ -29,7 +29,7 @@ func (t *txn) changeRoom(m *logpb.ConversationChange) (Result, error) {
 	case member == nil:
 		return refuseNotMember(id), nil
 	case c.kind == event.ConvDM && !(&event.Event{Kind: m.GetKind()}).ChangesRoom():
-		return t.changeDMSettings(c, m.GetBy(), m.GetKind())
+		return t.changeDirect(c, m.GetBy(), m.GetKind())
 	case c.kind != event.ConvRoom && !isPin:
 		return refuse(Forbidden, "Direct messages don't have a name, a topic or owners."), nil
 	case c.kind == event.ConvRoom && member.GetRole() != event.RoleOwner:

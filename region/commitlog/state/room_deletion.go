@@ -22,7 +22,7 @@ import (
 var roomTables = []byte{
 	tableMembership, tableRole, tableReadMark, tablePin, tableRemovedPin, tableThread, tableEdit, tableDeletion,
 	tablePendingDeletion, tableAdmission, tableLapse, tableInvitation, tableBackfill, tableBan,
-	tableThreadMark, tableThreadReader, tableActivity,
+	tableThreadMark, tableThreadReader, tableActivity, tableReportedText,
 }
 
 func deletedRoomKey(id event.Conv) []byte { return append([]byte{tableDeletedRoom}, id[:]...) }
@@ -56,7 +56,7 @@ func (t *txn) buryRoom(c *conversation, informed string) error {
 		regions = union(regions, []string{string(key[1:])})
 		return true, nil
 	}))
-	if err := errors.Join(append(errs, t.clearRoomTables(c.id))...); err != nil {
+	if err := errors.Join(append(errs, t.clearRoomTables(c.id), t.deleteRecordSet(c.id))...); err != nil {
 		return err
 	}
 	info.Settings = &logpb.RoomSettings{Latest: []*logpb.RoomSetting{{Text: event.SettingDeleted}}}
@@ -195,6 +195,7 @@ func (t *txn) applyTombstone(from string, id event.Conv, zone *logpb.Zone) error
 func ConvOf(item *logpb.ReplicationItem) event.Conv {
 	for _, id := range [...][]byte{
 		item.GetEvent().GetConv(), item.GetSnapshot().GetConv(), item.GetReadMark().GetConv(), item.GetLost().GetConv(),
+		item.GetUserHome().GetRecordSet().GetConv(),
 	} {
 		if len(id) == len(event.Conv{}) {
 			return event.Conv(id)

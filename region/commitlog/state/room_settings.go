@@ -98,7 +98,7 @@ func (t *txn) changeSettings(c *conversation, by string, texts []string) (r Resu
 			return t.changeBan(c, by, user, isBanned)
 		}
 	}
-	if refusal := checkSettings(c.name, texts); refusal != nil {
+	if refusal := t.checkSettings(c, texts); refusal != nil {
 		return Result{Refusal: refusal}, nil
 	}
 	for _, text := range texts {
@@ -116,8 +116,8 @@ func (t *txn) writeSetting(c *conversation, by, text string) (Result, error) {
 	return t.writeServerEvent(c, &event.Event{From: by, Kind: event.KindSetting, Text: text})
 }
 
-// checkSettings refuses settings that a room with a name cannot have.
-func checkSettings(name string, texts []string) *Refusal {
+// checkSettings refuses settings that a room cannot have.
+func (t *txn) checkSettings(c *conversation, texts []string) *Refusal {
 	if len(texts) > len(settingPairs) {
 		return refuse(BadRequest, "settings: %d at once: want at most %d", len(texts), len(settingPairs)).Refusal
 	}
@@ -125,7 +125,10 @@ func checkSettings(name string, texts []string) *Refusal {
 		if pairOf(text)[0] == "" {
 			return refuse(BadRequest, "settings: %.80q: want one of %v", text, settingPairs).Refusal
 		}
-		if text == event.SettingPublic && strings.TrimSpace(name) == "" {
+		if text == event.SettingPublic && t.isEncrypted(c) {
+			return refuse(Forbidden, "An encrypted room can't be public.").Refusal
+		}
+		if text == event.SettingPublic && strings.TrimSpace(c.name) == "" {
 			return refuseUnnamed().Refusal
 		}
 	}
@@ -143,7 +146,7 @@ func refuseArchived() Result { return refuse(Forbidden, "This room is archived."
 // createRoom writes the first join of a room, and then its settings. The room has these from the start, because the
 // join announces it to its members.
 func (t *txn) createRoom(c *conversation, m *logpb.ConversationChange, members []event.Member) (Result, error) {
-	if refusal := checkSettings(c.name, m.GetSettings()); refusal != nil {
+	if refusal := t.checkSettings(c, m.GetSettings()); refusal != nil {
 		return Result{Refusal: refusal}, nil
 	}
 	for _, text := range m.GetSettings() {

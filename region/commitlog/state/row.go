@@ -60,6 +60,9 @@ type TokensRevoked struct{ Revocation *logpb.Revocation }
 // ProfileChanged has a user's new profile.
 type ProfileChanged struct{ Profile *logpb.Profile }
 
+// RecordSetChanged has the changes of a set of signed records or, for a new replica, a part of the set.
+type RecordSetChanged struct{ Set *logpb.RecordSet }
+
 // BindingChanged has the new binding of an account.
 type BindingChanged struct{ Binding *logpb.Binding }
 
@@ -106,6 +109,7 @@ func (*ReadMarksRaised) isChange()         {}
 func (*UserHomeChanged) isChange()         {}
 func (*TokensRevoked) isChange()           {}
 func (*ProfileChanged) isChange()          {}
+func (*RecordSetChanged) isChange()        {}
 func (*BindingChanged) isChange()          {}
 func (*LoginChanged) isChange()            {}
 func (*NotificationsChanged) isChange()    {}
@@ -156,6 +160,8 @@ func (r *Row) IsFor(region string) bool {
 		isForAll = c.UserHome.GetMoves() > 0 && len(r.Destinations) == 0
 	case *TokensRevoked, *ProfileChanged, *BotChanged, *BindingChanged, *LoginChanged, *AccountChanged, *AuditChanged:
 		isForAll = len(r.Destinations) == 0
+	case *RecordSetChanged:
+		isForAll = len(r.Destinations) == 0 && c.Set.GetUser() != ""
 	case *RetentionChanged:
 		isForAll = len(r.Destinations) == 0 && c.Retention.GetZone().Allows(region)
 	case *ReportChanged:
@@ -192,6 +198,8 @@ func newRow(n uint64, change Change, destinations []string) *Row {
 		r.size = c.Revocation.SizeVT()
 	case *ProfileChanged:
 		r.size = c.Profile.SizeVT()
+	case *RecordSetChanged:
+		r.size = c.Set.SizeVT()
 	case *BindingChanged:
 		r.size = c.Binding.SizeVT()
 	case *LoginChanged:
@@ -241,6 +249,8 @@ func (r *Row) Encode() *logpb.Row {
 		x.UserHome = RevocationItem(c.Revocation).GetUserHome()
 	case *ProfileChanged:
 		x.UserHome = ProfileItem(c.Profile).GetUserHome()
+	case *RecordSetChanged:
+		x.UserHome = RecordSetItem(c.Set).GetUserHome()
 	case *BindingChanged:
 		x.UserHome = BindingItem(c.Binding).GetUserHome()
 	case *LoginChanged:
@@ -267,10 +277,10 @@ func (r *Row) Encode() *logpb.Row {
 	if e := r.Event(); e != nil {
 		x.Conv, x.Origin, x.Seq = e.Conv[:], e.Origin, e.Seq
 	}
-	if _, isMarks := r.Change.(*ReadMarksRaised); isMarks || r.Event() != nil {
+	if _, isMarks := r.Change.(*ReadMarksRaised); isMarks || r.Event() != nil || len(r.Destinations) > 1 {
 		x.Destinations = r.Destinations
 	} else if len(r.Destinations) > 0 {
-		x.Destination = r.Destinations[0] // other changes have one at most
+		x.Destination = r.Destinations[0]
 	}
 	return x
 }
@@ -302,6 +312,8 @@ func decodeChange(x *logpb.Row, e *event.Event) Change {
 		return &TokensRevoked{x.GetUserHome().GetRevocation()}
 	case x.GetUserHome().GetProfile() != nil:
 		return &ProfileChanged{x.GetUserHome().GetProfile()}
+	case x.GetUserHome().GetRecordSet() != nil:
+		return &RecordSetChanged{x.GetUserHome().GetRecordSet()}
 	case x.GetUserHome().GetBinding() != nil:
 		return &BindingChanged{x.GetUserHome().GetBinding()}
 	case x.GetUserHome().GetLogin() != nil:

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -43,7 +44,7 @@ func (t *txn) startReplicasIn(c *conversation, to []string) error {
 		if snapshot.ReadMarks, err = t.readMarksRaisedAfter(c.id, since); err != nil {
 			return err
 		}
-		if err := t.addRow(&SnapshotSent{snapshot}, region); err != nil {
+		if err := cmp.Or(t.addRow(&SnapshotSent{snapshot}, region), t.sendRecordSet(c, region)); err != nil {
 			return err
 		}
 	}
@@ -96,7 +97,7 @@ func (t *txn) sendSnapshotTo(c *conversation, to []string) error {
 			return err
 		}
 	}
-	return nil
+	return t.sendRecordSet(c, to...)
 }
 
 // isComplete reports whether this region has all events of the conversation up to the heads.

@@ -290,6 +290,8 @@ func (s *testRegion) pull(from *testRegion, limit int, live bool) bool {
 			batch.Items = append(batch.Items, RevocationItem(c.Revocation))
 		case *ProfileChanged:
 			batch.Items = append(batch.Items, ProfileItem(c.Profile))
+		case *RecordSetChanged:
+			batch.Items = append(batch.Items, RecordSetItem(c.Set))
 		case *BindingChanged:
 			batch.Items = append(batch.Items, BindingItem(c.Binding))
 		case *LoginChanged:

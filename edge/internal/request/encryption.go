@@ -1,0 +1,172 @@
+package request
+
+import (
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/parley-chat/parley/edge/internal/policy"
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// Neither is shed under load: a removal must get through, and a sender needs the keys of the recipients. A bot that only
+// reads has keys too.
+var encryptionRecords = []declaration{
+	declare(addRecords, serial, changePolicy.For(policy.Readers)).extraCost(addRecordsCost).route("POST /v1/records"),
+	declare(getRecords, parallel, controlPolicy.For(policy.Readers)).
+		extraCost(func(f *wire.GetRecords) int { return len(f.Sets) / 20 }).
+		route("POST /v1/records/query"),
+}
+
+var errNoEncryption = refusal(state.Unsupported,
+	"End-to-end encryption isn't available until the server's upgrade is complete.")
+
+// offerTimeout bounds how long the question whether encryption is available may delay a sign-in.
+const offerTimeout = 500 * time.Millisecond
+
+// checkEncryption returns errNoEncryption unless all regions have finalized their upgrade. An earlier one would accept
+// plain text, and lose signed records.
+func (n *Node) checkEncryption(ctx context.Context, user string) error {
+	if !n.knowsEncryption.Load() {
+		bootstrap, err := n.Region.UserShard(user).Bootstrap(ctx)
+		if err != nil {
+			return err
+		}
+		if bootstrap.GetInUse() < state.VersionEncryption {
+			return errNoEncryption
+		}
+		n.knowsEncryption.Store(true)
+	}
+	if n.Region.Peers.CheckVersions(state.VersionEncryption) != nil {
+		return errNoEncryption
+	}
+	return nil
+}
+
+// OffersEncryption reports whether a user's welcome offers encryption. In doubt it does: each request checks again.
+func (n *Node) OffersEncryption(ctx context.Context, user string) bool {
+	ctx, cancel := context.WithTimeout(ctx, offerTimeout)
+	defer cancel()
+	return !errors.Is(n.checkEncryption(ctx, user), errNoEncryption)
+}
+
+func addRecordsCost(f *wire.AddRecords) int {
+	size := 0
+	for _, record := range f.Records {
+		size += len(record)
+	}
+	return size >> 14
+}
+
+func addRecords(ctx context.Context, s *Session, f *wire.AddRecords) (wire.ServerFrame, error) {
+	if err := s.checkEncryption(ctx, s.User); err != nil {
+		return nil, err
+	}
+	add := &logpb.AddRecords{User: s.User, Replace: f.Replace}
+	for _, text := range f.Records {
+		record := &logpb.SignedRecord{Text: text, OutlastsErasure: f.Conv.IsZero() && outlastsErasure(text)}
+		add.Records = append(add.Records, record)
+	}
+	if f.Conv.IsZero() {
+		_, err := s.Region.UserShard(s.User).Execute(ctx, &logpb.Command{AddRecords: add})
+		return &wire.OK{Re: f.ID}, err
+	}
+	if !s.Scope.Permits(policy.Writers) {
+		return nil, refusal(state.Forbidden, "token: not permitted to write in this conversation")
+	}
+	add.Conv = f.Conv[:]
+	return s.execute(ctx, f.ID, f.Conv, &logpb.Command{AddRecords: add})
+}
+
+// outlastsErasure reports whether a user's record says which keys were theirs. Without those records, nobody could
+// verify the members whom the user has added to a room. This is all that the server reads of a record.
+func outlastsErasure(record string) bool {
+	_, rest, _ := strings.Cut(record, ".")
+	encoded, _, _ := strings.Cut(rest, ".")
+	payload, err := base64.RawURLEncoding.DecodeString(encoded)
+	var fields struct {
+		Type string `json:"t"`
+	}
+	return err == nil && json.Unmarshal(payload, &fields) == nil &&
+		slices.Contains([]string{"root", "approve", "revoke"}, fields.Type)
+}
+
+// getRecords responds with a page of each set that differs from the client's copy.
+func getRecords(ctx context.Context, s *Session, f *wire.GetRecords) (wire.ServerFrame, error) {
+	if err := s.checkEncryption(ctx, s.User); err != nil {
+		return nil, err
+	}
+	response := &wire.Records{Re: f.ID, Sets: make([]wire.RecordSet, len(f.Sets))}
+	for i, q := range f.Sets {
+		if !q.Conv.IsZero() && !s.Scope.HasConv(q.Conv) {
+			return nil, refusal(state.Forbidden, "token: not permitted to access conversation %s", q.Conv)
+		}
+		if !q.Conv.IsZero() && s.lacksShard(q.Conv.Shard(len(s.Region.Shards()))) {
+			return nil, s.checkKnownMember(q.Conv)
+		}
+		// Watching before reading misses no change.
+		isWatched := f.Watch && s.recordWatches.add(s, wire.RecordsChanged{User: q.User, Conv: q.Conv})
+		response.Sets[i] = wire.RecordSet{User: q.User, Conv: q.Conv, Watched: isWatched}
+	}
+	found, err := readRecordSets(ctx, s, f.Sets)
+	if err != nil {
+		return nil, err
+	}
+	room := wire.MaxRecordsBytes
+	for i, x := range found {
+		set, after := &response.Sets[i], f.Sets[i].After
+		set.Digest, set.More = base64.RawURLEncoding.EncodeToString(x.GetDigest()), x.GetMore()
+		for _, record := range x.GetRecords() {
+			if record.PageBytes() > room {
+				set.More = true
+				break
+			}
+			room -= record.PageBytes()
+			set.Records = append(set.Records, record.GetText())
+			after = base64.RawURLEncoding.EncodeToString(record.GetHash())
+		}
+		if set.More {
+			set.After = after
+		}
+	}
+	return response, nil
+}
+
+// readRecordSets returns a page of each set, in the order of the queries. It sends one query to each of their shards.
+func readRecordSets(ctx context.Context, s *Session, queries []wire.RecordQuery) ([]*logpb.RecordSet, error) {
+	shards := s.Region.Shards()
+	sets, byShard := make([]*logpb.RecordSet, len(queries)), make(map[int][]int)
+	for i, q := range queries {
+		number := event.UserShard(q.User, len(shards))
+		if sets[i] = (&logpb.RecordSet{User: q.User}); !q.Conv.IsZero() {
+			number, sets[i].Conv = q.Conv.Shard(len(shards)), q.Conv[:]
+		}
+		sets[i].Digest, _ = base64.RawURLEncoding.DecodeString(q.Digest) // package wire has checked both
+		sets[i].After, _ = base64.RawURLEncoding.DecodeString(q.After)
+		byShard[number] = append(byShard[number], i)
+	}
+	reads, ctx := errgroup.WithContext(ctx)
+	for number, indexes := range byShard {
+		reads.Go(func() error {
+			q := &logpb.RecordSets{Reader: s.User, Bytes: wire.MaxRecordsBytes}
+			for _, i := range indexes {
+				q.Sets = append(q.Sets, sets[i])
+			}
+			page, err := shards[number].RecordSets(ctx, q)
+			for j, x := range page.GetSets() {
+				sets[indexes[j]] = x
+			}
+			return err
+		})
+	}
+	return sets, reads.Wait()
+}

@@ -1,0 +1,256 @@
+package state
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"errors"
+	"slices"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// Each user and each encrypted conversation has a set of signed records, in which clients state their keys and members.
+// Sets merge by union, so they can't conflict: see replicate_record_sets.go.
+//
+// A conversation's set only grows, until its room is deleted. Each uploader has a quota of their own there, so nobody
+// can crowd out a removal. A user's set can't be divided like that, because the server can't tell a stolen device from
+// the others. So the user may replace a full set, and their devices upload again what still counts.
+
+// quota limits the records that one user has added to a set.
+type quota struct{ records, bytes int }
+
+var (
+	userQuota         = quota{records: 4096, bytes: 2 << 20}
+	conversationQuota = quota{records: 2048, bytes: 1 << 20}
+)
+
+// setKey returns the key of a set in a table. It begins the keys of the set's records.
+func setKey(table byte, x *logpb.RecordSet) []byte {
+	if len(x.GetConv()) > 0 {
+		return append([]byte{table, 'c'}, x.GetConv()...)
+	}
+	return slices.Concat([]byte{table, 'u'}, []byte(x.GetUser()), []byte{0})
+}
+
+func signedRecordKey(table byte, x *logpb.RecordSet, hash []byte) []byte {
+	return append(setKey(table, x), hash...)
+}
+
+// emptySet returns the set of the same user or conversation as x, without anything else.
+func emptySet(x *logpb.RecordSet) *logpb.RecordSet {
+	return &logpb.RecordSet{User: x.GetUser(), Conv: x.GetConv()}
+}
+
+// recordSet returns the stored form of a set, which has no records.
+func (r Reader) recordSet(of *logpb.RecordSet) (*logpb.RecordSet, error) {
+	x := emptySet(of)
+	_, err := r.get(setKey(tableRecordSet, of), x)
+	return x, err
+}
+
+// eachSignedRecord calls f with the records of a set after a hash, without their texts, until f returns false.
+func (r Reader) eachSignedRecord(x *logpb.RecordSet, after []byte, f func(*logpb.SignedRecord) (more bool)) error {
+	from := append(signedRecordKey(tableSignedRecord, x, after), 0)
+	return r.scan(from, keyAfter(setKey(tableSignedRecord, x)), func(_, value []byte) (bool, error) {
+		record := &logpb.SignedRecord{}
+		err := record.UnmarshalVT(value)
+		return err == nil && f(record), err
+	})
+}
+
+// signedRecords returns all records of a set, without their texts.
+func (r Reader) signedRecords(x *logpb.RecordSet) (all []*logpb.SignedRecord, err error) {
+	err = r.eachSignedRecord(x, nil, func(record *logpb.SignedRecord) bool {
+		all = append(all, record)
+		return true
+	})
+	return all, err
+}
+
+// addTexts adds the texts to the records of x, and leaves out those that are gone.
+func (r Reader) addTexts(x *logpb.RecordSet) error {
+	for _, record := range x.GetRecords() {
+		if _, err := r.get(signedRecordKey(tableRecordText, x, record.GetHash()), record); err != nil {
+			return err
+		}
+	}
+	x.Records = slices.DeleteFunc(x.Records, func(record *logpb.SignedRecord) bool { return record.GetText() == "" })
+	return nil
+}
+
+// RecordSets returns a page of each set in a query. It refuses a conversation that the reader is not in.
+func (r Reader) RecordSets(q *logpb.RecordSets) (_ *logpb.RecordSets, err error) {
+	r, done := r.pinned() // so that a digest is that of its records
+	defer func() { err = errors.Join(err, done()) }()
+	answer, room := &logpb.RecordSets{}, int(q.GetBytes())
+	for _, wanted := range q.GetSets() {
+		if conv, err := event.ConvFromBytes(wanted.GetConv()); err == nil {
+			if err := r.CheckMember(conv, q.GetReader()); err != nil {
+				return nil, err
+			}
+		}
+		x, err := r.recordSet(wanted)
+		if err != nil {
+			return nil, err
+		}
+		if answer.Sets = append(answer.Sets, x); bytes.Equal(x.GetDigest(), wanted.GetDigest()) {
+			continue
+		}
+		err = r.eachSignedRecord(x, wanted.GetAfter(), func(record *logpb.SignedRecord) bool {
+			if x.More = record.PageBytes() > room; !x.GetMore() {
+				x.Records, room = append(x.Records, record), room-record.PageBytes()
+			}
+			return !x.GetMore()
+		})
+		if err = cmp.Or(err, r.addTexts(x)); err != nil {
+			return nil, err
+		}
+	}
+	return answer, nil
+}
+
+// addRecords adds a user's records to their own set or to a conversation's, all or none.
+func (t *txn) addRecords(m *logpb.AddRecords) (Result, error) {
+	x, limit, by := &logpb.RecordSet{User: m.GetUser()}, userQuota, m.GetUser()
+	if len(m.GetConv()) > 0 {
+		conv, err := event.ConvFromBytes(m.GetConv())
+		if err != nil || !conv.IsEncrypted() {
+			return refuse(BadRequest, "conv: want an encrypted conversation"), nil
+		}
+		if _, member, err := t.memberOf(conv, m.GetUser()); err != nil || member == nil {
+			return refuseNotMember(conv), err
+		}
+		x, limit, by = &logpb.RecordSet{Conv: conv[:]}, conversationQuota, cmp.Or(BotCreator(by), by)
+	}
+	set, err := t.recordSet(x)
+	if err != nil {
+		return Result{}, err
+	}
+	stored, err := t.signedRecords(x)
+	if err != nil {
+		return Result{}, err
+	}
+	if x.Records = newRecords(m, stored); len(x.GetRecords()) == 0 {
+		return Result{}, nil
+	}
+	if !limit.allows(by, stored, x.GetRecords()) {
+		if !m.GetReplace() || len(m.GetConv()) > 0 {
+			return refuse(TooLarge, "records: the set is full: want at most %d records with %d bytes from one user",
+				limit.records, limit.bytes), nil
+		}
+		x.Replaced, x.Records = t.timeAfter(set, stored), newRecords(m, nil)
+	}
+	for _, record := range x.GetRecords() {
+		record.By, record.Ts = by, max(t.now, x.GetReplaced()+1, set.GetReplaced()+1, set.GetErased()+1)
+	}
+	if err := checkRecordSet(x); err != nil {
+		return refuse(BadRequest, "records: %v", err), nil
+	}
+	return Result{}, cmp.Or(t.mergeRecordSet(x, ""), t.updateDigest(x))
+}
+
+// newRecords returns the records of a command that are not among the stored ones, each once.
+func newRecords(m *logpb.AddRecords, stored []*logpb.SignedRecord) (added []*logpb.SignedRecord) {
+	isKnown := make(map[string]bool, len(stored))
+	for _, record := range stored {
+		isKnown[string(record.GetHash())] = true
+	}
+	for _, record := range m.GetRecords() {
+		if hash := logpb.HashRecord(record.GetText()); !isKnown[string(hash)] {
+			isKnown[string(hash)] = true
+			added = append(added, &logpb.SignedRecord{
+				Hash:            hash,
+				Text:            record.GetText(),
+				Size:            uint32(len(record.GetText())), //nolint:gosec // at most a frame
+				OutlastsErasure: record.GetOutlastsErasure(),
+			})
+		}
+	}
+	return added
+}
+
+// allows reports whether a user may add records to the stored ones.
+func (q quota) allows(user string, stored, added []*logpb.SignedRecord) bool {
+	own := slices.DeleteFunc(slices.Clone(stored), func(x *logpb.SignedRecord) bool { return x.GetBy() != user })
+	for _, record := range append(own, added...) {
+		q.records, q.bytes = q.records-1, q.bytes-int(record.GetSize())
+	}
+	return q.records >= 0 && q.bytes >= 0
+}
+
+// timeAfter returns the present time, or a later one if another region's clock has stamped a part of a set with that.
+func (t *txn) timeAfter(set *logpb.RecordSet, records []*logpb.SignedRecord) int64 {
+	at := max(t.now, set.GetReplaced(), set.GetErased())
+	for _, record := range records {
+		at = max(at, record.GetTs())
+	}
+	return at
+}
+
+// eraseRecords removes a user's records in all regions, except those that outlast an erasure.
+func (t *txn) eraseRecords(user string) (Result, error) {
+	x := &logpb.RecordSet{User: user}
+	if err := checkRecordSet(x); err != nil {
+		return refuse(BadRequest, "erase: %v", err), nil
+	}
+	stored, err := t.signedRecords(x)
+	if err != nil {
+		return Result{}, err
+	}
+	x.Erased = t.timeAfter(nil, stored)
+	return Result{}, cmp.Or(t.mergeRecordSet(x, ""), t.updateDigest(x))
+}
+
+// deleteRecordSet removes the set of a deleted room.
+func (t *txn) deleteRecordSet(conv event.Conv) error {
+	if !conv.IsEncrypted() {
+		return nil
+	}
+	x := &logpb.RecordSet{Conv: conv[:]}
+	return cmp.Or(t.removeRecords(x, func(*logpb.SignedRecord) bool { return true }), t.delete(setKey(tableRecordSet, x)))
+}
+
+// maxRemovedInRow is how many removed records one row names.
+const maxRemovedInRow = 4096
+
+// removeRecords removes some records of a set, and tells this region's readers.
+func (t *txn) removeRecords(set *logpb.RecordSet, isRemoved func(*logpb.SignedRecord) bool) error {
+	stored, err := t.signedRecords(set)
+	stored = slices.DeleteFunc(stored, func(record *logpb.SignedRecord) bool { return !isRemoved(record) })
+	for some := range slices.Chunk(stored, maxRemovedInRow) {
+		x := emptySet(set)
+		for _, record := range some {
+			x.Removed = append(x.Removed, record.GetHash())
+			err = cmp.Or(err,
+				t.delete(signedRecordKey(tableSignedRecord, x, record.GetHash())),
+				t.delete(signedRecordKey(tableRecordText, x, record.GetHash())))
+		}
+		t.recordDeletion()
+		err = cmp.Or(err, t.addRow(&RecordSetChanged{x}, t.s.region))
+	}
+	return err
+}
+
+// updateDigest stores the hash of the sorted hashes of a set's records, or nothing if it is empty. A sum of the hashes
+// would need no reads, but a member could craft records that cancel out a removal.
+func (t *txn) updateDigest(of *logpb.RecordSet) error {
+	x, err := t.recordSet(of)
+	if err != nil {
+		return err
+	}
+	digest, isEmpty := sha256.New(), true
+	err = t.eachSignedRecord(x, nil, func(record *logpb.SignedRecord) bool {
+		_, _ = digest.Write(record.GetHash()) // never fails
+		isEmpty = false
+		return true
+	})
+	if x.Digest = digest.Sum(nil); isEmpty {
+		x.Digest = nil
+	}
+	if err != nil || isEmpty && len(x.GetConv()) > 0 {
+		return err
+	}
+	return t.put(setKey(tableRecordSet, x), x)
+}

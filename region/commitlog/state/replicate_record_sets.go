@@ -1,0 +1,199 @@
+package state
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"errors"
+	"slices"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// Every region stores the record sets of all users, as it does their profiles. A conversation's set is in the regions
+// with a replica. A new replica gets it after the snapshot, and each region passes on the records that are new to it,
+// because the sender may not know all replicas.
+//
+// A replacement or an erasure is a time, up to which a user's records are gone in whichever order they arrive.
+
+// recordRowBytes is the approximate size of a row that takes a set to a new replica.
+const recordRowBytes = 128 << 10
+
+// RecordSetItem returns a part of a set in the form in which rows and links carry it: see RevocationItem.
+func RecordSetItem(x *logpb.RecordSet) *logpb.ReplicationItem {
+	return &logpb.ReplicationItem{UserHome: &logpb.UserHome{User: "_records", Home: "none", RecordSet: x}}
+}
+
+func checkRecordSet(x *logpb.RecordSet) error {
+	if len(x.GetConv()) == 0 {
+		if err := event.CheckUser(x.GetUser()); err != nil {
+			return err
+		}
+	} else if conv, err := event.ConvFromBytes(x.GetConv()); err != nil || !conv.IsEncrypted() || x.GetUser() != "" {
+		return errors.New("want either a user or an encrypted conversation")
+	}
+	for _, record := range x.GetRecords() {
+		if err := event.CheckRecord(record.GetText()); err != nil {
+			return err
+		}
+		if !bytes.Equal(record.GetHash(), logpb.HashRecord(record.GetText())) {
+			return errors.New("want each record with its hash")
+		}
+	}
+	return nil
+}
+
+// planRecordSet plans to merge a part of a set from another region, or from the database. No quota applies: each region
+// has enforced its own.
+func (p *itemPlan) planRecordSet(x *logpb.RecordSet) *Refusal {
+	if err := checkRecordSet(x); err != nil {
+		return refuse(BadRequest, "record set: %v", err).Refusal
+	}
+	key := string(setKey(tableRecordSet, x))
+	isFirst := !slices.Contains(p.recordSets, key)
+	if isFirst {
+		p.recordSets = append(p.recordSets, key)
+	}
+	p.add(func() error {
+		if isFirst { // a reconciliation has an item for each record
+			p.t.comparisons = append(p.t.comparisons, func() error { return p.t.updateDigest(x) })
+		}
+		return p.t.mergeRecordSet(x, p.from, p.destinations()...)
+	})
+	return nil
+}
+
+// mergeRecordSet merges a part of a set into the stored one, and writes a row if that changes it. The row of a user's
+// set is for the destinations, or for all regions if there are none. That of a conversation's is for all replicas but
+// the one that it came from. The caller updates the digest.
+func (t *txn) mergeRecordSet(x *logpb.RecordSet, from string, destinations ...string) error {
+	if conv, err := event.ConvFromBytes(x.GetConv()); err == nil {
+		c, err := t.loadConversation(conv)
+		if err != nil || c == nil || c.settings.IsDeleted() { // the set follows the snapshot that starts a replica
+			return err
+		}
+		others := slices.Clone(c.replicaRegions(t.s.region))
+		destinations = append(slices.DeleteFunc(others, func(region string) bool { return region == from }), t.s.region)
+	}
+	set, err := t.recordSet(x)
+	if err != nil {
+		return err
+	}
+	isGone := func(record *logpb.SignedRecord) bool {
+		return record.GetTs() <= set.GetReplaced() || record.GetTs() <= set.GetErased() && !record.GetOutlastsErasure()
+	}
+	isCleared := x.GetReplaced() > set.GetReplaced() || x.GetErased() > set.GetErased()
+	if isCleared {
+		set.Replaced, set.Erased = max(set.GetReplaced(), x.GetReplaced()), max(set.GetErased(), x.GetErased())
+		if err := cmp.Or(t.put(setKey(tableRecordSet, set), set), t.removeRecords(set, isGone)); err != nil {
+			return err
+		}
+	}
+	changed := emptySet(set)
+	changed.Replaced, changed.Erased = set.GetReplaced(), set.GetErased()
+	for _, record := range x.GetRecords() {
+		if isGone(record) {
+			t.recordDeletion() // the entry has its text
+		} else if isNew, err := t.putSignedRecord(set, record); err != nil {
+			return err
+		} else if isNew {
+			changed.Records = append(changed.Records, record)
+		}
+	}
+	if !isCleared && len(changed.GetRecords()) == 0 {
+		return nil
+	}
+	return t.addRow(&RecordSetChanged{changed}, destinations...)
+}
+
+// putSignedRecord stores a record, unless the set has it with the same time or a later one.
+func (t *txn) putSignedRecord(set *logpb.RecordSet, record *logpb.SignedRecord) (isNew bool, err error) {
+	key, old := signedRecordKey(tableSignedRecord, set, record.GetHash()), &logpb.SignedRecord{}
+	if _, err := t.get(key, old); err != nil || old.GetTs() >= record.GetTs() {
+		return false, err
+	}
+	text := &logpb.SignedRecord{Text: record.GetText()}
+	return true, cmp.Or(
+		t.put(key, withoutText(record)), t.put(signedRecordKey(tableRecordText, set, record.GetHash()), text))
+}
+
+func withoutText(x *logpb.SignedRecord) *logpb.SignedRecord {
+	return &logpb.SignedRecord{
+		Hash: x.GetHash(), Size: x.GetSize(), By: x.GetBy(), Ts: x.GetTs(), OutlastsErasure: x.GetOutlastsErasure(),
+	}
+}
+
+// withoutTexts returns a part of a set as a stored row has it. Reader.addTexts is the inverse.
+func withoutTexts(x *logpb.RecordSet) *logpb.RecordSet {
+	stored := emptySet(x)
+	stored.Replaced, stored.Erased, stored.Removed = x.GetReplaced(), x.GetErased(), x.GetRemoved()
+	for _, record := range x.GetRecords() {
+		stored.Records = append(stored.Records, withoutText(record))
+	}
+	return stored
+}
+
+// sendRecordSet sends the whole set of a conversation to regions that have just been sent its snapshot.
+func (t *txn) sendRecordSet(c *conversation, to ...string) error {
+	if !t.isEncrypted(c) {
+		return nil
+	}
+	remaining, err := t.signedRecords(&logpb.RecordSet{Conv: c.id[:]})
+	for len(remaining) > 0 && err == nil {
+		x := &logpb.RecordSet{Conv: c.id[:]}
+		for size := 0; len(remaining) > 0 && size < recordRowBytes; remaining = remaining[1:] {
+			x.Records, size = append(x.Records, remaining[0]), size+remaining[0].PageBytes()
+		}
+		err = cmp.Or(t.addTexts(x), t.addRow(&RecordSetChanged{x}, to...))
+	}
+	return err
+}
+
+// recordSetsFor returns the function for the keys of tableRecordSet. It calls add with the times of each user's set.
+func recordSetsFor(add func(*logpb.ReplicationItem)) func(key, value []byte) error {
+	return func(_, value []byte) error {
+		x := &logpb.RecordSet{}
+		err := x.UnmarshalVT(value)
+		if x.Digest = nil; err == nil && x.GetUser() != "" {
+			add(RecordSetItem(x))
+		}
+		return err
+	}
+}
+
+// signedRecordsFor returns the function for the keys of tableSignedRecord. It calls add for each record that region
+// needs.
+func (r Reader) signedRecordsFor(region string, add func(*logpb.ReplicationItem)) func(key, value []byte) error {
+	return func(key, value []byte) error {
+		record := &logpb.SignedRecord{}
+		if err := record.UnmarshalVT(value); err != nil {
+			return err
+		}
+		x, owner := &logpb.RecordSet{Records: []*logpb.SignedRecord{record}}, key[2:len(key)-sha256.Size]
+		if key[1] == 'u' {
+			x.User = string(owner[:len(owner)-1])
+		} else {
+			c, err := r.conversation(event.Conv(owner))
+			if err != nil || c == nil || region != r.region && c.membersAt(region) == 0 {
+				return err
+			}
+			x.Conv = c.id[:]
+		}
+		err := r.addTexts(x)
+		add(RecordSetItem(x))
+		return err
+	}
+}
+
+// recordSetSources is RecordSources for a changed set.
+func recordSetSources(x *logpb.RecordSet) [][]byte {
+	sources := [][]byte{setKey(tableRecordSet, x)}
+	for _, record := range x.GetRecords() {
+		sources = append(sources, signedRecordKey(tableSignedRecord, x, record.GetHash()))
+	}
+	for _, hash := range x.GetRemoved() {
+		sources = append(sources, signedRecordKey(tableSignedRecord, x, hash))
+	}
+	return sources
+}
