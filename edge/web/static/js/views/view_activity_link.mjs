@@ -17,7 +17,7 @@ export class ActivityLink {
   #view = null;
   #badge = h('span', { class: 'dot number', 'aria-hidden': 'true' });
   #button = h('button', { class: 'side-link', type: 'button', onclick: () => this.open() },
-    icon('inbox'), h('span', { class: 'side-link-title' }, 'Activity'), this.#badge);
+    icon('inbox'), h('span', { class: 'side-link-title' }, 'Activity'), ' ', this.#badge);
   el = h('div', { class: 'side-links', hidden: true }, this.#button);
 
   /**
