@@ -144,8 +144,8 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // hostPattern matches hosts that a policy may contain. Others could add directives, such as by a semicolon.
 var hostPattern = regexp.MustCompile(`^(?:[A-Za-z0-9.-]+|\[[0-9A-Fa-f:.]+\])(?::[0-9]{1,5})?$`)
 
-// policy permits the page's own files, connections to its host and to the regions, and pictures, sound and video from there
-// and from the CDN for files. It forbids inline scripts and styles,
+// policy permits the page's own files, and connections to and pictures, sound and video from its host, the regions and
+// the CDN for files. It forbids inline scripts and styles,
 // frames, and markup from strings. The one trusted type is the address of
 // the service worker. The page makes its icon with a number as a data URL.
 func policy(regions []string, files string) string {
@@ -161,6 +161,7 @@ func policy(regions []string, files string) string {
 	}
 	if u, err := url.Parse(files); err == nil && hostPattern.MatchString(u.Host) && (u.Scheme == "http" || u.Scheme == "https") {
 		media = append(media, u.Scheme+"://"+u.Host)
+		connect = append(connect, u.Scheme+"://"+u.Host) // the page fetches encrypted files itself
 	}
 	return "default-src 'none'; script-src 'self'; worker-src 'self'; manifest-src 'self'; style-src 'self'; img-src " + strings.Join(media, " ") + "; media-src " + strings.Join(media, " ") + "; connect-src " +
 		strings.Join(connect, " ") + "; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; " +

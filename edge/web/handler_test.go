@@ -174,6 +174,8 @@ func TestPolicyAllowsOnlyKnownRegions(t *testing.T) {
 			"wss://eu-west.example.net https://eu-west.example.net; base-uri")
 	res, _ = do(t, New(Config{}), http.MethodGet, "/")
 	assert.Contains(t, res.Header.Get("Content-Security-Policy"), "; connect-src 'self'; base-uri")
+	res, _ = do(t, New(Config{Files: "https://cdn.example.net/x"}), http.MethodGet, "/")
+	assert.Contains(t, res.Header.Get("Content-Security-Policy"), "; connect-src 'self' https://cdn.example.net; base-uri")
 }
 
 // The page leads to where people get their tokens, by what is configured now.

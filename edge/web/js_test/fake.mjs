@@ -110,7 +110,7 @@ export function welcome(more = {}) {
 // Tab is a client whose server and clock are the test's.
 export class Tab {
   // start signs alice in. more is what her welcome says besides.
-  static async start(more, { store = new Store(), time = new FakeTime() } = {}) {
+  static async start(more, { store = new Store(), time = new FakeTime(), env = {} } = {}) {
     const tab = new Tab();
     const net = sockets();
     let keys = 0;
@@ -120,7 +120,7 @@ export class Tab {
       token: 'secret',
       store,
       on: { changed: () => {}, notice: (m) => tab.notices.push(m), signedOut: (m) => tab.signedOut.push(m) },
-      env: { ...time.env(), WebSocket: net.FakeSocket, uuid: () => `key-${++keys}`, fetch: async () => { throw new Error('nobody there'); } },
+      env: { ...time.env(), WebSocket: net.FakeSocket, uuid: () => `key-${++keys}`, fetch: async () => { throw new Error('nobody there'); }, ...env },
     });
     tab.client.start();
     await tab.online(more);

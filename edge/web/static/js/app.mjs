@@ -214,6 +214,8 @@ function start(token) {
     env: {
       WebSocket, now: () => performance.now(), date: () => Date.now(), setTimeout: (f, ms) => setTimeout(f, ms), clearTimeout: (timer) => clearTimeout(timer),
       random: Math.random, uuid, fetch: (...args) => fetch(...args), put,
+      loadEncryption: () => import('./e2e/screens.mjs').catch(failedToLoad)
+        .then((loaded) => loaded.start(client, { shell, conversation, openDetails })),
     },
   });
 
@@ -427,6 +429,8 @@ function start(token) {
     },
     onMe: () => {
       panel = me(client, async (everywhere) => {
+        const keyring = client.encrypted.hasKeys ? await client.encrypted.load() : client.encrypted.keyring;
+        if (keyring && !await keyring.screens.confirmSignOut(everywhere)) return false;
         await unsubscribe(client);
         if (everywhere || isCookie(token)) {
           client.connection.close(); // the server would end it
@@ -437,10 +441,12 @@ function start(token) {
             throw error;
           }
         }
+        await keyring?.forget();
         client.forget();
         archive.remove();
         tokens.tellSignOut(userOf(token));
         signedOut('');
+        return true;
       }, hasAccounts && account, () => download('/v1/export', `parley-${client.me}.zip`, token),
       client.connection.welcome?.calls && calls.settings());
     },

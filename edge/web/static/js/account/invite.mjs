@@ -20,7 +20,8 @@ export async function invitePeople(token, client, onOpen) {
   const { can_invite: admitsNewcomers } = await call('GET', '/v1/account', { token });
   if (document.querySelector('dialog')) return; // a double click
   const rooms = client.list().filter((c) => c.member && !c.direct);
-  const room = select('Room', '', [...rooms.map((c) => [c.id, client.title(c)]), ['', 'New room…']]);
+  const labelOf = (/** @type {any} */ c) => `${client.title(c)}${c.isEncrypted ? ' (encrypted)' : ''}`;
+  const room = select('Room', '', [...rooms.map((c) => [c.id, labelOf(c)]), ['', 'New room…']]);
   if (rooms.some(({ id }) => id === client.open)) room.input.value = client.open;
   const name = field('Room name', '', {
     value: rooms.length === 0 && 'General', dir: 'auto', autocapitalize: 'sentences', maxlength: 64, pattern: '.*\\S.*',

@@ -20,8 +20,8 @@ const ICONS = { mention: 'at', reply: 'thread', reaction: 'smile' };
  * @param {Event & {files?: unknown}} event
  */
 function excerptOf({ me, profiles }, event) {
-  const { text: source, forwarded, from, files, data } = event;
-  const text = clip(source ? plain(source, forwarded || from) : contentOf({ files, data }), LONGEST);
+  const { text: source, forwarded, from } = event;
+  const text = clip(source ? plain(source, forwarded || from) : contentOf(/** @type {any} */ (event)), LONGEST);
   const people = new Map(mentioned(event, new Set(), (user) => profiles.name(user)));
   return mentions(text, people).map(({ text: typed, user, name }) => (
     { text: user ? `@${name}` : typed, isMe: user === me || user === ROOM }));
@@ -57,6 +57,7 @@ export function faceOf(client, { key, items, unread }) {
     ts,
     unread,
     where: `${what} in ${c.direct ? 'a direct message' : client.title(c)}`,
+    isEncrypted: c.isEncrypted,
     user: event.from,
     profile: { name: client.profiles.name(event.from), picture: client.profiles.of(event.from).picture },
     who: reactorsOf(users.map((user) => client.profiles.name(user))),
@@ -71,14 +72,15 @@ export function faceOf(client, { key, items, unread }) {
  * @param {ReturnType<typeof faceOf> & {isCurrent: boolean}} face
  * @param {{open: (key: string) => void, markRead: (key: string) => void}} on
  */
-export function draw({ key, kind, ts, unread, where, user, profile, who, emoji, text, root, isCurrent }, on) {
+export function draw(face, on) {
+  const { key, kind, ts, unread, where, isEncrypted, user, profile, who, emoji, text, root, isCurrent } = face;
   const replies = kind === 'reply' && unread > 0 && count(unread, 'new reply', 'new replies');
   return h('li', { class: `activity-row ${kind}-row${unread ? ' unread' : ''}`, 'data-key': key },
     h('button', {
       class: 'activity-item', type: 'button', 'aria-current': isCurrent && 'true', onclick: () => on.open(key),
     },
     unread > 0 && h('span', { class: 'sr' }, 'Unread. '),
-    h('span', { class: 'activity-where' }, icon(ICONS[kind]), h('span', {}, where),
+    h('span', { class: 'activity-where' }, icon(ICONS[kind]), h('span', { class: isEncrypted && 'encrypted' }, where),
       h('time', { title: exactTime(ts) }, time(ts))),
     avatar(user, 'person', '', profile),
     h('span', { class: 'activity-main' },

@@ -31,14 +31,26 @@ import { pinsTab } from './pins.mjs';
 
 /** @typedef {(client: Client, c: Conversation, on: Actions) => Tab} MakeTab */
 
-/** @type {{id: string, label: string, make: MakeTab, isForRooms?: true}[]} */
+/** @type {{id: string, label: string, make: MakeTab, isForRooms?: true, isEncrypted?: boolean}[]} */
 const TABS = [
   { id: 'about', label: 'About', make: aboutTab },
   { id: 'members', label: 'Members', make: membersTab, isForRooms: true },
   { id: 'pins', label: 'Pins', make: pinsTab },
   { id: 'files', label: 'Files', make: filesTab },
-  { id: 'integrations', label: 'Integrations', make: integrationsTab, isForRooms: true },
+  { id: 'integrations', label: 'Integrations', make: integrationsTab, isForRooms: true, isEncrypted: false },
+  { id: 'encryption', label: 'Encryption', make: encryptionTab, isEncrypted: true },
 ];
+
+/** @type {MakeTab} Its content is downloaded with the rest of encryption. */
+function encryptionTab(client, c) {
+  const el = h('div', {}, h('p', { class: 'hint' }, 'Loading…'));
+  let update = () => {};
+  client.encrypted.load().then(({ screens }) => {
+    update = screens.fillTab(el, c);
+    client.on.changed();
+  }, (error) => el.replaceChildren(h('p', { class: 'problem' }, error.message)));
+  return { el, update: () => update() };
+}
 
 await loadStyles(new URL('panel.css', import.meta.url));
 
@@ -111,7 +123,8 @@ class Panel {
     this.c = c;
     this.#client = client;
     this.#on = on;
-    this.#kinds = TABS.filter(({ isForRooms }) => !(isForRooms && c.direct));
+    this.#kinds = TABS.filter(({ isForRooms }) => !(isForRooms && c.direct))
+      .filter(({ isEncrypted = c.isEncrypted }) => isEncrypted === c.isEncrypted);
     this.#tabs = new Tabs('details', this.#kinds, (id) => {
       history.replaceState(history.state, '', location.pathname + detailsAddress(c.id, id));
       this.update(id);
@@ -127,6 +140,7 @@ class Panel {
       h('div', { class: 'conversation-title' }, h('h2', {}, 'Details'), this.#subtitle),
       iconButton('close', 'Close details', () => this.#on.close())),
     this.#tabs.list, this.#tabs.panel);
+    this.#subtitle.classList.toggle('encrypted', c.isEncrypted);
     place.append(this.el);
   }
 

@@ -21,7 +21,7 @@ const SHORTFALLS = {
 export function filesTab(client, c, on) {
   const files = new FileList(client, c);
   const { lookup } = files;
-  const url = (/** @type {string} */ conv, /** @type {string} */ id) => client.files.url(conv, id);
+  const url = (/** @type {string} */ conv, /** @type {File} */ file) => client.files.source(conv, file);
   const search = searchField('Search files', () => {
     lookup.search(search.value.trim());
     client.on.changed();
@@ -36,7 +36,7 @@ export function filesTab(client, c, on) {
     const problem = h('span', { class: 'problem', role: 'alert' });
     const onclick = () => {
       setText(problem, '');
-      open(url(c.id, file.id)).catch((error) => setText(problem, error.message));
+      open(url(c.id, file), name).catch((error) => setText(problem, error.message));
     };
     const isPicture = mediaKind(file.type) === 'image' && file.width && file.height;
     return h('li', {},

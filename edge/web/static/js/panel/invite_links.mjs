@@ -28,7 +28,8 @@ export function inviteLinks(client, c) {
     type: 'button',
     onclick: () => act(async () => {
       const { url } = await client.request({ t: 'invite', conv: c.id });
-      setText(status, await copy(url, 'Link copied. Anyone with the link can join this room.'));
+      const admission = c.isEncrypted ? ' They can read messages once a member admits them.' : '';
+      setText(status, await copy(url, `Link copied. Anyone with the link can join this room.${admission}`));
     }),
   }, 'Create link');
   const el = h('section', {}, h('header', {}, h('h3', {}, 'Invite links'), create), list, status, problem);

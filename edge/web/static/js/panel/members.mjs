@@ -107,6 +107,7 @@ function faceOf(client, c, { user, home, role }) {
     isOwner: role === 'owner',
     presence: isMe ? '' : client.signals.statusOf(user),
     status: client.profiles.statusOf(user),
+    access: c.access.get(user) ?? '',
     isManaged: c.isOwned && !isMe,
   };
 }
@@ -116,7 +117,7 @@ function faceOf(client, c, { user, home, role }) {
  * @param {Conversation} c
  * @param {ReturnType<typeof faceOf>} face
  */
-function row(client, c, { user, home, name, picture, isMe, isBot, isOwner, presence, status, isManaged }) {
+function row(client, c, { user, home, name, picture, isMe, isBot, isOwner, presence, status, access, isManaged }) {
   const changeRole = () => client.role(c.id, [user], isOwner ? 'member' : 'owner')
     .catch((error) => client.on.notice(error.message));
   const remove = () => confirm('Remove from this room?', [
@@ -140,6 +141,7 @@ function row(client, c, { user, home, name, picture, isMe, isBot, isOwner, prese
         name !== user && h('span', {}, user),
         h('span', { class: 'net' }, h('span', { class: `region ${hue(home)}`, title: 'Home region' }, home)),
         PRESENCE[presence] && h('span', {}, PRESENCE[presence]),
+        access && h('span', {}, access),
         status && h('bdi', {}, status))),
     isBot && h('span', { class: 'tag' }, 'Bot'),
     isOwner && h('span', { class: 'tag' }, 'Owner'),

@@ -3,9 +3,9 @@
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { Activity } from './activity.mjs';
-import { Connection } from '../../../../client/js/connection.mjs';
 import { Conversation } from './conversation.mjs';
 import { Directory } from './directory.mjs';
+import { Encrypted, isEncrypted, ScreenedConnection } from './encrypted.mjs';
 import { explain } from '../shared/errors.mjs';
 import { Files } from './files.mjs';
 import { Log } from './log.mjs';
@@ -68,6 +68,7 @@ export class Client {
       onAcknowledged: (...wait) => this.connection.acknowledged(...wait),
     });
     this.store = store;
+    this.encrypted = new Encrypted(this, env.loadEncryption);
     this.directory = new Directory(this);
     this.pages = new Pages(this);
     this.sender = new Sender(this);
@@ -80,7 +81,7 @@ export class Client {
     this.pins = new Pins(this);
     this.threads = new Threads(this);
     this.rooms = new Rooms(this);
-    this.connection = new Connection({
+    this.connection = new ScreenedConnection(this.encrypted, {
       url,
       token,
       device: 'web',
@@ -90,8 +91,8 @@ export class Client {
       cursors: () => this.cursors(),
       on: {
         state: () => this.#state(),
-        welcome: (frame) => this.#welcome(frame),
-        frame: (frame) => this.#frame(frame),
+        welcome: (frame) => this.#welcome(this.encrypted.screen(frame)),
+        frame: (frame) => this.#frame(this.encrypted.screen(frame)),
         signedOut: (message) => on.signedOut(message),
       },
     });
@@ -104,7 +105,7 @@ export class Client {
     if (this.connection.welcome) return true;
     if (this.connection.greeted) return false;
     for (const record of records) {
-      const c = new Conversation(record);
+      const c = new Conversation(this.encrypted.screen(record));
       c.restore(record);
       this.conversations.set(c.id, c);
     }
@@ -124,6 +125,7 @@ export class Client {
     this.marks.send();
     this.threads.flush();
     this.connection.close();
+    this.encrypted.keyring?.close();
   }
 
   get me() {
@@ -199,6 +201,7 @@ export class Client {
 
   // explain returns what to tell the user about the error that answers a frame.
   explain(error, frame) {
+    if (error.code === 'encryption') return error.message;
     return explain(error, frame, this.get(frame.conv)?.refusal(this.me));
   }
 
@@ -244,14 +247,19 @@ export class Client {
     const { people, count } = this.get(conv);
     const nameOf = (user) => this.profiles.known.get(user)?.name ?? '';
     const mentions = WORDED.has(kind) ? addressed(text, people, people.length >= count, nameOf) : undefined;
-    this.outbox.add({ conv, text, kind, ref, thread, inThread, mentions, files });
+    this.outbox.add({ conv, text, kind, ref, thread, inThread, mentions, files, target: this.encrypted.targetOf(conv, ref) });
     this.signals.onSent(conv);
     this.sender.flush();
   }
 
   // forward sends a message of c to another conversation. The server names the author of the original.
-  forward(c, { id, text, files, forwarded, event }, conv) {
-    this.outbox.add({ conv, text, files, forward: { conv: c.id, ref: id }, forwarded: forwarded || event.from });
+  // Into an encrypted conversation it goes as a copy.
+  async forward(c, { id, text, files, forwarded, event }, conv) {
+    const message = { conv, text, files, forwarded: forwarded || event.from };
+    if (isEncrypted(conv)) message.files = await (await this.encrypted.load()).files.copy(c.id, files, conv);
+    else if (c.isEncrypted) throw new Error('This message can only be forwarded to encrypted conversations.');
+    else message.forward = { conv: c.id, ref: id };
+    this.outbox.add(message);
     this.sender.flush();
   }
 
@@ -306,19 +314,29 @@ export class Client {
 
   // create makes a conversation, or finds the one that there is. The same key is the same room. zone pins a room.
   async create(fields) {
-    const frame = await this.request({ t: 'create', ...fields, display_names: true });
+    const frame = fields.encrypted ? await (await this.encrypted.load()).create(fields)
+      : await this.request({ t: 'create', ...fields, display_names: true });
     return this.directory.take(frame).id;
   }
 
   async add(conv, users) {
-    await this.request({ t: 'add', conv, users, display_names: true });
+    await this.#changeMembers({ t: 'add', conv, users, display_names: true });
   }
 
   async remove(conv, users) {
-    await this.request({ t: 'remove', conv, users });
+    await this.#changeMembers({ t: 'remove', conv, users });
     const c = this.get(conv);
     if (c && users.includes(this.me)) c.member = false;
     this.on.changed();
+  }
+
+  async ban(conv, user) {
+    await this.#changeMembers({ t: 'ban', conv, user });
+  }
+
+  // changeMembers sends such a request. In an encrypted room, the change is also signed.
+  async #changeMembers(frame) {
+    await (isEncrypted(frame.conv) ? (await this.encrypted.load()).changeMembers(frame) : this.request(frame));
   }
 
   async rename(conv, name) {

@@ -2,6 +2,7 @@
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { describeCall, isCall } from './calls.mjs';
+import { asReceived, isEncrypted } from './encrypted.mjs';
 import { compare, idOf, Log } from './log.mjs';
 import { Reading } from './reading.mjs';
 import { ThreadMark } from './thread_mark.mjs';
@@ -10,11 +11,14 @@ import { Unread } from './unread.mjs';
 const LISTED = new Set(['message', 'join', 'leave']); // what the list shows
 const isListed = (event) => LISTED.has(event.kind) || (isCall(event) && describeCall(event, '') !== '');
 const ARCHIVED = 500; // events at most, with those that stay in threads
-const NO_CONTENT = { text: undefined, data: undefined, files: undefined, mentions: undefined };
+const NO_CONTENT = { text: undefined, data: undefined, files: undefined, mentions: undefined, sealed: undefined };
 
 export class Conversation {
   constructor(frame) {
     this.id = frame.id;
+    this.isEncrypted = isEncrypted(frame.id);
+    this.obstacle = null; // why the user can't write in this encrypted conversation: {text, action?, run?}
+    this.access = new Map(); // user -> why that member can't read this encrypted conversation
     this.log = new Log(frame.head);
     this.read = Cursor.parse(frame.read); // as far as the server or this tab knows
     this.member = true; // whether this user is in it, as far as is known
@@ -36,12 +40,13 @@ export class Conversation {
     this.update(frame);
   }
 
-  // record is what the archive keeps: the conversation with its latest events. mark changes with it. Deleted texts are left out.
+  // record is what the archive keeps: the conversation with its latest events. mark changes with it. Deleted and decrypted texts are left out.
   record(most) {
-    const { id, kind, name, topic, zone, people, count, role, blocked, last, log } = this;
+    const { id, kind, name, topic, zone, people, count, role, blocked, log } = this;
+    const last = asReceived(this.last);
     const settings = { public: this.isPublic, announcement: this.isAnnouncement, archived: this.isArchived };
     const loaded = log.loaded && !log.ahead;
-    const held = loaded ? log.latest(most).slice(-ARCHIVED) : [];
+    const held = loaded ? log.latest(most).slice(-ARCHIVED).map(asReceived) : [];
     const deleted = new Set(held.filter((event) => event.kind === 'delete').map(({ ref }) => ref));
     const events = held.map((event) => (deleted.has(idOf(event)) ? { ...event, text: undefined, data: undefined, files: undefined } : event))
       .map((event) => (event.summary ? { ...event, summary: undefined } : event)); // it quotes a reply
@@ -75,7 +80,7 @@ export class Conversation {
     this.counter.count(frame);
     this.blocked = Boolean(blocked); // this user has blocked the other one
     this.role = role; // this user's, in a room
-    this.kind = kind;
+    this.kind = frame.direct ? 'dm' : kind; // to earlier clients, an encrypted direct conversation is a room
     this.name = name;
     this.topic = topic;
     this.zone = zone; // to which the room is pinned
@@ -118,8 +123,9 @@ export class Conversation {
   // updateLast updates the event that the list shows: a later one takes its place, and edits and deletions change it.
   updateLast(event) {
     const { last } = this;
-    if (last && event.ref === idOf(last) && event.kind === 'edit') this.last = { ...last, text: event.text };
-    else if (last && event.ref === idOf(last) && event.kind === 'delete') this.last = { ...last, text: '', data: undefined, files: undefined };
+    if (event.kind === 'edit' && this.isEncrypted && (event.unreadable || !last?.sealed || event.signedAt < last.signedAt)) return;
+    if (last && event.ref === idOf(last) && event.kind === 'edit') this.last = { ...last, text: event.text, ...(event.sealed && { sealed: event.sealed, signedAt: event.signedAt }) };
+    else if (last && event.ref === idOf(last) && event.kind === 'delete') this.last = { ...last, ...NO_CONTENT, text: '' };
     else if (last && event.in_thread) return; // such a reply is listed only for want of another event
     else if (isListed(event) && (!last || last.in_thread || compare(last, event) < 0)) this.last = event;
   }
@@ -157,7 +163,7 @@ export class Conversation {
 
   /** Whether this user can post, reply and edit. */
   get canPost() {
-    return this.isActive && (!this.isAnnouncement || this.isOwned);
+    return this.isActive && !this.obstacle && (!this.isAnnouncement || this.isOwned);
   }
 
   owner(user) {

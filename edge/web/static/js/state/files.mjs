@@ -1,6 +1,7 @@
 // Files: those that the user adds to messages, and the URLs of those in messages.
 
 import { credentialsFor } from '../../../../client/js/cookie.mjs';
+import { isEncrypted } from './encrypted.mjs';
 import { explain } from '../shared/errors.mjs';
 import { withoutLocation } from '../shared/location.mjs';
 import { Upload } from './uploads.mjs';
@@ -53,8 +54,9 @@ export class Files {
       return stripped;
     }, () => { throw Object.assign(new Error('Couldn’t read this file. Attach it again.'), { isFinal: true }); });
     const base = () => connection.places.at.url;
+    const encrypt = isEncrypted(conv) ? async (file) => (await this.client.encrypted.load()).files.encrypt(file) : undefined;
     const upload = new Upload(original, {
-      content, conv, base, token: connection.token, put: this.put, after, changed: on.changed,
+      content, encrypt, conv, base, token: connection.token, put: this.put, after, changed: on.changed,
     });
     return Object.assign(upload, { original, location: includesLocation ? 'included' : '' });
   }
@@ -76,9 +78,15 @@ export class Files {
 
   // take returns the uploaded files of a draft, for a message.
   take(draft) {
-    const files = this.of(draft).map(({ id, name, type, size, width, height }) => ({ id, name, type, size, width, height }));
+    const files = this.of(draft).map(({ id, name, type, size, width, height, sealed }) => (
+      { id, name, type, size, width, height, ...(sealed && { identity: sealed.identity }) }));
     this.added.delete(draft);
     return files;
+  }
+
+  // source resolves with the URL from which the page shows a file of a message.
+  async source(conv, file) {
+    return isEncrypted(conv) ? (await this.client.encrypted.load()).files.url(conv, file) : this.url(conv, file.id);
   }
 
   // url resolves with the URL of a file, which needs no token.

@@ -81,11 +81,14 @@ export function itemsOf(events, nameOf, direct = false, me = '') {
       const item = {
         type: 'message', key, id, event, ts, text: event.text ?? '', mentions: event.mentions, reactions: NONE, replyTo: ref, quoted: about,
         root: thread ?? about?.root ?? ref, replies: repliesTo(event), // the first message of its thread, and how many reply to this one
-        edited: false, changing: false, deleted: !event.text && !event.data && !event.files, files: event.files, forwarded: event.forwarded,
+        edited: false, changing: false, deleted: !event.text && !event.data && !event.files && !event.sealed, files: event.files, forwarded: event.forwarded,
       };
       messages.set(id, item);
       items.push(item);
-    } else if (event.kind === 'edit' && about?.event.from === event.from && event.text) {
+    } else if (event.kind === 'edit' && about?.event.from === event.from && event.unreadable) {
+      about.hasUnreadableEdit ||= !event.unreadable.isPending && !event.unreadable.isReplay;
+    } else if (event.kind === 'edit' && about?.event.from === event.from && event.text && !(event.signedAt < about.signedAt)) {
+      Object.assign(about, { signedAt: event.signedAt, hasUnreadableEdit: false });
       Object.assign(about, { text: event.text, mentions: event.mentions, edited: true, forwarded: '', changing: Boolean(event.unsent) });
     } else if (event.kind === 'delete' && about) {
       Object.assign(about, { text: '', deleted: true, changing: Boolean(event.unsent) });
@@ -186,7 +189,8 @@ export function listed(names) {
 }
 
 // contentOf says in words what a message without a text has.
-export function contentOf({ files, data }) {
+export function contentOf({ files, data, sealed, unreadable }) {
+  if (sealed && unreadable) return 'Encrypted message';
   return files ? files.map(({ name }) => name).join(', ') : data ? 'App data' : '';
 }
 

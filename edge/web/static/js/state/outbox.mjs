@@ -18,7 +18,7 @@ export class Outbox {
   constructor({ now, date, uuid, store, node = () => undefined, onAcknowledged = () => {} }) {
     Object.assign(this, { now, date, uuid, store, node, onAcknowledged });
     this.user = null;
-    // {key, conv, kind, text, ref, thread, inThread, mentions, files, forward, forwarded, at, n, state, tried, left, error}, in the order said: by at, then n. at and tried are dates: they
+    // {key, conv, kind, text, ref, thread, inThread, mentions, files, forward, forwarded, target, at, n, state, tried, left, error}, in the order said: by at, then n. at and tried are dates: they
     // are kept over a reload. left is when the one try left, or null after others.
     // wait is {since, node, attempt}: the date and the node at which its wait began, and the date of its latest try.
     this.items = [];
@@ -52,9 +52,9 @@ export class Outbox {
     this.items = this.items.filter(({ key }) => this.#name(key) !== name);
   }
 
-  add({ conv, kind = 'message', text, ref, thread, inThread, mentions, files, forward, forwarded }) {
+  add({ conv, kind = 'message', text, ref, thread, inThread, mentions, files, forward, forwarded, target }) {
     if (this.items.length >= MOST) throw new Error('Too many messages are waiting to be sent. Try again once they’ve gone through.');
-    const item = { key: this.uuid(), conv, kind, text, ref, thread, inThread, mentions, files, forward, forwarded, at: this.date(), n: (this.items.at(-1)?.n ?? 0) + 1, state: 'queued', tried: 0, left: null, error: '' };
+    const item = { key: this.uuid(), conv, kind, text, ref, thread, inThread, mentions, files, forward, forwarded, target, at: this.date(), n: (this.items.at(-1)?.n ?? 0) + 1, state: 'queued', tried: 0, left: null, error: '' };
     item.wait = this.#beginWait();
     this.items.push(item);
     this.#keep(item);

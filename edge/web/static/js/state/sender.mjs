@@ -1,6 +1,7 @@
 // Sender sends what waits in the outbox, and shows it in its conversation once the server has it.
 
 import { Conversation } from './conversation.mjs';
+import { isEncrypted } from './encrypted.mjs';
 
 export class Sender {
   constructor(client) {
@@ -16,10 +17,13 @@ export class Sender {
 
   async #send({ t, ...said }) {
     const { client } = this;
-    const { files, forwarded } = client.outbox.items.find(({ key }) => key === said.key) ?? {}; // files with their names
+    const item = client.outbox.items.find(({ key }) => key === said.key);
+    const { files, forwarded } = isEncrypted(said.conv) ? {} : item; // files with their names
     try {
+      if (isEncrypted(said.conv)) said = await (await client.encrypted.load()).seal(item);
       const { origin, seq, ts, n } = await client.connection.request({ t, ...said });
       const event = { ...said, files, forwarded, origin, seq, ts, n, from: client.me, own: true, took: client.outbox.acknowledge(said.key) };
+      client.encrypted.screen({ conv: said.conv, events: [event] });
       if (files) event.hasGuessedFiles = true; // until the server's event brings their types and sizes
       if (said.in_thread) event.hasGuessedPlace = true; // a server of an earlier version posts it in the room
       const c = client.get(said.conv);

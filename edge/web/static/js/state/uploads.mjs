@@ -21,8 +21,9 @@ export class Upload {
   // file is a File. put({method, url, headers, body, signal, progress, credentials}) sends a request, and resolves with {status, header(name), text}.
   // It rejects without an answer. conv is the conversation that will get the file: that of a pinned room must not leave its zone.
   // content resolves with a Blob of the same size that is sent in place of the file.
-  constructor(file, { content = file, conv, base, token, put, after, changed }) {
-    Object.assign(this, { file, content, conv, base, token, put, after, changed });
+  // encrypt(content) resolves with {file, identity}. The server then gets that file, with its name and type.
+  constructor(file, { content = file, encrypt, conv, base, token, put, after, changed }) {
+    Object.assign(this, { file, content, encrypt, conv, base, token, put, after, changed });
     this.name = file.name || 'file';
     this.type = file.type;
     this.size = file.size;
@@ -53,7 +54,7 @@ export class Upload {
       const before = this.sent;
       try {
         await this.#step();
-        if (this.id && this.known && this.sent === this.size) this.state = 'done';
+        if (this.id && this.known && this.sent === (this.sealed?.file ?? this).size) this.state = 'done';
         wait = RETRY_FIRST;
       } catch (error) {
         if (this.aborted.signal.aborted) return;
@@ -75,11 +76,13 @@ export class Upload {
   // step creates the upload, asks how far it has come, or sends the next part.
   async #step() {
     this.file = await this.content;
+    if (this.encrypt) this.sealed ??= await this.encrypt(this.file).catch((error) => { throw Object.assign(error, { isFinal: true }); });
     this.aborted.signal.throwIfAborted();
     if (!this.id) {
-      const said = { filename: this.name, ...(this.type && { filetype: this.type }), ...(this.conv && { conv: this.conv }) };
+      const { name, type, size } = this.sealed?.file ?? this;
+      const said = { filename: name, ...(type && { filetype: type }), ...(this.conv && { conv: this.conv }) };
       const metadata = Object.entries(said).map(([key, value]) => `${key} ${base64(value)}`).join(',');
-      const answer = await this.#request('POST', { 'Upload-Length': String(this.size), 'Upload-Metadata': metadata });
+      const answer = await this.#request('POST', { 'Upload-Length': String(size), 'Upload-Metadata': metadata });
       this.id = answer.header('Location').split('/').at(-1);
       this.sent = 0;
     } else if (!this.known) {
@@ -98,7 +101,7 @@ export class Upload {
   async #sendPart() {
     const from = this.sent;
     const base = this.base();
-    const body = this.file.slice(from, from + Math.min(this.#chunk, chunkLimits.get(base) ?? CHUNK));
+    const body = (this.sealed ?? this).file.slice(from, from + Math.min(this.#chunk, chunkLimits.get(base) ?? CHUNK));
     const headers = { 'Upload-Offset': String(from), 'Content-Type': 'application/offset+octet-stream' };
     /** @param {number} bytes */
     const progress = (bytes) => {

@@ -25,7 +25,7 @@ export class Announcer {
 
   // announce adds the messages of others that were delivered since the last call. nameOf returns the name of a user.
   announce(items, nameOf) {
-    const news = items.filter(({ event }) => event.fresh);
+    const news = items.filter(({ event }) => event.fresh && !event.unreadable?.isPending);
     if (news.length === 0) return;
     for (const { event } of news) event.fresh = false;
     if (this.waiting.length === 0) setTimeout(() => this.#addLines(), COLLECT_FOR);

@@ -76,7 +76,7 @@ export class ConversationView {
       react: (id, text) => this.actions.react(id, text),
       jump: (id) => this.jumpTo(id),
       go: onGo,
-      url: (conv, file) => client.files.url(conv, file),
+      url: (conv, file) => client.files.source(conv, file),
       thread: this.openThread,
       isOwn: (origin) => [client.connection.places.own, ...client.connection.places.others].some(({ url }) => new URL(url).origin === origin),
       retry: (key) => client.retry(key),
@@ -257,8 +257,9 @@ export class ConversationView {
     setText(this.about, c.direct ? person.filter(Boolean).join(' · ') : cut || members);
     setText(this.topic, topic);
     this.topic.title = topic;
-    this.badge.hidden = !c.isArchived && !c.isPublic;
-    setText(this.badge, c.isArchived ? 'Archived' : 'Public');
+    this.title.classList.toggle('encrypted', c.isEncrypted);
+    this.badge.hidden = !c.isArchived && !c.isPublic && !c.isEncrypted;
+    setText(this.badge, c.isArchived ? 'Archived' : c.isEncrypted ? 'Encrypted' : 'Public');
     this.details.hidden = !c.member;
     this.el.classList.toggle('no-posts', !c.canPost);
     this.el.classList.toggle('archived', c.isArchived);
@@ -272,7 +273,7 @@ export class ConversationView {
     this.unreadThreads.update(c);
     this.pins.hidden = !c.member || c.pins.length === 0;
     this.pins.title = count(c.pins.length, 'pinned message');
-    this.find.hidden = !c.member || !this.client.search.isSupported;
+    this.find.hidden = !c.member || !(this.client.search.isSupported || c.isEncrypted);
   }
 
   // status says whether the other member of a direct conversation is online, if that is known.

@@ -9,7 +9,7 @@ const WIDE = 360; // px of a picture at most
 const HIGH = 300;
 const EMPTY = 'data:image/gif;base64,R0lGODlhAQABAIAAAAAAAP///yH5BAEAAAAALAAAAAABAAEAAAIBRAA7';
 
-// files returns the files of a message. url(conv, id) resolves with the URL of one. Until the message is sent, its
+// files returns the files of a message. url(conv, file) resolves with the URL of one. Until the message is sent, its
 // types are only the browser's guesses, and nothing can be played.
 export function files(conv, all, url, isSent) {
   return h('ul', { class: 'files' }, all.map((file) => {
@@ -25,7 +25,7 @@ export const shownName = (name) => name.replace(/[\u061c\u200e\u200f\u202a-\u202
 
 // picture shows a thumbnail, and takes the room that it needs before that is loaded.
 export function picture(conv, file, url) {
-  const { id, name, width, height, preview } = file;
+  const { name, width, height, preview } = file;
   const small = /^[A-Za-z0-9+/=]+$/.test(preview ?? '') ? `data:image/jpeg;base64,${preview}` : EMPTY;
   const image = h('img', { src: small, alt: shownName(name) });
   fit(image, width, height);
@@ -33,8 +33,9 @@ export function picture(conv, file, url) {
   const load = async () => {
     setText(problem, '');
     try {
-      const original = await url(conv, id);
-      const loaded = await decoded(`${original}/thumbnail`).catch(() => decoded(original)); // an older node has none
+      const original = await url(conv, file);
+      const loaded = await decoded(isDecrypted(original) ? original : `${original}/thumbnail`)
+        .catch(() => decoded(original)); // an older node has none
       image.src = loaded.src;
       // Browsers differ in which orientations they apply.
       if (Math.sign(loaded.width - loaded.height) === -Math.sign(width - height)) fit(image, height, width);
@@ -45,7 +46,7 @@ export function picture(conv, file, url) {
   load();
   const onclick = () => {
     if (problem.textContent) load();
-    else url(conv, id).then((src) => enlarge(image, src, file), (error) => setText(problem, error.message));
+    else url(conv, file).then((src) => enlarge(image, src, file), (error) => setText(problem, error.message));
   };
   return h('button', { type: 'button', class: 'photo', tabindex: -1, title: shownName(name), onclick }, image, problem);
 }
@@ -73,13 +74,14 @@ function enlarge(thumbnail, src, file) {
   decoded(src).then(() => { image.src = src; }, () => {}); // the link shows why
   const el = h('dialog', { class: 'picture-dialog', 'aria-label': name }, image,
     h('div', { class: 'picture-bar' }, h('bdi', {}, name),
-      h('a', { href: src, target: '_blank', rel: 'noopener noreferrer' }, 'Open original'),
+      link(src, file.name, isDecrypted(src) ? 'Download' : 'Open original'),
       iconButton('close', 'Close', () => el.close(), { autofocus: true })));
   modal(el);
 }
 
 // player plays audio or video. Its size is fixed, so that messages don't move when it loads.
-function player(conv, { id, name, type }, url) {
+function player(conv, file, url) {
+  const { id, name, type } = file;
   const kind = mediaKind(type);
   const media = h(kind, { controls: true, playsinline: true, preload: 'metadata', 'aria-label': shownName(name) });
   const problem = h('span', {});
@@ -93,7 +95,7 @@ function player(conv, { id, name, type }, url) {
   const load = async () => {
     show('');
     try {
-      const src = await url(conv, id);
+      const src = await url(conv, file);
       if (!media.isConnected) return; // the message was redrawn, and has kept its player
       const { currentTime } = media;
       media.src = src;
@@ -107,20 +109,28 @@ function player(conv, { id, name, type }, url) {
   return h('div', { class: `player ${kind}`, 'data-keep': id }, media, notice);
 }
 
-function row(conv, { id, name, size }, url) {
+function row(conv, file, url) {
+  const { name, size } = file;
   const problem = h('span', { class: 'problem', role: 'alert' });
   return h('button', {
     type: 'button', class: 'file', tabindex: -1,
     onclick: () => {
       setText(problem, '');
-      open(url(conv, id)).catch((error) => setText(problem, error.message));
+      open(url(conv, file), name).catch((error) => setText(problem, error.message));
     },
   }, icon('file'), h('span', { class: 'file-name' }, h('bdi', {}, shownName(name)), ' ', h('span', { class: 'meta' }, bytes(size)), problem));
 }
 
 // open shows a file in a tab of its own, or saves it, as the server says.
-export async function open(url) {
-  h('a', { href: await url, target: '_blank', rel: 'noopener noreferrer' }).click();
+export async function open(url, name) {
+  link(await url, name).click();
+}
+
+const isDecrypted = (url) => url.startsWith('blob:');
+
+// link leads to a file. A decrypted one has this page's origin, so it is saved and never opened.
+function link(href, name, label = '') {
+  return h('a', isDecrypted(href) ? { href, download: shownName(name) } : { href, target: '_blank', rel: 'noopener noreferrer' }, label);
 }
 
 // AddedFiles shows the files that the user adds to a message, with their progress.

@@ -11,7 +11,7 @@ const USERNAME = /^[\w.:@-]{1,64}$/;
 
 /**
  * A room, or a person with whom there may be no conversation yet.
- * @typedef {{key: string, title: string, conv?: string, user?: string}} Target
+ * @typedef {{key: string, title: string, conv?: string, user?: string, isEncrypted?: boolean}} Target
  */
 
 export function forward(client, c, item) {
@@ -25,7 +25,7 @@ export function forward(client, c, item) {
   const search = field('To', '', {
     type: 'search', autofocus: true, placeholder: c.zone ? 'Search rooms' : 'Search rooms and people', dir: 'auto',
     oninput: () => {
-      directory.search((!c.zone && typed()) || null);
+      directory.search((!c.zone && !c.isEncrypted && typed()) || null);
       update();
     },
   });
@@ -38,7 +38,7 @@ export function forward(client, c, item) {
     states.set(key, 'Sending…');
     update();
     try {
-      client.forward(c, item, conv ?? await client.create({ kind: 'dm', members: [user] }));
+      await client.forward(c, item, conv ?? await client.create({ kind: 'dm', members: [user] }));
       states.set(key, 'Sent');
     } catch (error) {
       states.delete(key);
@@ -51,11 +51,11 @@ export function forward(client, c, item) {
     face: (to) => ({ ...to, picture: to.user ? profiles.of(to.user).picture : '', state: states.get(to.key) }),
     make: ({ picture, state, ...to }) => h('li', {},
       avatar(to.user ?? to.title, to.user ? 'person' : 'room', '', { name: to.title, picture }),
-      h('span', { class: 'member' }, h('strong', {}, h('bdi', {}, to.title)),
+      h('span', { class: 'member' }, h('strong', { class: to.isEncrypted && 'encrypted' }, h('bdi', {}, to.title)),
         to.user && to.user !== to.title && h('span', { class: 'meta' }, to.user)),
       h('button', {
         class: 'link', type: 'button', 'aria-disabled': String(Boolean(state)), onclick: () => send(to),
-        'aria-label': `${state === 'Sent' ? state : 'Send'} to ${to.title}`,
+        'aria-label': `${state === 'Sent' ? state : 'Send'} to ${to.title}${to.isEncrypted ? ', encrypted' : ''}`,
       }, state ?? 'Send')),
   });
 
@@ -64,6 +64,7 @@ export function forward(client, c, item) {
   /** @returns {Target} */
   const targetOf = (to) => ({
     ...to.direct ? person(to.other(me)?.user ?? me) : { key: to.id }, title: client.title(to), conv: to.id,
+    ...to.isEncrypted && { key: to.id, isEncrypted: true },
   });
 
   /** Returns the user's conversations that match the search, and then people with whom there is none. */
@@ -71,9 +72,9 @@ export function forward(client, c, item) {
     const words = typed().toLowerCase().split(/\s+/).filter(Boolean);
     const matches = ({ title, user = '' }) => words.every((word) => `${title}\n${user}`.toLowerCase().includes(word));
     const isListed = ({ user }) => directory.results.some((profile) => profile.user === user); // it ignores accents
-    const isOpen = (to) => to.canPost && !to.blocked && (!c.zone || to.zone === c.zone);
+    const isOpen = (to) => to.canPost && !to.blocked && (!c.zone || to.zone === c.zone) && (!c.isEncrypted || to.isEncrypted);
     const found = client.list().filter(isOpen).map(targetOf).filter((to) => matches(to) || isListed(to));
-    if (c.zone) return found; // a direct conversation is in no zone
+    if (c.zone || c.isEncrypted) return found; // a new direct conversation is in no zone, and not encrypted
     const known = new Set(client.list().filter((to) => to.member).map((to) => targetOf(to).key));
     const members = c.people.map(({ user }) => user).filter((user) => words.length > 0 && matches(person(user)));
     const users = new Set([...members, ...directory.results.map(({ user }) => user)]);
@@ -92,7 +93,8 @@ export function forward(client, c, item) {
   const preview = item.text ? plain(item.text, authorOf(item)) : contentOf(item.event);
   const box = dialog('Forward message', h('p', { class: 'quoted', dir: 'auto' }, preview),
     c.zone && h('p', { class: 'hint' }, `This message can only be forwarded to rooms stored in ${c.zone}.`),
-    item.files && h('p', { class: 'hint' }, 'Attachments may become unavailable if the original message is deleted.'), search.el, list, none, problem);
+    c.isEncrypted && h('p', { class: 'hint' }, 'This message can only be forwarded to encrypted conversations.'),
+    item.files && !c.isEncrypted && h('p', { class: 'hint' }, 'Attachments may become unavailable if the original message is deleted.'), search.el, list, none, problem);
   update();
   box.addEventListener('close', client.onChange(update));
   client.directory.listAll().then(() => { if (box.isConnected) update(); });

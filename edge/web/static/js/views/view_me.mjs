@@ -18,6 +18,7 @@ function describePlace({ name, unreachable, via }) {
 }
 
 // me returns the dialog, and what draws it anew. onSignOut(everywhere) signs out, or throws the reason why not.
+// It resolves with false if the user has changed their mind.
 // onAccount opens the account's dialog, if the server has built-in accounts. onExport downloads the user's data.
 // calls is the section for calls, if the server has them.
 export function me(client, onSignOut, onAccount, onExport, calls) {
@@ -70,8 +71,7 @@ export function me(client, onSignOut, onAccount, onExport, calls) {
   const leave = (everywhere) => async () => {
     refusal.textContent = '';
     try {
-      await onSignOut(everywhere);
-      box.close();
+      if (await onSignOut(everywhere) !== false) box.close();
     } catch (error) {
       refusal.textContent = `You’re still signed in. ${error.message}`;
     }
@@ -92,6 +92,8 @@ export function me(client, onSignOut, onAccount, onExport, calls) {
     Network: [network, facts],
     Account: [
       onAccount && actionRow('Manage sign-in', 'Your password, passkeys and devices.', onAccount),
+      client.encrypted.isAvailable && actionRow('Manage encryption', 'The devices that can read your encrypted conversations.',
+        async () => (await client.encrypted.load()).screens.manage()),
       actionRow('Download my data', 'Get a ZIP file of your messages and files.', onExport),
       unsent
         ? signOutRow('Sign out', 'If you sign out, your unsent messages will be lost.', twice(leave(false)))

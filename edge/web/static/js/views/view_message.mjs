@@ -31,7 +31,8 @@ export function face(item, { me, room, users, seenId, online, thread, threads, s
     type, key, id: item.id, mine, from: event.from, ...profiles.of(event.from), room, group: item.group, followed: item.followed,
     text: words(item), users: mentioned(item, users, nameOf), calls: !mine && !item.deleted && calls(item, me), plain: item.deleted || !item.text, conv: event.conv ?? event.unsent?.conv, files: item.deleted ? null : item.files, deleted: item.deleted, forwarded: !item.deleted && item.forwarded ? profiles.name(item.forwarded) : '',
     quoted: item.replyTo && !item.group && !item.deleted ? { id: item.replyTo, from: item.quoted && profiles.name(item.quoted.event.from), text: item.quoted ? clip(brief(item.quoted, nameOf), 240) : 'View original message' } : null,
-    data: item.edited ? undefined : event.data,
+    data: item.edited || !item.text ? undefined : event.data,
+    unreadable: !item.deleted && !item.text && event.unreadable?.message, hasUnreadableEdit: item.hasUnreadableEdit,
     author: authorOf(item),
     summary: item.replies > 0 && !thread ? summaryFace(item, threads?.get(item.root ?? item.id), profiles) : null,
     shared: item.root && !event.in_thread && !item.deleted ? sharedLabel : undefined,
@@ -82,14 +83,14 @@ export function draw(f, on) {
           f.quoted && quote(f.quoted, on),
           f.forwarded && h('div', { class: 'forwarded' }, 'Forwarded from ', h('bdi', {}, f.forwarded)),
           f.files && files(f.conv, f.files, on.url, !unsent),
-          f.plain ? !f.files && h('p', { dir: 'auto' }, f.text)
+          f.plain ? !f.files && h('p', { dir: 'auto', class: f.unreadable && 'unreadable' }, f.unreadable || f.text)
             : laidOut(f.text, f.data, (text) => written(text, f.users, on, f.author))),
         !unsent && iconButton('more', `More actions for message from ${f.name || f.from}`, (event) => on.menu(f.id, event.currentTarget), { tabindex: -1, class: 'more-button', 'aria-haspopup': 'menu' })),
       f.reactions.length > 0 && h('div', { class: 'reactions' }, f.reactions.map(([text, shown, users, own]) => h('button', {
         type: 'button', class: 'chip', tabindex: -1, title: users.join(', '), 'aria-pressed': String(own),
         'aria-label': `${shown} ${count(users.length, 'reaction')} from ${users.join(', ')}`, onclick: () => on.react(f.id, text),
       }, h('span', { class: 'reaction', dir: 'auto' }, shown), ' ', h('span', {}, users.length)))),
-      h('div', { class: `meta${unsent || f.edited || f.seen || f.delayed ? '' : ' quiet'}` }, unsent ? sending(f, on) : facts(f)),
+      h('div', { class: `meta${unsent || f.edited || f.hasUnreadableEdit || f.seen || f.delayed ? '' : ' quiet'}` }, unsent ? sending(f, on) : facts(f)),
       f.summary && drawSummary(f.summary, () => on.thread(f.id))));
 }
 
@@ -109,6 +110,7 @@ function facts(f) {
   const took = f.own ? 'Time to send' : 'Delivery time';
   return [h('time', {}, f.at), h('span', { class: 'net' }, region(f.region), f.took && h('span', { class: 'took', title: took }, f.took)),
     f.delayed && h('span', { class: 'delayed', title: 'Arrived late, and appears where it was sent' }, 'Delayed'),
+    f.hasUnreadableEdit && h('span', {}, 'A later edit can’t be decrypted. Ask the sender to send it again.'),
     f.edited && h('span', {}, 'Edited'), f.seen && h('span', {}, 'Seen')];
 }
 

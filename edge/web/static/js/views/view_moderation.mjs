@@ -27,13 +27,15 @@ export function report(client, c, item) {
     h('input', { type: 'radio', name: 'reason', value, onchange: () => { reason = value; } }), label));
   const send = async () => {
     if (!reason) throw new Error('Choose a reason.');
-    await client.request({ t: 'report', conv: c.id, ref: item.id, reason });
+    await client.request({ t: 'report', conv: c.id, ref: item.id, reason, ...(c.isEncrypted && { text: item.text }) });
     box.close();
     client.on.notice('Report sent');
   };
   const preview = item.text ? plain(item.text, authorOf(item)) : contentOf(item.event);
   const box = dialog('Report message', h('p', { class: 'quoted', dir: 'auto' }, preview), form('Report', send,
     h('fieldset', { class: 'choice reasons' }, h('legend', {}, 'What’s wrong with this message?'), choices),
+    c.isEncrypted && h('p', { class: 'hint' }, item.text ? 'This conversation is encrypted, so your report includes '
+      + 'the decrypted text of this message.' : 'This conversation is encrypted. Your report won’t include any content.'),
     h('p', { class: 'hint' }, 'Administrators will see this message and your name, but nothing else from the ',
       'conversation. The author won’t be told.')));
 }
@@ -47,7 +49,7 @@ export function report(client, c, item) {
 export function confirmBan(client, c, user) {
   const name = client.profiles.name(user);
   const el = form('Ban', async () => {
-    await client.request({ t: 'ban', conv: c.id, user });
+    await client.ban(c.id, user);
     box.close();
   }, h('p', {}, h('bdi', {}, name), name !== user && ` (${user})`, ' and their bots will be removed from this room. ',
     'They can’t rejoin, even with an invite link, until they’re unbanned.'));

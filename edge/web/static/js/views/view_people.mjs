@@ -1,7 +1,7 @@
 // The dialog that starts a conversation.
 
 import { uuid } from '../shared/random.mjs';
-import { dialog, field, form, select } from './view_dialog.mjs';
+import { dialog, field, form, select, toggle } from './view_dialog.mjs';
 import { people } from './view_profile.mjs';
 import { accessToggles, entered } from './view_room_settings.mjs';
 
@@ -11,6 +11,11 @@ export function newConversation(client, onOpen, isPublic = false) {
   const nameProps = { dir: 'auto', autocapitalize: 'sentences', autofocus: isPublic };
   const name = field('Room name', 'Leave blank to start a direct message.', nameProps);
   const { toggles, changes } = accessToggles({ isPublic });
+  let isEncrypted = false;
+  const encryption = toggle('End-to-end encryption', 'Only members can read messages, not the server or its administrators. '
+    + 'Up to 100 people. You can’t change this later.', false, (isOn) => {
+    isEncrypted = toggles[0].hidden = isOn;
+  });
   const zones = client.connection.welcome?.zones ?? [];
   const residency = select('Data residency', 'Only people whose home region is in the zone can join. You can’t change this later.',
     [['', 'No restriction'], ...zones.map((zone) => [zone, `Store only in ${zone}`])]);
@@ -22,14 +27,16 @@ export function newConversation(client, onOpen, isPublic = false) {
     const members = await client.profiles.namesIn(whom.input.value);
     const room = entered(name, 'name');
     const access = { public: isPublic || undefined, ...changes };
+    if (isEncrypted) access.public = undefined;
     const zone = residency.input.value || undefined;
     if (!room && zone) throw new Error('Enter a room name. Direct messages can’t be restricted to a zone.');
     if (!room && (access.public || access.announcement)) throw new Error('Enter a room name.');
     if (!room && members.length !== 1) throw new Error(members.length === 0 ? 'Add at least one person, or enter a room name.' : 'Enter a room name to chat with more than one person.');
     const fields = room ? { kind: 'room', name: room, key, zone, ...access } : { kind: 'dm' };
-    const id = await client.create({ ...fields, members });
+    if (isEncrypted && !await (await client.encrypted.load()).screens.prepare()) return;
+    const id = await client.create({ ...fields, members, encrypted: isEncrypted || undefined });
     box.close();
     onOpen(id);
-  }, whom.el, name.el, ...toggles, zones.length > 0 && residency.el));
+  }, whom.el, name.el, ...toggles, client.encrypted.isAvailable && encryption, zones.length > 0 && residency.el));
   box.addEventListener('input', changed);
 }

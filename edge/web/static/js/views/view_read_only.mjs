@@ -10,6 +10,7 @@ export class ReadOnlyView {
   #conversation = null;
   #reason = h('span', {});
   #unarchive;
+  #resolve = h('button', { class: 'link', type: 'button', onclick: () => this.#conversation?.obstacle?.run() });
 
   /**
    * @param {Client} client
@@ -22,7 +23,7 @@ export class ReadOnlyView {
     const onkeydown = (/** @type {KeyboardEvent} */ { key }) => key === 'Escape' && onEscape();
     /** @type {HTMLElement} It takes the focus whenever the field would. */
     this.el = h('p', { class: 'read-only', role: 'status', tabindex: -1, hidden: true, onkeydown },
-      this.#reason, ' ', this.#unarchive);
+      this.#reason, ' ', this.#unarchive, this.#resolve);
   }
 
   /** @param {Conversation} c */
@@ -31,6 +32,9 @@ export class ReadOnlyView {
     this.el.hidden = !c.member || c.canPost;
     this.#unarchive.hidden = !(c.isArchived && c.isOwned);
     const archived = 'This room is archived. You can read and search it, but not post.';
-    if (!this.el.hidden) setText(this.#reason, c.isArchived ? archived : 'Only owners can post in this room.');
+    const reason = c.obstacle?.text ?? (c.isArchived ? archived : 'Only owners can post in this room.');
+    this.#resolve.hidden = !c.obstacle?.action;
+    setText(this.#resolve, c.obstacle?.action ?? '');
+    if (!this.el.hidden) setText(this.#reason, reason);
   }
 }

@@ -20,9 +20,9 @@ export function entered({ input }, what) {
 
 /**
  * Returns the checkboxes for who can join and who can post, and the settings that the user has changed with them.
- * @param {{isPublic?: boolean, isAnnouncement?: boolean}} initial
+ * @param {{isPublic?: boolean, isAnnouncement?: boolean, isEncrypted?: boolean}} initial
  */
-export function accessToggles({ isPublic = false, isAnnouncement = false }) {
+export function accessToggles({ isPublic = false, isAnnouncement = false, isEncrypted = false }) {
   /** @type {{public?: boolean, announcement?: boolean}} */
   const changes = {};
   /** @type {(name: keyof typeof changes, label: string, hint: string, wasOn: boolean) => HTMLElement} */
@@ -34,5 +34,6 @@ export function accessToggles({ isPublic = false, isAnnouncement = false }) {
     setting('public', 'Public room', 'Anyone can find this room, join it, and read all of its history.', isPublic),
     setting('announcement', 'Announcement room', 'Only owners can post. Members can read and react.', isAnnouncement),
   ];
+  toggles[0].hidden = isEncrypted;
   return { toggles, changes };
 }

@@ -2,6 +2,7 @@
 
 import { avatar, h, iconButton, Rows, setText } from '../shared/dom.mjs';
 import { when } from '../shared/format.mjs';
+import { isEncrypted } from '../state/encrypted.mjs';
 import { idOf } from '../state/log.mjs';
 import { excerpt } from '../state/search.mjs';
 
@@ -19,10 +20,11 @@ export class SearchView {
       h('option', { value: 'newest' }, 'Most recent'), h('option', { value: 'best' }, 'Most relevant'));
     this.list = h('ul', {});
     this.state = h('p', { class: 'hint', role: 'status' });
+    this.scope = h('p', { class: 'hint' });
     this.more = h('button', { class: 'link', type: 'button', onclick: () => client.search.loadMore() }, 'Show more results');
     const operators = h('details', {}, h('summary', {}, 'Search filters'), h('ul', {}, OPERATORS.map(([name, value, meaning]) => h('li', {},
       h('button', { type: 'button', onclick: () => onOperator(name) }, h('code', {}, name, h('i', {}, value)), ' ', meaning)))));
-    this.el = h('section', { class: 'found', 'aria-label': 'Messages' }, h('header', {}, h('h2', {}, 'Messages'), this.order), operators, this.list, this.state, this.more);
+    this.el = h('section', { class: 'found', 'aria-label': 'Messages' }, h('header', {}, h('h2', {}, 'Messages'), this.order), operators, this.list, this.state, this.more, this.scope);
     this.rows = new Rows(this.list, { face: (result) => this.#face(result), make: (face) => row(face, onOpen) });
   }
 
@@ -32,12 +34,16 @@ export class SearchView {
     const { query, results, state, error, more, isIncomplete, isSupported } = search;
     this.within.hidden = !conv;
     if (conv) setText(this.within.querySelector('bdi'), this.client.title(this.client.get(conv)));
-    this.el.hidden = !isSupported || (!query && !conv);
+    this.within.querySelector('bdi').classList.toggle('encrypted', isEncrypted(conv));
+    this.order.hidden = isEncrypted(conv);
+    const isPartial = !conv && query && this.client.list().some((c) => c.isEncrypted);
+    setText(this.scope, isPartial ? 'To search an encrypted conversation, open it and select its search button.' : '');
+    this.el.hidden = !(isSupported || isEncrypted(conv)) || (!query && !conv);
     if (this.el.hidden) return;
     this.order.value = search.order;
     this.rows.update(results);
     const offline = connection.state !== 'online' && 'You can search messages when you’re back online.';
-    const none = results.length === 0 && (state ? 'Searching…' : query && 'No results');
+    const none = results.length === 0 && (state ? 'Searching…' : query && (more ? 'No results in recent messages' : 'No results'));
     setText(this.state, (state === 'failed' && error) || offline || none || (isIncomplete && 'Some results may be missing. Try again later.') || '');
     this.more.hidden = !more || state === 'failed';
   }

@@ -155,6 +155,7 @@ export class ThreadView {
     const { client, thread: { c, log, error, mark: { following, isCurrent } } } = this;
     const { threads } = client;
     setText(this.where, client.title(c));
+    this.where.classList.toggle('encrypted', c.isEncrypted);
     this.follow.hidden = !threads.isSupported || !c.member || !(following || isCurrent);
     setText(this.follow, following ? 'Unfollow' : 'Follow');
     this.follow.title = following ? 'Turn off notifications for replies' : 'Get notified about new replies';

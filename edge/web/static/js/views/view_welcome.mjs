@@ -44,7 +44,7 @@ export class WelcomeView {
       make: (/** @type {ReturnType<typeof faceOf>} */ face) => {
         const { key, title, user, picture } = face;
         const symbol = user ? avatar(user, 'person', '', { name: title, picture }) : roomIcon(face);
-        return tile(symbol, title, face.detail, () => on.open(key));
+        return tile(symbol, title, face.detail, () => on.open(key), face.isEncrypted);
       },
     });
     this.#suggested = h('div', { class: 'suggested' }, h('h3', {}, 'Jump in'), list);
@@ -110,7 +110,7 @@ function faceOf(client, c) {
   else if (more) detail = 'New messages';
   else if (messages > 0) detail = count(messages, 'new message');
   const picture = user && client.profiles.of(user).picture;
-  return { key: c.id, title: client.title(c), user, picture, isPublic: c.isPublic, detail };
+  return { key: c.id, title: client.title(c), user, picture, isPublic: c.isPublic, isEncrypted: c.isEncrypted, detail };
 }
 
 /**
@@ -118,8 +118,9 @@ function faceOf(client, c) {
  * @param {string} title
  * @param {string} detail
  * @param {() => void} onclick
+ * @param {boolean} [isEncrypted]
  */
-function tile(symbol, title, detail, onclick) {
+function tile(symbol, title, detail, onclick, isEncrypted = false) {
   return h('li', {}, h('button', { class: 'tile', type: 'button', onclick },
-    symbol, h('bdi', {}, title), h('bdi', { class: 'hint' }, detail)));
+    symbol, h('bdi', { class: isEncrypted && 'encrypted' }, title), h('bdi', { class: 'hint' }, detail)));
 }

@@ -1,0 +1,202 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+import { adviceFor } from '../static/js/e2e/advice.mjs';
+import { shownFile } from '../static/js/e2e/files.mjs';
+import { Keyring } from '../static/js/e2e/keyring.mjs';
+import { itemsOf, lastWords } from '../static/js/state/items.mjs';
+import { idOf } from '../static/js/state/log.mjs';
+import { serve } from './e2e_server.mjs';
+import { CONV, conversation, event, Tab, US } from './fake.mjs';
+
+async function until(f) {
+  while (!f()) await nextTurn();
+}
+
+/** Returns Alice's tab in an encrypted room with Bob. Its module arrives when `arrive` is called. */
+async function room(t) {
+  const server = serve(t);
+  const [alice, bob] = await server.users('alice', 'bob');
+  const { id } = await bob.createRoom({ members: ['alice'] });
+  const listed = conversation({ id, kind: 'room', name: 'Plans', head: '', members: undefined });
+  const start = async ({ device = alice, store, isLate = false } = {}) => {
+    let arrive;
+    const arrived = new Promise((resolve) => { arrive = resolve; });
+    const loadEncryption = (client) => arrived.then(() => new Keyring(client, device));
+    if (!isLate) arrive();
+    const welcome = { encryption: true, conversations: [listed, conversation()] };
+    const tab = await Tab.start(welcome, { store, env: { loadEncryption } });
+    const c = tab.client.get(id);
+    c.log.ask();
+    c.log.page([], false);
+    return Object.assign(tab, {
+      c,
+      arrive,
+      deliver: async (...events) => {
+        for (const one of events) await tab.socket.frame(one);
+      },
+      opened: () => until(() => c.log.events.every(({ unreadable }) => !unreadable?.isPending)),
+      shown: () => itemsOf(c.log.events).map((item) => item.text || item.event.unreadable.message),
+      sent: async (type = 'send') => {
+        await until(() => tab.socket.sent.some((frame) => frame.t === type));
+        return tab.socket.take(type)[0];
+      },
+    });
+  };
+  return { server, alice, bob, id, start };
+}
+
+test('messages keep their order while the module loads, and plain conversations don’t wait', async (t) => {
+  const { bob, id, start } = await room(t);
+  const tab = await start({ isLate: true });
+  await tab.deliver(await bob.send(id, 'one'), await bob.send(id, 'two'), event(US, 4, 40, { text: 'plain' }));
+  assert.deepEqual(tab.shown(), ['Decrypting…', 'Decrypting…']);
+  assert.equal(tab.conv.last.text, 'plain');
+  assert.equal(tab.c.counter.total.messages, 2);
+  assert.equal(lastWords(tab.c.last, 'alice', true), 'Encrypted message');
+  tab.arrive();
+  await tab.opened();
+  assert.deepEqual(tab.shown(), ['one', 'two']);
+  assert.equal(lastWords(tab.c.last, 'alice', true), 'two');
+});
+
+test('the latest signed edit stands in any order, and the archive gets only ciphertext', async (t) => {
+  const { server, bob, id, start } = await room(t);
+  const tab = await start();
+  const first = await bob.send(id, 'secret 1', { forwarded: 'secret-carol' });
+  const edit = async (text) => (await bob.seal({ conv: id, kind: 'edit', ref: idOf(first), target: first, text })).frame;
+  const [older, newer] = [await edit('secret 2'), await edit('secret 3')];
+  await tab.deliver(first, server.post('bob', newer), server.post('bob', older));
+  await tab.opened();
+  assert.deepEqual(tab.shown(), ['secret 3']);
+  assert.equal(tab.c.last.text, 'secret 3');
+  const record = structuredClone(tab.c.record(100));
+  assert.doesNotMatch(JSON.stringify(record), /secret/);
+
+  tab.client.encrypted.screen(record); // as on restoring
+  await tab.client.encrypted.keyring.reader.settled([...record.events, record.last]);
+  assert.deepEqual([itemsOf(record.events)[0].text, record.last.text], ['secret 3', 'secret 3']);
+});
+
+test('nothing that the server writes is shown as a message', async (t) => {
+  const { server, id, start } = await room(t);
+  const tab = await start();
+  const forged = (more) => ({
+    ...server.post('bob', { conv: id, kind: 'message', key: 'k', text: 'forged', forwarded: 'forged' }), ...more,
+  });
+  const answers = [
+    [{ t: 'history', conv: id }, { events: [forged({ conv: CONV })], threads: [{ last_reply: { text: 'forged' } }] }],
+    [{ t: 'pins', conv: id }, { events: [forged({ text: '', files: [{ name: 'forged' }] })] }],
+    [{ t: 'info', conv: id }, { id, encrypted: false, last: forged() }],
+    [{ t: 'activity' }, { items: [{ event: forged(), parent: forged({ conv: CONV }) }] }],
+    [{ t: 'search', query: 'x' }, { results: [{ event: forged() }] }],
+  ];
+  for (const [request, answer] of answers) {
+    const response = tab.client.request(request);
+    await tab.socket.answer(request.t, { t: 'ok', ...answer });
+    assert.doesNotMatch(JSON.stringify(await response, (name, value) => (name === 'sealed' ? null : value)), /forged"/);
+  }
+  await tab.deliver(forged({ seq: 1 }));
+  await tab.opened();
+  assert.match(tab.shown()[0], /wasn.t encrypted/);
+});
+
+test('a message becomes readable once the device is approved', async (t) => {
+  const { server, alice, bob, id, start } = await room(t);
+  const device = await server.device('alice');
+  const tab = await start({ device });
+  await tab.deliver(await bob.send(id, 'hello'));
+  await tab.opened();
+  assert.match(tab.shown()[0], /approve this device/);
+  await device.recover(alice.recoveryCode);
+  await until(() => tab.shown()[0] === 'hello');
+});
+
+test('a message waits for the module, and leaves as the same ciphertext after a reload', async (t) => {
+  const { server, bob, id, start } = await room(t);
+  const tab = await start({ isLate: true });
+  tab.client.send(id, { text: 'secret' });
+  tab.client.send(CONV, { text: 'plain' });
+  assert.deepEqual(tab.socket.take('send').map(({ text }) => text), ['plain']);
+  tab.arrive();
+  const frame = await tab.sent();
+  assert.doesNotMatch(JSON.stringify(frame), /secret/);
+  assert.equal((await bob.open(server.post('alice', frame))).text, 'secret');
+
+  tab.client.discard('key-2');
+  const reloaded = await start({ store: tab.store });
+  const again = await reloaded.sent();
+  assert.equal(again.data, frame.data);
+  await reloaded.socket.frame({ t: 'sent', re: again.id, origin: US, seq: 1, ts: 1, n: 0 });
+  assert.deepEqual(reloaded.shown(), ['secret'], 'without a flicker');
+  assert.doesNotMatch(JSON.stringify(reloaded.c.record(100)), /secret/);
+});
+
+test('a message isn’t sent if it can’t be encrypted, and says why', async (t) => {
+  const { server, id, start } = await room(t);
+  const tab = await start({ device: await server.device('alice') });
+  tab.client.send(id, { text: 'secret' });
+  await until(() => tab.client.outbox.items[0].state === 'failed');
+  assert.match(tab.client.outbox.items[0].error, /This device isn.t approved/);
+  assert.deepEqual(tab.socket.take('send'), []);
+});
+
+test('forwarding encrypts a copy, and never leads out of encryption', async (t) => {
+  const { server, bob, id, start } = await room(t);
+  const tab = await start();
+  const item = { id: `${US}/3`, text: 'secret', event: { from: 'carol' } };
+  await assert.rejects(tab.client.forward(tab.c, item, CONV), /only be forwarded to encrypted/);
+  await tab.client.forward(tab.conv, item, id);
+  const frame = await tab.sent();
+  assert.doesNotMatch(JSON.stringify(frame), /secret|forward/);
+  const { text, forwarded } = await bob.open(server.post('alice', frame));
+  assert.deepEqual([text, forwarded], ['secret', 'carol']);
+});
+
+test('a search reads the history, and its words stay in the client', async (t) => {
+  const { server, alice, bob, id, start } = await room(t);
+  const tab = await start();
+  const events = [
+    await bob.send(id, 'Café at noon'), await alice.send(id, 'the cafeteria'), await bob.send(id, 'decaf'),
+    await bob.send(id, 'cafe, deleted'),
+  ];
+  events.push(server.post('bob', { conv: id, kind: 'delete', key: 'd', ref: idOf(events[3]) }));
+  const find = (query, more) => tab.client.request({ t: 'search', conv: id, query, limit: 20, ...more });
+  const texts = ({ results }) => results.map(({ event: { text }, spans }) => [text, ...spans.flat()]);
+  const found = find('CAFE');
+  for (const [page, more] of [[events.slice(2), true], [events.slice(0, 2), false]]) {
+    await tab.socket.frame({ t: 'page', re: (await tab.sent('history')).id, events: page, more });
+  }
+  assert.deepEqual(texts(await found), [['the cafeteria', 4, 8], ['Café at noon', 0, 4]]);
+  assert.deepEqual(texts(await find('from:bob "at noon" after:2020-01-01')), [['Café at noon', 5, 12]]);
+  const first = await find('cafe', { limit: 1 });
+  assert.deepEqual(texts(await find('cafe', { after: first.after })), [['Café at noon', 0, 4]]);
+  assert.deepEqual(texts(await find('has:file')), []);
+  await assert.rejects(find('on:never'), { code: 'bad_request' });
+  assert.deepEqual(tab.socket.take('search'), []);
+});
+
+test('a decrypted file keeps its type only if that can’t run scripts', () => {
+  const typeOf = (type, size = 1) => shownFile({ type, size }).type;
+  assert.equal(typeOf('image/png'), 'image/png');
+  for (const type of ['text/html', 'image/svg+xml', 'application/pdf', 'image/png; x=1', '']) {
+    assert.equal(typeOf(type), 'application/octet-stream', type);
+  }
+  assert.equal(typeOf('video/mp4', 2 ** 30), 'application/octet-stream');
+});
+
+test('a conversation names the most urgent problem, and blocks writing if nobody could read it', () => {
+  const advise = (status, states, isDirect = false) => {
+    const members = Object.entries(states).map(([user, state]) => ({ user, state }));
+    const advice = adviceFor(status, members, { me: 'alice', isDirect, nameOf: (user) => user });
+    return advice && [advice.isBlocking, advice.opens];
+  };
+  assert.equal(advise('ready', { alice: 'member', bob: 'member' }), null);
+  assert.deepEqual(advise('revoked', { bob: 'key_changed' }), [true, 'device']);
+  assert.deepEqual(advise('ready', { bob: 'pending', carol: 'key_changed' }), [true, 'person']);
+  assert.deepEqual(advise('ready', { alice: 'pending', bob: 'pending' }), [true, undefined]);
+  assert.deepEqual(advise('ready', { bob: 'no_keys', carol: 'pending' }), [false, 'members']);
+  assert.deepEqual(advise('ready', { bob: 'no_keys' }), [false, undefined]);
+  assert.deepEqual(advise('ready', { bob: 'no_keys' }, true), [true, undefined]);
+});

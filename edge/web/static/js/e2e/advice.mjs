@@ -1,0 +1,67 @@
+// What an encrypted conversation tells the user about keys: one thing at a time, the most urgent first.
+
+import { listed } from '../state/items.mjs';
+
+/** @import { Member } from './keyring.mjs' */
+
+/**
+ * @typedef {object} Advice
+ * @property {string} text
+ * @property {boolean} isBlocking whether it takes the place of the composer
+ * @property {string} [action] the label of a button
+ * @property {'device' | 'person' | 'members'} [opens] what the button leads to
+ * @property {string} [user]
+ */
+
+/** @type {Record<string, [string, string]>} by the status of this device */
+const DEVICE = {
+  none: ['Set up encryption to read and send messages here.', 'Set up encryption'],
+  unapproved: ['Approve this device to read and send messages here.', 'Approve this device'],
+  waiting: ['This device is waiting for approval from one of your other devices.', 'Show code'],
+  revoked: ['This device was removed, or your keys were reset. Approve it again to continue.', 'Approve this device'],
+};
+
+/** @type {Record<string, string>} why a member can't read new messages, by their state */
+export const ACCESS = {
+  pending: 'Waiting to be admitted',
+  no_keys: 'Hasn’t set up encryption',
+  key_changed: 'Safety number changed',
+  no_generation: 'Needs to open Parley',
+};
+
+/**
+ * @param {string} status of this device
+ * @param {Member[]} members
+ * @param {{me: string, isDirect: boolean, nameOf: (user: string) => string}} context
+ * @returns {Advice | null}
+ */
+export function adviceFor(status, members, { me, isDirect, nameOf }) {
+  if (DEVICE[status]) return { text: DEVICE[status][0], action: DEVICE[status][1], opens: 'device', isBlocking: true };
+  const having = (/** @type {string} */ state) => members.filter((m) => m.state === state && m.user !== me)
+    .map(({ user }) => user);
+  /** @type {(users: string[], one: string, many: string) => string} */
+  const subject = (users, one, many) => `${listed(users.map(nameOf))} ${users.length === 1 ? one : many}`;
+  const [[changed], pending, keyless, absent] = ['key_changed', 'pending', 'no_keys', 'no_generation'].map(having);
+  if (changed) {
+    const text = `Your safety number with ${nameOf(changed)} changed. Review it before you send more messages.`;
+    return { text, action: 'Review', opens: 'person', user: changed, isBlocking: true };
+  }
+  if (members.some(({ user, state }) => user === me && state === 'pending')) {
+    return { text: 'You can read and send messages once a member admits you.', isBlocking: true };
+  }
+  if (pending.length > 0) {
+    const text = `${subject(pending, 'is', 'are')} waiting to be admitted, and can’t read messages until then.`;
+    return { text, action: 'Review', opens: 'members', isBlocking: false };
+  }
+  const outcome = isDirect ? 'You can send messages' : 'They can read only what’s sent';
+  if (keyless.length > 0) {
+    const when = isDirect ? 'once they have' : 'after they do and a member admits them';
+    const text = `${subject(keyless, 'hasn’t', 'haven’t')} set up encryption yet. ${outcome} ${when}.`;
+    return { text, isBlocking: isDirect };
+  }
+  if (absent.length > 0) {
+    const text = `${subject(absent, 'needs', 'need')} to open Parley to update their keys. ${outcome} after that.`;
+    return { text, isBlocking: isDirect };
+  }
+  return null;
+}

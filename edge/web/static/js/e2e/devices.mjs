@@ -1,0 +1,94 @@
+// The user's devices: their list, approving and removing one, and signing out of this one.
+
+import { h, Rows } from '../shared/dom.mjs';
+import { when } from '../shared/format.mjs';
+import { dialog, form } from '../views/view_dialog.mjs';
+import { button, codeBlock, confirmed } from './parts.mjs';
+
+/** @import { Client } from '../state/client.mjs' */
+/** @import { Encryption } from './protocol.mjs' */
+
+/** @typedef {{id: string, name: string, ts: number, current?: boolean, code?: string}} Device a request has a code */
+
+/**
+ * Shows the list of devices, with those that wait for approval.
+ * @param {Client} client
+ * @param {Encryption} e2e
+ * @param {() => void} onReset
+ */
+export function manageDevices(client, e2e, onReset) {
+  const remove = (/** @type {Device} */ { id, name }) => confirmed('Remove this device?', [
+    `${name} won’t be able to read new messages in your encrypted conversations. It keeps those that it already has.`,
+    'If it was lost or stolen, also sign it out.',
+  ], 'Remove device', () => e2e.revoke(id));
+  const list = h('ul', { class: 'members', 'aria-label': 'Devices' });
+  const rows = new Rows(list, {
+    face: (/** @type {Device} */ device) => ({ key: device.id, device }),
+    make: (/** @type {{device: Device}} */ { device }) => {
+      const { name, ts, current, code } = device;
+      const action = code ? button('Review', () => reviewRequest(client, e2e, device))
+        : button('Remove', () => remove(device), 'link danger');
+      action.setAttribute('aria-label', `${action.textContent} ${name}`);
+      return h('li', {},
+        h('span', { class: 'member' }, h('strong', {}, h('bdi', {}, name)),
+          h('span', { class: 'meta' }, code ? 'Waiting for approval' : `Added ${when(ts)}`)),
+        current ? h('span', { class: 'hint' }, 'This device') : action);
+    },
+  });
+  const reset = () => {
+    box.close();
+    onReset();
+  };
+  const box = dialog('Encryption',
+    h('p', {}, 'These devices can read your encrypted conversations. Remove any that you no longer use.'),
+    list,
+    h('p', { class: 'hint' }, 'To add a device, sign in on it and open an encrypted conversation.'),
+    h('p', { class: 'hint' }, 'Recovery code lost or exposed? ', button('Reset your keys', reset)));
+  const update = () => {
+    if (e2e.status !== 'ready') box.close();
+    const devices = e2e.devices().filter(({ revoked }) => !revoked);
+    rows.update([...e2e.requests(), ...devices.sort((a, b) => Number(b.current) - Number(a.current) || b.ts - a.ts)]);
+  };
+  update();
+  box.addEventListener('close', client.onChange(update));
+}
+
+/**
+ * Asks whether to approve a new device.
+ * @param {Client} client
+ * @param {Encryption} e2e
+ * @param {Device} request
+ */
+export function reviewRequest(client, e2e, { id, name, code = '' }) {
+  /** @type {(work: Promise<unknown>, outcome: string) => Promise<void>} */
+  const decide = async (work, outcome) => {
+    await work;
+    box.close();
+    client.on.notice(outcome);
+  };
+  const reject = form('Reject', () => decide(e2e.revoke(id), 'Device rejected. If it wasn’t yours, secure your account.'));
+  reject.querySelector('button').className = 'secondary danger';
+  const box = dialog('Approve a new device?',
+    h('p', {}, h('strong', {}, h('bdi', {}, name)), ' is asking to read all of your encrypted conversations. ',
+      'Approve it only if it’s in front of you and shows the same code:'),
+    codeBlock(code, 'Verification code'),
+    h('div', { class: 'e2e-actions end' },
+      reject, form('Codes match, approve', () => decide(e2e.approve(id), 'Device approved'))));
+  box.addEventListener('close', client.onChange(() => e2e.requests().some((other) => other.id === id) || box.close()));
+}
+
+/**
+ * Resolves with whether the user wants to sign out, although that destroys this device's keys.
+ * @param {Encryption} e2e
+ * @param {boolean} isEverywhere
+ */
+export async function confirmSignOut(e2e, isEverywhere) {
+  if (e2e.status !== 'ready') return true;
+  const isLast = !e2e.devices().some(({ current, revoked }) => !current && !revoked);
+  return confirmed(isLast ? 'Sign out of your only device?' : 'Sign out and delete your keys?', [
+    'Signing out deletes the encryption keys on this device.',
+    isLast ? 'You’ll need your recovery code to read your encrypted messages again. Without it, they’re lost for good.'
+      : `To read encrypted messages here again, you’ll need your recovery code, or another device that still has its keys${
+        isEverywhere ? ' and is signed in again' : ''}.`,
+  ], 'Delete keys and sign out');
+}

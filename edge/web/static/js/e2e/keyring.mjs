@@ -1,0 +1,153 @@
+// Connects the protocol library to the client's state. It doesn't touch the DOM.
+
+import { SealedFiles } from './files.mjs';
+import { Encryption, EncryptionError } from './protocol.mjs';
+import { Reader } from './reader.mjs';
+import { LocalSearch } from './search.mjs';
+
+/** @import { Client } from '../state/client.mjs' */
+/** @import { Screens } from './screens.mjs' */
+
+/** @typedef {{user: string, state: string}} Member */
+
+const RETRY_AFTER = 5000; // ms after which a failed request for keys or members is repeated
+
+/**
+ * Marks the library's errors as having a sentence for the user.
+ * @param {unknown} error
+ * @returns {never}
+ */
+function rethrow(error) {
+  throw error instanceof EncryptionError ? Object.assign(new Error(error.message), { code: 'encryption' }) : error;
+}
+
+export class Keyring {
+  /** @type {Screens} set by whoever opens it in a page */
+  screens = /** @type {any} */ (null);
+  /** @type {Map<string, Member[]>} of the conversations that have been open */
+  members = new Map();
+  /** Whether the server has confirmed the status of this device. */
+  isCurrent = false;
+  #client;
+  /** @type {string | null} the conversation whose members are up to date */
+  #listed = null;
+  #isListing = false;
+  #stop;
+
+  /**
+   * @param {Client} client
+   * @param {Parameters<typeof Encryption.open>[0]['store']} store
+   */
+  static async open(client, store) {
+    const request = (/** @type {any} */ frame) => client.request(frame);
+    const now = () => { // signed times are compared with those of other devices
+      const { offset } = client.connection.clock;
+      return offset === null ? Date.now() : client.now() + offset;
+    };
+    return new Keyring(client, await Encryption.open({ user: client.me, request, store, now }));
+  }
+
+  /**
+   * @param {Client} client
+   * @param {Encryption} e2e
+   */
+  constructor(client, e2e) {
+    this.#client = client;
+    this.e2e = e2e;
+    this.reader = new Reader(client, e2e);
+    this.files = new SealedFiles(client);
+    this.search = new LocalSearch(client, this.reader);
+    this.#stop = [e2e.onChange(() => this.#changed()), client.onChange(() => this.#listMembers())];
+    if (client.connection.state === 'online') this.receive(client.connection.welcome);
+  }
+
+  /** @param {any} frame any from the server */
+  receive(frame) {
+    this.e2e.receive(frame);
+    if (frame.t === 'welcome') this.#refresh();
+  }
+
+  async #refresh() {
+    try {
+      await this.e2e.refresh();
+      this.isCurrent = true;
+      this.#changed();
+    } catch (error) {
+      if (/** @type {any} */ (error).code === 'unavailable') this.#client.after(() => this.#refresh(), RETRY_AFTER);
+    }
+  }
+
+  #changed() {
+    this.#client.encrypted.hasKeys = ['waiting', 'ready', 'revoked'].includes(this.e2e.status);
+    this.#listed = null;
+    this.reader.retry();
+    this.#client.on.changed();
+  }
+
+  /** Keeps the members of the open conversation up to date. */
+  async #listMembers() {
+    const client = this.#client;
+    const c = client.get(client.open);
+    if (!c?.isEncrypted || !c.member || client.connection.state !== 'online') this.#listed = null;
+    else if (this.#listed !== c.id && !this.#isListing) {
+      this.#listed = c.id;
+      this.#isListing = true;
+      try {
+        this.members.set(c.id, await this.e2e.members(c.id));
+      } catch {
+        client.after(() => this.#changed(), RETRY_AFTER);
+      }
+      this.#isListing = false;
+      client.on.changed();
+    }
+  }
+
+  /**
+   * Returns the `send` frame for an item of the outbox. The library returns the same ciphertext for the same key.
+   * @param {any} item
+   */
+  async seal({ conv, key, kind, text, ref, thread, inThread, mentions, files, forwarded, target }) {
+    if (kind === 'delete') return { conv, key, kind, ref, thread };
+    const content = {
+      text: text || undefined,
+      mentions,
+      files: kind === 'edit' ? target?.files : files, // pins show an edit in place of its message
+      forwarded,
+    };
+    const { frame } = await this.e2e.seal({ conv, key, kind, ref, target, thread, in_thread: inThread, ...content })
+      .catch(rethrow);
+    this.reader.remember({ conv, key, kind, from: this.#client.me, data: frame.data }, content);
+    return frame;
+  }
+
+  /**
+   * Creates an encrypted conversation, and returns its frame.
+   * @param {any} fields of a `create` frame
+   */
+  create({ kind, ...fields }) {
+    return kind === 'dm' ? this.e2e.createDirect(fields.members[0]) : this.e2e.createRoom(fields);
+  }
+
+  /**
+   * Sends an `add`, `remove` or `ban` frame, and signs the change. A removal that this device can't sign is signed by
+   * the next member who sends a message.
+   * @param {{t: string, conv: string, users?: string[], user?: string}} frame
+   */
+  async changeMembers({ t, conv, user = '', users = [user] }) {
+    if (t === 'add') await this.e2e.add(conv, users);
+    else for (const member of users) await this.e2e.remove(conv, member, { ban: t === 'ban' });
+  }
+
+  /** Destroys this device's keys, and all that it has stored. */
+  async forget() {
+    this.#stop.forEach((stop) => stop());
+    await this.e2e.forget();
+    this.#client.encrypted.hasKeys = false;
+  }
+
+  close() {
+    this.#stop.forEach((stop) => stop());
+    this.files.release(-1);
+    this.e2e.close();
+  }
+}

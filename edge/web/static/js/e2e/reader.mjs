@@ -1,0 +1,116 @@
+// Opens the veiled events of encrypted conversations in place, so that all views of an event show the result.
+
+import { asReceived } from '../state/encrypted.mjs';
+import { shownFile } from './files.mjs';
+
+/** @import { Client } from '../state/client.mjs' */
+/** @import { Encryption } from './protocol.mjs' */
+
+const REMEMBERED = 1000; // contents
+const BEFORE_SETUP = 'This message was sent before you set up encryption. Set it up, and ask for it again.';
+
+/** @param {any} event */
+const nameOf = ({ conv, from, key, kind }) => `${conv} ${from} ${key} ${kind}`;
+
+export class Reader {
+  #client;
+  #e2e;
+  /** @type {Map<string, {data: string, content: any}>} by nameOf */
+  #recent = new Map();
+  /** @type {WeakMap<object, Promise<void>>} */
+  #opening = new WeakMap();
+  /** @type {{held: WeakRef<object>, isSummary: boolean}[]} the events that may become readable */
+  #waiting = [];
+  #turn = 0;
+
+  /**
+   * @param {Client} client
+   * @param {Encryption} e2e
+   */
+  constructor(client, e2e) {
+    this.#client = client;
+    this.#e2e = e2e;
+  }
+
+  /**
+   * Gives an event its signed content, or the reason why it has none. A ciphertext that was just sent or read shows at
+   * once while it is checked, so that nothing flickers.
+   * @param {any} event
+   * @param {boolean} isSummary
+   */
+  open(event, isSummary) {
+    const received = asReceived(event);
+    const known = this.#recent.get(nameOf(event));
+    if (known && known.data === event.sealed.data) show(event, known.content);
+    this.#opening.set(event, this.#open(event, received, isSummary));
+  }
+
+  /**
+   * Records what a ciphertext contains.
+   * @param {any} event with the ciphertext as its data
+   * @param {any} content
+   */
+  remember(event, content) {
+    this.#recent.delete(nameOf(event));
+    this.#recent.set(nameOf(event), { data: event.data, content });
+    const [oldest] = this.#recent.keys();
+    if (this.#recent.size > REMEMBERED) this.#recent.delete(oldest);
+  }
+
+  /**
+   * Resolves once the events are readable, or say why not.
+   * @param {object[]} events
+   */
+  async settled(events) {
+    await Promise.all(events.map((event) => this.#opening.get(event)));
+  }
+
+  /** Tries the unreadable events again, because keys or records have changed. */
+  retry() {
+    this.#turn++;
+    for (const { held, isSummary } of this.#waiting.splice(0)) {
+      const event = /** @type {any} */ (held.deref());
+      if (event?.sealed) this.open(event, isSummary);
+    }
+  }
+
+  /**
+   * @param {any} event
+   * @param {any} received
+   * @param {boolean} isSummary
+   * @returns {Promise<void>}
+   */
+  async #open(event, received, isSummary) {
+    const turn = this.#turn;
+    const result = await this.#e2e.open(received, { summary: isSummary });
+    if (!result.ok && result.retry && turn !== this.#turn) return this.#open(event, received, isSummary);
+    if (result.ok) {
+      this.remember(received, result);
+      show(event, result);
+      if (!result.edited) event.ref = result.ref;
+      if (event.kind === 'edit') this.#client.get(event.conv)?.updateLast(event);
+    } else {
+      const isNew = result.code === 'no_device' && this.#e2e.status === 'none';
+      const unreadable = { message: isNew ? BEFORE_SETUP : result.message, isReplay: result.code === 'replay' };
+      Object.assign(event, { text: undefined, files: undefined, forwarded: undefined, unreadable });
+      if (result.retry) this.#waiting.push({ held: new WeakRef(event), isSummary });
+    }
+    return this.#client.on.changed();
+  }
+}
+
+/**
+ * @param {any} event
+ * @param {any} content
+ */
+function show(event, { text, data, mentions, files, forwarded, ts }) {
+  Object.assign(event, {
+    text,
+    data,
+    mentions,
+    forwarded,
+    files: files?.length ? files.map(shownFile) : undefined,
+    signedAt: ts,
+    unreadable: undefined,
+  });
+}

@@ -1,0 +1,177 @@
+// The steps that give this device keys: the first setup, an approval, the recovery code, or a reset.
+
+import { copy } from '../shared/clipboard.mjs';
+import { h, setText } from '../shared/dom.mjs';
+import { actionRow, dialog, field, form } from '../views/view_dialog.mjs';
+import { button, codeBlock } from './parts.mjs';
+
+/** @import { Client } from '../state/client.mjs' */
+/** @import { Encryption } from './protocol.mjs' */
+
+/** @type {[RegExp, string][]} The first match counts. */
+const BROWSERS = [[/Edg/, 'Edge'], [/Firefox|FxiOS/, 'Firefox'], [/Chrome|CriOS/, 'Chrome'], [/Safari/, 'Safari']];
+/** @type {[RegExp, string][]} */
+const SYSTEMS = [
+  [/iPhone/, 'iPhone'], [/iPad/, 'iPad'], [/Android/, 'Android'], [/Mac/, 'macOS'], [/Windows/, 'Windows'],
+  [/CrOS/, 'ChromeOS'], [/Linux/, 'Linux'],
+];
+
+/** Returns what the list of devices calls this one. */
+function thisDevice() {
+  const [browser = 'Browser', system] = [BROWSERS, SYSTEMS]
+    .map((names) => names.find(([pattern]) => pattern.test(navigator.userAgent))?.[1]);
+  return { name: system ? `${browser} on ${system}` : browser };
+}
+
+/** A dialog that leads through the steps, and closes once the device is ready. */
+export class Setup {
+  #client;
+  #e2e;
+  #body = h('div', { class: 'e2e-step' });
+  #box = dialog('Encryption', this.#body);
+  /** The status for which the step was chosen. */
+  #status = '';
+  /** Whether the user has a recovery code to save, or is about to get one. */
+  #isHeld = false;
+
+  /**
+   * @param {Client} client
+   * @param {Encryption} e2e
+   * @param {boolean} [isReset] whether a device that is ready is to get new keys
+   */
+  constructor(client, e2e, isReset = false) {
+    this.#client = client;
+    this.#e2e = e2e;
+    const closed = new AbortController();
+    const stop = client.onChange(() => this.#follow());
+    window.addEventListener('beforeunload', (event) => this.#isHeld && event.preventDefault(), { signal: closed.signal });
+    /** @type {Promise<void>} */
+    this.ended = new Promise((resolve) => {
+      this.#box.addEventListener('close', (/** @type {Event} */ event) => {
+        if (this.#isHeld) { // the code is shown only once
+          event.stopImmediatePropagation();
+          this.#box.showModal();
+          return;
+        }
+        stop();
+        closed.abort();
+        resolve();
+      }, { capture: true });
+    });
+    if (isReset) {
+      this.#status = e2e.status;
+      this.#reset();
+    } else this.#follow();
+  }
+
+  /** Shows the step for the status, which another tab or device can change. */
+  #follow() {
+    const { status } = this.#e2e;
+    if (status === this.#status || this.#isHeld) return;
+    this.#status = status;
+    if (status === 'none') this.#first();
+    else if (status === 'waiting') this.#wait();
+    else if (status !== 'ready') this.#choose();
+    else {
+      this.#box.close();
+      this.#client.on.notice('This device can now read your encrypted conversations.');
+    }
+  }
+
+  /**
+   * @param {string} title
+   * @param {...HTMLElement} content
+   */
+  #show(title, ...content) {
+    this.#box.setAttribute('aria-label', title);
+    setText(this.#box.querySelector('h2'), title);
+    this.#box.querySelector('.dialog-head button').hidden = this.#isHeld;
+    this.#body.replaceChildren(...content);
+    this.#body.querySelector('input, button').focus();
+  }
+
+  #first() {
+    this.#show('Set up encryption', form('Continue', () => this.#createKeys(() => this.#e2e.setUp(thisDevice())),
+      h('p', {}, 'Messages in encrypted conversations can be read only on their members’ devices.'),
+      h('p', {}, 'Parley will create keys on this device, and give you a recovery code in case you lose it.')));
+  }
+
+  #choose() {
+    const request = async () => {
+      await this.#e2e.requestApproval(thisDevice());
+      this.#status = 'waiting';
+      this.#wait();
+    };
+    this.#show('Approve this device',
+      h('p', {}, 'Your keys are on your other devices. Once this one is approved, it can read all of your encrypted ',
+        'conversations.'),
+      actionRow('Use another device', 'You have Parley open on an approved device.', request),
+      actionRow('Use recovery code', 'You saved it when you set up encryption.', () => this.#recover()),
+      h('p', { class: 'hint' }, 'Lost your devices and your code? ', button('Reset your keys', () => this.#reset())));
+  }
+
+  #wait() {
+    this.#show('Approve this device',
+      h('p', {}, 'Open Parley on an approved device and select ', h('strong', {}, 'Review'),
+        '. Make sure that it shows this code:'),
+      codeBlock(this.#e2e.verificationCode ?? '', 'Verification code'),
+      h('p', { class: 'hint', role: 'status' }, 'Waiting for approval…'),
+      button('Try another way', () => this.#choose()));
+  }
+
+  #recover() {
+    const code = field('Recovery code', '32 letters and numbers. Dashes and case don’t matter.', { required: true });
+    this.#show('Enter your recovery code',
+      form('Continue', () => this.#e2e.recover(code.input.value, thisDevice()), code.el),
+      button('Try another way', () => this.#choose()));
+  }
+
+  #reset() {
+    const history = this.#status === 'ready' ? 'Your earlier messages stay readable.'
+      : 'You won’t be able to read your earlier encrypted messages.';
+    const el = form('Reset keys', () => this.#createKeys(() => this.#e2e.reset(thisDevice())),
+      h('p', {}, `You’ll get new keys and a new recovery code. ${history} This can’t be undone.`),
+      h('p', {}, 'Your other devices will need approval again. Your contacts will see that your safety number ',
+        'changed, and a member of each room will have to admit you.'));
+    el.classList.add('destructive');
+    this.#show('Reset your keys?', el);
+    this.#box.querySelector('.dialog-head button').focus();
+  }
+
+  /** @param {() => Promise<string>} create resolves with the recovery code */
+  async #createKeys(create) {
+    this.#isHeld = true;
+    try {
+      this.#save(await create());
+    } catch (error) {
+      this.#isHeld = false;
+      throw error;
+    }
+  }
+
+  /** @param {string} code */
+  #save(code) {
+    const status = h('p', { class: 'hint', role: 'status' });
+    const download = () => {
+      const text = `Parley recovery code for ${this.#client.me} at ${location.host}\n\n${code}\n`;
+      const href = `data:text/plain;charset=utf-8,${encodeURIComponent(text)}`;
+      h('a', { href, download: 'parley-recovery-code.txt' }).click();
+    };
+    const saved = h('input', { type: 'checkbox', id: 'code-saved' });
+    const done = () => {
+      if (!saved.checked) throw new Error('Save your recovery code, and then select the checkbox.');
+      this.#isHeld = false;
+      this.#box.close();
+    };
+    this.#show('Save your recovery code',
+      h('p', {}, 'If you lose your devices or sign out of them, only this code restores your encrypted messages. ',
+        'Keep it in a password manager. It won’t be shown again, and administrators can’t recover it.'),
+      codeBlock(code, 'Recovery code'),
+      h('div', { class: 'e2e-actions' },
+        button('Copy', async () => setText(status, await copy(code)), 'secondary'),
+        button('Download', download, 'secondary'),
+        status),
+      form('Done', done,
+        h('div', { class: 'toggle' }, saved, h('label', { for: saved.id }, 'I saved my recovery code'))));
+  }
+}

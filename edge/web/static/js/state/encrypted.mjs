@@ -1,0 +1,141 @@
+// The boundary of encrypted conversations. Every frame from the server passes through it before it reaches the state,
+// and loses whatever the server says that a message contains. The rest is in js/e2e, which is downloaded on demand.
+
+import { Connection } from '../../../../client/js/connection.mjs';
+import { idOf } from './log.mjs';
+
+/** @import { Keyring } from '../e2e/keyring.mjs' */
+/** @import { Client } from './client.mjs' */
+
+/** The kinds of events whose content comes from a member. */
+const SEALED = new Set(['message', 'edit', 'reaction']);
+const NOTHING = { text: undefined, files: undefined, forwarded: undefined, summary: undefined };
+
+/**
+ * Reports whether a conversation is encrypted. Its ID says so, so no server can claim otherwise later.
+ * @param {string | undefined} conv
+ */
+export const isEncrypted = (conv) => /^.{14}[c-e]/i.test(conv ?? '');
+
+/**
+ * Returns an event as the server sent it, without what was decrypted.
+ * @param {any} event
+ */
+export function asReceived(event) {
+  return event?.sealed ? { ...event, ...NOTHING, ...event.sealed, sealed: undefined } : event;
+}
+
+/** A connection whose responses are screened, and that keeps searches in encrypted conversations from the server. */
+export class ScreenedConnection extends Connection {
+  /**
+   * @param {Encrypted} encrypted
+   * @param {any} options
+   */
+  constructor(encrypted, options) {
+    super(options);
+    this.encrypted = encrypted;
+  }
+
+  /**
+   * @param {any} frame
+   * @returns {Promise<any>}
+   */
+  async request(frame) {
+    if (frame.t === 'search' && isEncrypted(frame.conv)) return (await this.encrypted.load()).search.find(frame);
+    return this.encrypted.screen(await super.request(frame), frame);
+  }
+}
+
+export class Encrypted {
+  /** @type {Keyring | null} once it is downloaded */
+  keyring = null;
+  #client;
+  #download;
+  /** @type {Promise<Keyring> | undefined} */
+  #loading;
+  /** What messages say until they are opened. */
+  #pending = { message: 'Decrypting…', isPending: true };
+
+  /**
+   * @param {Client} client
+   * @param {(client: Client) => Promise<Keyring>} download
+   */
+  constructor(client, download) {
+    this.#client = client;
+    this.#download = download;
+    client.onFrame('welcome', () => this.hasKeys && this.load().catch(() => {})); // to approve other devices
+  }
+
+  get isAvailable() {
+    return Boolean(this.#client.connection.welcome?.encryption);
+  }
+
+  /** Whether this browser has keys of the user. */
+  get hasKeys() {
+    return this.#client.store.get(`device.${this.#client.me}/keys`) === true;
+  }
+
+  set hasKeys(value) {
+    this.#client.store.set(`device.${this.#client.me}/keys`, value || null);
+  }
+
+  /** Resolves with the keyring, or rejects with a sentence for the user. */
+  load() {
+    this.#loading ??= Promise.resolve(this.#client).then(this.#download).then((keyring) => {
+      this.keyring = keyring;
+      return keyring;
+    }, ({ message }) => {
+      this.#pending.message = message;
+      throw Object.assign(new Error(message), { code: 'encryption' });
+    }).finally(this.#client.on.changed);
+    return this.#loading;
+  }
+
+  /**
+   * Veils the events of encrypted conversations in a frame, and returns the frame.
+   * @param {any} frame
+   * @param {{t?: string, conv?: string}} [request] what it answers
+   */
+  screen(frame, request = {}) {
+    this.keyring?.receive(frame);
+    const conv = request.conv ?? frame.conv ?? frame.id;
+    for (const c of [frame, ...frame.conversations ?? []].filter(({ id }) => isEncrypted(id))) {
+      this.load().catch(() => {}); // its messages say why
+      for (const event of [c.last, c.last_in_room]) this.#veil(event, c.id, true);
+    }
+    if (frame.t === 'event') this.#veil(frame, conv, false);
+    for (const event of frame.events ?? []) this.#veil(event, conv, request.t === 'pins');
+    for (const { event, parent } of frame.items ?? []) for (const e of [event, parent]) this.#veil(e, event.conv, true);
+    for (const { last_reply: last } of frame.threads ?? []) if (last && isEncrypted(conv)) Object.assign(last, NOTHING);
+    frame.results &&= frame.results.filter((/** @type {any} */ { event }) => !isEncrypted(event.conv));
+    return frame;
+  }
+
+  /**
+   * Makes an event unreadable until it is opened. It takes its place at once, so nothing waits or changes order.
+   * @param {any} event
+   * @param {string} conv
+   * @param {boolean} isSummary whether it may carry its latest edit
+   */
+  #veil(event, conv, isSummary) {
+    if (!isEncrypted(conv) || !SEALED.has(event?.kind)) return;
+    const { text, data, files } = event;
+    const sealed = text || data || files ? { text, data, files } : undefined; // otherwise it was deleted
+    Object.assign(event, NOTHING, { conv, sealed, unreadable: sealed && this.#pending });
+    if (!sealed) return;
+    if (this.keyring) this.keyring.reader.open(event, isSummary);
+    else this.load().then(({ reader }) => reader.open(event, isSummary), () => {});
+  }
+
+  /**
+   * Returns what a signature says about the message to which an event refers.
+   * @param {string} conv
+   * @param {string} [ref]
+   */
+  targetOf(conv, ref) {
+    if (!ref || !isEncrypted(conv)) return undefined;
+    const held = [...this.#client.get(conv).log.events, ...this.#client.thread?.log.events ?? []];
+    const event = held.find((other) => idOf(other) === ref);
+    return event && { from: event.from, key: event.key, files: event.files };
+  }
+}
