@@ -14,6 +14,7 @@
 //	panel         the details panel and the settings, for make check-web
 //	calls         calls between three regions, directly and through relays, for make check-calls
 //	admin         the admin console, for make check-web
+//	encryption    encrypted conversations in the page, in three regions, for make check-e2e
 //	protocol      end-to-end encryption in the JavaScript client, also with the Go client, for make check-e2e
 //	regions       three users in three regions of parley dev; make check-web runs all of it. make pictures draws the screens there
 //	screens       accessibility and speed, for make check-web
