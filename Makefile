@@ -181,7 +181,6 @@ check-e2e: ## test end-to-end encryption in the clients, and between them in thr
 	@.ci/deps
 	go test -count=1 -timeout 10m -skip TestRoomInTwoRegions ./edge/web/browser/protocol ./edge/client/e2e
 	go test -race -count=1 -timeout 10m -run TestRoomInTwoRegions ./edge/client/e2e
-	go test -count=1 -timeout 10m ./edge/web/browser/protocol
 	go test -count=1 -timeout 10m ./edge/web/browser/encryption
 
 .PHONY: check-types

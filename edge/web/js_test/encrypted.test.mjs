@@ -65,7 +65,8 @@ test('the latest signed edit stands in any order, and the archive gets only ciph
   const { server, bob, id, start } = await room(t);
   const tab = await start();
   const first = await bob.send(id, 'secret 1', { forwarded: 'secret-carol' });
-  const edit = async (text) => (await bob.seal({ conv: id, kind: 'edit', ref: idOf(first), target: first, text })).frame;
+  const change = { conv: id, kind: 'edit', ref: idOf(first), target: first };
+  const edit = async (text) => (await bob.seal({ ...change, text })).frame;
   const [older, newer] = [await edit('secret 2'), await edit('secret 3')];
   await tab.deliver(first, server.post('bob', newer), server.post('bob', older));
   await tab.opened();

@@ -307,7 +307,8 @@ step('members are added and banned with signed records, and can leave', async ()
   await carol.choose('Plans');
   await carol.send('secret from carol');
   await alice.receives('secret from carol');
-  const records = () => traffic.filter((line) => /^\{"t":"add_records"/.test(line)).flatMap((l) => JSON.parse(l).records)
+  const records = () => traffic.filter((line) => /^\{"t":"add_records"/.test(line))
+    .flatMap((line) => JSON.parse(line).records)
     .map((jws) => JSON.parse(Buffer.from(jws.split('.')[1], 'base64url')));
   const removes = (by, member) => eventually(() => assert.ok(
     records().some((record) => record.t === 'remove' && record.user === by && record.member.user === member)));

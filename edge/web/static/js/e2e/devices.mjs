@@ -66,7 +66,8 @@ export function reviewRequest(client, e2e, { id, name, code = '' }) {
     box.close();
     client.on.notice(outcome);
   };
-  const reject = form('Reject', () => decide(e2e.revoke(id), 'Device rejected. If it wasn’t yours, secure your account.'));
+  const rejected = 'Device rejected. If it wasn’t yours, secure your account.';
+  const reject = form('Reject', () => decide(e2e.revoke(id), rejected));
   reject.querySelector('button').className = 'secondary danger';
   const box = dialog('Approve a new device?',
     h('p', {}, h('strong', {}, h('bdi', {}, name)), ' is asking to read all of your encrypted conversations. ',
@@ -88,7 +89,7 @@ export async function confirmSignOut(e2e, isEverywhere) {
   return confirmed(isLast ? 'Sign out of your only device?' : 'Sign out and delete your keys?', [
     'Signing out deletes the encryption keys on this device.',
     isLast ? 'You’ll need your recovery code to read your encrypted messages again. Without it, they’re lost for good.'
-      : `To read encrypted messages here again, you’ll need your recovery code, or another device that still has its keys${
-        isEverywhere ? ' and is signed in again' : ''}.`,
+      : 'To read encrypted messages here again, you’ll need your recovery code, or another device that still has '
+        + `its keys${isEverywhere ? ' and is signed in again' : ''}.`,
   ], 'Delete keys and sign out');
 }

@@ -2,6 +2,7 @@
 
 import { explain } from '../shared/errors.mjs';
 import { mediaKind } from '../shared/media.mjs';
+import { isEncrypted } from '../state/encrypted.mjs';
 import { decryptFile, encryptedSize, encryptFile } from './protocol.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
@@ -65,7 +66,7 @@ export class SealedFiles {
   url(conv, file) {
     const name = JSON.stringify([conv, file]);
     const entry = this.#held.get(name)
-      ?? { url: this.#download(conv, file, true).then(URL.createObjectURL), size: file.size };
+      ?? { url: this.#download(conv, file).then(URL.createObjectURL), size: file.size };
     entry.url.catch(() => this.#held.delete(name));
     this.#held.delete(name);
     this.release(MAX_HELD - entry.size);
@@ -97,7 +98,7 @@ export class SealedFiles {
     if (!files) return undefined;
     const { files: uploads } = this.#client;
     const draft = `copy ${++this.#copies}`;
-    const blobs = await Promise.all(files.map((file) => this.#download(from, file, this.#client.get(from).isEncrypted)));
+    const blobs = await Promise.all(files.map((file) => this.#download(from, file)));
     uploads.add(draft, blobs.map((blob, i) => new File([blob], files[i].name, { type: files[i].type })), to);
     await Promise.all(uploads.of(draft).map((/** @type {any} */ { ended }) => ended));
     const failed = uploads.of(draft).find((/** @type {any} */ { state }) => state !== 'done');
@@ -110,15 +111,14 @@ export class SealedFiles {
   /**
    * @param {string} conv
    * @param {SealedFile} file
-   * @param {boolean} isSealed
    */
-  async #download(conv, file, isSealed) {
+  async #download(conv, file) {
     const { files } = this.#client;
     const { fetch } = /** @type {{fetch: typeof globalThis.fetch}} */ (/** @type {unknown} */ (files));
     const lost = () => { throw new Error(explain({ code: 'lost' })); };
     const response = await fetch(await files.url(conv, file.id)).catch(lost);
     if (!response.ok) throw new Error('Couldn’t download this file. Try again in a moment.');
-    if (!isSealed) return response.blob().catch(lost);
+    if (!isEncrypted(conv)) return response.blob().catch(lost);
     if (Number(response.headers.get('Content-Length')) > 2 * encryptedSize(file.size)) { // the sender has lied
       await response.body?.cancel();
       throw new Error(DAMAGED);

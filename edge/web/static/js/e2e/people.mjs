@@ -54,20 +54,21 @@ export function fillTab(client, keyring, el, c) {
     face: faceOf,
     make: (/** @type {ReturnType<typeof faceOf>} */ { key: user, state, name, picture, ...can }) => {
       const compare = () => compareSafetyNumber(client, keyring, c, user, () => check(checked ?? []));
+      const label = state === 'key_changed' ? 'Review' : can.isVerified ? 'Verified' : 'Verify';
       return h('li', { 'data-user': user },
         avatar(user, 'person', '', { name, picture }),
         h('span', { class: 'member' },
           h('strong', {}, h('bdi', {}, name), user === client.me && ' (you)'),
           h('span', { class: 'meta' }, name !== user && h('span', {}, user),
             h('span', { class: state === 'key_changed' && 'danger' }, ACCESS[state] ?? 'Can read messages'))),
-        can.canCompare && action(state === 'key_changed' ? 'Review' : can.isVerified ? 'Verified' : 'Verify', name, compare),
+        can.canCompare && action(label, name, compare),
         can.canAdmit && action('Admit', name, () => e2e.admit(c.id, [user]), 'secondary'));
     },
   });
   const status = h('p', { class: 'hint', role: 'status' });
   el.replaceChildren(
-    h('p', { class: 'hint' }, 'Messages and files here are end-to-end encrypted. The server can still see who is here, ',
-      `who writes or is mentioned, and when${c.direct ? '' : ', and the room’s name and topic'}.`),
+    h('p', { class: 'hint' }, 'Messages and files here are end-to-end encrypted. The server can still see ',
+      `who is here, who writes or is mentioned, and when${c.direct ? '' : ', and the room’s name and topic'}.`),
     h('section', {}, h('h3', {}, 'Who can read'), list, status, problem));
   return () => {
     const members = keyring.members.get(c.id);
@@ -104,8 +105,8 @@ export async function compareSafetyNumber(client, { e2e }, c, user, onVerified =
     const box = dialog('Safety number changed',
       h('p', {}, who, ' has new keys. They may have reset them, or someone may be impersonating them.'),
       number,
-      h('p', { class: 'hint' }, 'To be sure, compare this number with theirs in person or on a call. If you accept it, ',
-        'whoever has the new keys can read new messages here.'),
+      h('p', { class: 'hint' }, 'To be sure, compare this number with theirs in person or on a call. ',
+        'If you accept it, whoever has the new keys can read new messages here.'),
       form('Accept new number', accept));
     return;
   }

@@ -57,7 +57,8 @@ function spansOf(text, term) {
 function timeFilter(name, value) {
   const isDay = /^\d{4}-\d\d-\d\d$/.test(value);
   const start = new Date(isDay ? `${value}T00:00` : value);
-  if (Number.isNaN(start.getTime()) || !/^\d{4}-/.test(value)) throw Object.assign(new Error(), { code: 'bad_request' });
+  const isValid = /^\d{4}-/.test(value) && !Number.isNaN(start.getTime());
+  if (!isValid) throw Object.assign(new Error(), { code: 'bad_request' });
   const end = new Date(start).setDate(start.getDate() + Number(isDay));
   return ({ ts }) => (name === 'before' ? ts < +start : name === 'after' ? ts >= end : ts >= +start && ts < end);
 }

@@ -44,7 +44,8 @@ export class Setup {
     this.#e2e = e2e;
     const closed = new AbortController();
     const stop = client.onChange(() => this.#follow());
-    window.addEventListener('beforeunload', (event) => this.#isHeld && event.preventDefault(), { signal: closed.signal });
+    const { signal } = closed;
+    window.addEventListener('beforeunload', (event) => this.#isHeld && event.preventDefault(), { signal });
     /** @type {Promise<void>} */
     this.ended = new Promise((resolve) => {
       this.#box.addEventListener('close', (/** @type {Event} */ event) => {
