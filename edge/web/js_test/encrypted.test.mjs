@@ -5,6 +5,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { adviceFor } from '../static/js/e2e/advice.mjs';
 import { shownFile } from '../static/js/e2e/files.mjs';
 import { Keyring } from '../static/js/e2e/keyring.mjs';
+import { open, seal } from '../static/js/peer/payloads.mjs';
 import { itemsOf, lastWords } from '../static/js/state/items.mjs';
 import { idOf } from '../static/js/state/log.mjs';
 import { serve } from './e2e_server.mjs';
@@ -176,6 +177,20 @@ test('a search reads the history, and its words stay in the client', async (t) =
   assert.deepEqual(texts(await find('has:file')), []);
   await assert.rejects(find('on:never'), { code: 'bad_request' });
   assert.deepEqual(tab.socket.take('search'), []);
+});
+
+test('call signals are signed, and only those that their sender signed are accepted', async (t) => {
+  const { server, bob, id, start } = await room(t);
+  const { client, c } = await start();
+  const ack = { v: 1, type: 'ack', id: 'call', device: 'phone' };
+  const sent = await seal(client, c, ack);
+  assert.deepEqual(JSON.parse(await bob.verifySignal({ conv: id, from: 'alice', payload: sent })), ack);
+  assert.deepEqual(await open(client, c, 'bob', await bob.signSignal(id, JSON.stringify(ack))), ack);
+  assert.equal(await open(client, c, 'bob', JSON.stringify(ack)), null);
+  assert.equal(await open(client, c, 'bob', sent), null);
+
+  const unapproved = await start({ device: await server.device('alice') });
+  await assert.rejects(seal(unapproved.client, unapproved.c, ack), (error) => !error.code && /approved/.test(error));
 });
 
 test('a decrypted file keeps its type only if that can’t run scripts', () => {

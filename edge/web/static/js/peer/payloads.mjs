@@ -23,27 +23,34 @@
 const VERSION = 1;
 
 /**
- * Returns a payload as it is sent.
- * @param {Client} _client
- * @param {Conversation} _c
+ * Returns a payload as it is sent. In an encrypted conversation it is signed, so the server can't intercept a call.
+ * @param {Client} client
+ * @param {Conversation} c
  * @param {Payload} payload
  * @returns {Promise<string>}
  */
-export async function seal(_client, _c, payload) {
-  return JSON.stringify({ v: VERSION, ...payload });
+export async function seal(client, c, payload) {
+  const text = JSON.stringify({ v: VERSION, ...payload });
+  if (!c.isEncrypted) return text;
+  try {
+    return await (await client.encrypted.load()).e2e.signSignal(c.id, text);
+  } catch (cause) {
+    throw new Error(/** @type {Error} */ (cause).message, { cause }); // with a code, it would pass for the server's
+  }
 }
 
 /**
  * Returns the payload that a user has sent, or null if it isn't valid.
- * @param {Client} _client
- * @param {Conversation} _c
- * @param {string} _from
+ * @param {Client} client
+ * @param {Conversation} c
+ * @param {string} from
  * @param {string} text
  * @returns {Promise<Payload | null>}
  */
-export async function open(_client, _c, _from, text) {
+export async function open(client, c, from, text) {
   try {
-    const payload = JSON.parse(text);
+    const keyring = c.isEncrypted ? await client.encrypted.load() : null;
+    const payload = JSON.parse(keyring ? await keyring.e2e.verifySignal({ conv: c.id, from, payload: text }) : text);
     return isValid(payload) ? payload : null;
   } catch {
     return null;

@@ -14,7 +14,7 @@ import { stopwatch } from '../shared/format.mjs';
  * @returns {string}
  */
 export function peerOf(client, c) {
-  const user = client.connection.welcome?.calls && !c.blocked && c.other(client.me)?.user;
+  const user = client.connection.welcome?.calls && !c.blocked && !c.obstacle && c.other(client.me)?.user;
   return user && !client.profiles.of(user).bot ? user : '';
 }
 
