@@ -4,8 +4,9 @@
 import { Connection } from '../../../../client/js/connection.mjs';
 import { idOf } from './log.mjs';
 
-/** @import { Keyring } from '../e2e/keyring.mjs' */
 /** @import { Client } from './client.mjs' */
+
+/** @typedef {any} Keyring the class in js/e2e, which is a higher layer */
 
 /** The kinds of events whose content comes from a member. */
 const SEALED = new Set(['message', 'edit', 'reaction']);
