@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"bytes"
+	"crypto/ed25519"
 	"io"
 	"strings"
 	"testing"
@@ -32,6 +33,21 @@ func TestServerCannotForgeASender(t *testing.T) {
 		fake.record(typeApprove, 1, record{Device: fake.id()}))
 	bob.refuses(w.forge(fake, conv, "pay", bob), CodeUnknownDevice)
 	bob.refuses(w.forge(mallory.pair(), alice.direct("bob"), "pay", bob), CodeNotMember)
+}
+
+func TestRecordsThatClientsCouldReadDifferentlyAreInvalid(t *testing.T) {
+	keys, _, _ := newRoot("alice", 1, 1)
+	sign := func(header, payload string) string {
+		input := encode([]byte(header)) + "." + encode([]byte(payload))
+		return input + "." + encode(ed25519.Sign(keys.key, []byte(input)))
+	}
+	const header = `{"alg":"EdDSA"}`
+	payload := string(marshal(keys.record(typeReceipt, 1, record{IDs: []string{"?"}})))
+	require.NotNil(t, parseRecord(sign(header, payload)))
+	require.Nil(t, parseRecord(sign(`{"alg":"EdDSA","typ":"JWT"}`, payload)))
+	require.Nil(t, parseRecord(sign(header, payload)+"\n"))
+	require.Nil(t, parseRecord(sign(header, strings.Replace(payload, "?", "\xff", 1))))
+	require.Nil(t, parseRecord(sign(header, strings.Replace(payload, `"user"`, `"USER"`, 1))))
 }
 
 func TestServerCannotReplayMessagesOrEdits(t *testing.T) {

@@ -8,6 +8,8 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"slices"
+	"strings"
+	"unicode/utf8"
 
 	"github.com/go-jose/go-jose/v4"
 	strictjson "github.com/go-jose/go-jose/v4/json" // case-sensitive, like JSON.parse
@@ -151,8 +153,15 @@ func (s signer) record(typ string, ts int64, r record) *record {
 	return &r
 }
 
-// verify decodes a compact JWS into p, and reports whether the key that it names has signed it.
+// jwsStart is the only header, {"alg":"EdDSA"}, with its dot.
+const jwsStart = "eyJhbGciOiJFZERTQSJ9."
+
+// verify decodes a compact JWS into p, and reports whether the key that it names has signed it. It refuses what other
+// libraries might read differently.
 func verify(jws string, p payload) (id string, ok bool) {
+	if !strings.HasPrefix(jws, jwsStart) || event.CheckRecord(jws) != nil {
+		return "", false
+	}
 	signed, err := jose.ParseSignedCompact(jws, []jose.SignatureAlgorithm{jose.EdDSA})
 	if err != nil || strictjson.Unmarshal(signed.UnsafePayloadWithoutVerification(), p) != nil {
 		return "", false
@@ -163,7 +172,7 @@ func verify(jws string, p payload) (id string, ok bool) {
 		return "", false
 	}
 	content, err := signed.Verify(key)
-	return hash(content), err == nil
+	return hash(content), err == nil && utf8.Valid(content)
 }
 
 // publicKey returns nil unless id is the one spelling of an Ed25519 key.
