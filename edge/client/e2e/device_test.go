@@ -53,6 +53,24 @@ func TestApprovedAndRecoveredDevicesReadTheWholeHistory(t *testing.T) {
 	require.Equal(t, "second", laptop.read(second).Event.Text)
 }
 
+func TestDevicesFromBothSidesOfAPartitionReadEverything(t *testing.T) {
+	w := newWorld(t)
+	west := w.user("alice")
+	conv, east := west.direct("alice"), west.sibling()
+	east.region = newRegion().learn(w.home)
+	devices := []*testDevice{west.sibling(), east.sibling()}
+	events := []*event.Event{west.say(conv, "west"), east.say(conv, "east")}
+	w.home.learn(east.region)
+	for _, d := range devices {
+		d.region = w.home
+		must(d.sync(t.Context()))
+	}
+	for _, d := range devices {
+		require.Equal(t, "west", d.read(events[0]).Event.Text)
+		require.Equal(t, "east", d.read(events[1]).Event.Text)
+	}
+}
+
 func TestResetKeyNeedsAcceptanceAndAdmission(t *testing.T) {
 	w, alice, bob, mallory, conv := threeUsers(t)
 	ctx, before, via := t.Context(), bob.say(conv, "before"), bob.membership(conv)

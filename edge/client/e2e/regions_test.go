@@ -183,10 +183,10 @@ func TestRoomInTwoRegionsSurvivesAPartition(t *testing.T) {
 	mine := alice.reads(first, draft.Text)
 	alice.reads(bob.send(m.React("👍")), "👍")
 	bob.reads(alice.send(mine.Edit("the new plan")), "the new plan")
-	require.NoError(t, bob.client.Pin(ctx, conv, m.Event.ID()))
-	pins, err := bob.client.Pins(ctx, wire.ListPins{Conv: conv})
+	require.NoError(t, alice.client.Pin(ctx, conv, m.Event.ID()))
+	pins, err := alice.client.Pins(ctx, wire.ListPins{Conv: conv})
 	require.NoError(t, err)
-	pinned, err := bob.OpenSummary(ctx, pins.Events[0])
+	pinned, err := alice.OpenSummary(ctx, pins.Events[0])
 	require.NoError(t, err)
 	require.Equal(t, "the new plan", pinned.Event.Text)
 
