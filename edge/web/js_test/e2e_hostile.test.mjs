@@ -156,6 +156,7 @@ test('a record that the Go client rejects is invalid here too', async (t) => {
   for (const rest of [
     '"t":"root","\\u0074":"receipt"', '"t":"receipt","ts":1.0', '"t":"receipt","ts":-1', '"t":"receipt","ids":"a"',
     '"t":"receipt","ts":9007199254740992', '"t":"later"', '"t":"remove"', '"t":"add","members":[{"user":"a b"}]',
+    '"t":"receipt","later":{"a":1,"a":2}', '"t":"receipt","vault":"AA\\nAA"',
     `"t":"generation","recipient":"${lowOrder}"`,
   ]) assert.equal(await parse(rest), undefined, rest);
 });

@@ -113,6 +113,10 @@ test('JavaScript and Go read each other', async (t) => {
   await eventually(() => assert.equal(alice.e2e.devices().length, 2));
   await laptop.e2e.revoke(alice.e2e.devices().find(({ current }) => current).id);
   await eventually(() => assert.equal(alice.e2e.status, 'revoked'));
+  const carol = await connect(t, 'carol'); // a sender honors a revocation once it has reached their region
+  const query = { t: 'records', sets: [{ user: 'alice' }] };
+  const digestAt = async ({ client }) => (await client.request(query)).sets[0].digest;
+  await eventually(async () => assert.equal(await digestAt(carol), await digestAt(laptop)));
   await laptop.e2e.remove(conv, 'bob');
   const longest = '<'.repeat(16_000);
   await laptop.send({ conv, text: longest });

@@ -41,7 +41,7 @@ func TestPackageTalksToGoInThreeRegions(t *testing.T) {
 	require.NoError(t, err)
 	lines := parleytest.Start(t, "Ctrl-C", program, "dev", "--nodes", "1", "--port", "0", "--data", t.TempDir())
 	users := map[string]login{}
-	links := regexp.MustCompile(`(?m)^(\S+) in \S+\n(?:.*\n)*?\s*(\S+)/#token=(\S+)`)
+	links := regexp.MustCompile(`(?m)^(\S+) in \S+\n(?:.*\n)*?\s*(\S+)/#token=([\w.-]+)`)
 	for _, link := range links.FindAllStringSubmatch(strings.Join(lines, "\n"), -1) {
 		users[link[1]] = login{URL: link[2], Token: link[3]}
 	}
