@@ -366,6 +366,7 @@ export class Client {
 
   // membersLike returns members of c among whom those are whose name begins with a word.
   async membersLike(c, word) {
+    if (c.isEncrypted) return c.people; // the word is part of a message
     if (c.people.length >= c.count || !word) return c.people;
     const lower = word.toLowerCase();
     const spellings = new Set([word, lower, word[0].toUpperCase() + lower.slice(1)]); // the server sorts by case

@@ -3,6 +3,7 @@
 import { allow, isOpen } from './alerts.mjs';
 import { avatar, h, iconButton, Rows, setText } from '../shared/dom.mjs';
 import { count, duration, hue } from '../shared/format.mjs';
+import { isEncrypted } from '../state/encrypted.mjs';
 import * as settings from '../state/settings.mjs';
 import { sectionsOf } from '../state/sections.mjs';
 import { arrows, menu } from './view_dialog.mjs';
@@ -131,6 +132,7 @@ export class ListView {
   // find puts the focus into the search, which can be limited to one conversation.
   find(within = null) {
     if (within !== this.within) {
+      if (isEncrypted(this.within)) this.search.value = ''; // or the server would get these words
       this.within = within;
       this.#searched();
     }
