@@ -81,6 +81,21 @@ test('the latest signed edit stands in any order, and the archive gets only ciph
   assert.deepEqual([itemsOf(record.events)[0].text, record.last.text], ['secret 3', 'secret 3']);
 });
 
+test('the server can’t apply an edit or a reaction to another message by exchanging IDs', async (t) => {
+  const { bob, id, start } = await room(t);
+  const tab = await start({ isLate: true });
+  const [one, two] = [await bob.send(id, 'one'), await bob.send(id, 'two')];
+  const about = { ref: idOf(two), target: { from: two.from, key: two.key } };
+  const edit = await bob.send(id, 'edited', { kind: 'edit', ...about });
+  const reaction = await bob.send(id, '👍', { kind: 'reaction', ...about });
+  await tab.deliver({ ...one, key: two.key, data: two.data }, { ...two, key: one.key, data: one.data }, edit, reaction);
+  tab.arrive();
+  await tab.opened();
+  assert.deepEqual(tab.shown(), ['two', 'one']);
+  assert.deepEqual(itemsOf(tab.c.log.events).map(({ reactions }) => reactions.size), [0, 0]);
+  assert.equal(tab.c.last.text, 'one');
+});
+
 test('nothing that the server writes is shown as a message', async (t) => {
   const { server, id, start } = await room(t);
   const tab = await start();
@@ -90,6 +105,10 @@ test('nothing that the server writes is shown as a message', async (t) => {
   const answers = [
     [{ t: 'history', conv: id }, { events: [forged({ conv: CONV })], threads: [{ last_reply: { text: 'forged' } }] }],
     [{ t: 'pins', conv: id }, { events: [forged({ text: '', files: [{ name: 'forged' }] })] }],
+    [{ t: 'pins', conv: id }, { events: [forged({ kind: 'topic' })] }],
+    [{ t: 'activity' }, { items: [{ event: forged({ kind: 'join' }), parent: forged({ kind: 'other' }) }] }],
+    [{ t: 'history', conv: id }, { events: [{ kind: 'join', text: 'bob', files: [{ name: 'forged' }] }] }],
+    [{ t: 'info', conv: id }, { id, last: forged({ kind: 'join', key: 'call/1/end' }) }],
     [{ t: 'info', conv: id }, { id, encrypted: false, last: forged() }],
     [{ t: 'activity' }, { items: [{ event: forged(), parent: forged({ conv: CONV }) }] }],
     [{ t: 'search', query: 'x' }, { results: [{ event: forged() }] }],

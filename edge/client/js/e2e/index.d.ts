@@ -156,6 +156,8 @@ export interface Opened {
   /** Base64 */
   data?: string;
   ref?: string;
+  /** The message that the sender meant by `ref`. The server assigns IDs, so compare it with the one that you have. */
+  target?: { from: string; key: string };
   thread?: string;
   inThread: boolean;
   mentions: string[];

@@ -136,6 +136,7 @@ export class Opener {
       text: message.text,
       data: message.data ? base64(bytesOf(message.data)) : undefined,
       ref: ref || undefined,
+      target: ref && message.target.user ? { from: message.target.user, key: message.target.key } : undefined,
       thread: message.thread || undefined,
       inThread: message.in_thread,
       mentions: message.mentions,

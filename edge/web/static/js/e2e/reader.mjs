@@ -103,7 +103,7 @@ export class Reader {
  * @param {any} event
  * @param {any} content
  */
-function show(event, { text, data, mentions, files, forwarded, ts }) {
+function show(event, { text, data, mentions, files, forwarded, ts, target }) {
   Object.assign(event, {
     text,
     data,
@@ -111,6 +111,7 @@ function show(event, { text, data, mentions, files, forwarded, ts }) {
     forwarded,
     files: files?.length ? files.map(shownFile) : undefined,
     signedAt: ts,
+    signedTarget: target,
     unreadable: undefined,
   });
 }

@@ -2,6 +2,7 @@
 // and loses whatever the server says that a message contains. The rest is in js/e2e, which is downloaded on demand.
 
 import { Connection } from '../../../../client/js/connection.mjs';
+import { isCall } from './calls.mjs';
 import { idOf } from './log.mjs';
 
 /** @import { Client } from './client.mjs' */
@@ -13,10 +14,25 @@ const SEALED = new Set(['message', 'edit', 'reaction']);
 const NOTHING = { text: undefined, files: undefined, forwarded: undefined, summary: undefined };
 
 /**
+ * Reports whether the list shows an event in its own words, and not as a member's.
+ * @param {any} event
+ */
+const isNotice = (event) => event && (isCall(event) || !event.key?.startsWith('call/'));
+
+/**
  * Reports whether a conversation is encrypted. Its ID says so, so no server can claim otherwise later.
  * @param {string | undefined} conv
  */
 export const isEncrypted = (conv) => /^.{14}[c-e]/i.test(conv ?? '');
+
+/**
+ * Reports whether an event may refer to a message. The server assigns IDs, so a signature names its sender and key.
+ * @param {any} event
+ * @param {any} message
+ */
+export function mayReferTo({ signedTarget: target }, message) {
+  return !target || (target.from === message?.from && target.key === message?.key);
+}
 
 /**
  * Returns an event as the server sent it, without what was decrypted.
@@ -102,7 +118,7 @@ export class Encrypted {
     const conv = request.conv ?? frame.conv ?? frame.id;
     for (const c of [frame, ...frame.conversations ?? []].filter(({ id }) => isEncrypted(id))) {
       this.load().catch(() => {}); // its messages say why
-      for (const event of [c.last, c.last_in_room]) this.#veil(event, c.id, true);
+      for (const event of [c.last, c.last_in_room]) this.#veil(event, c.id, true, !isNotice(event));
     }
     if (frame.t === 'event') this.#veil(frame, conv, false);
     for (const event of frame.events ?? []) this.#veil(event, conv, request.t === 'pins');
@@ -117,9 +133,14 @@ export class Encrypted {
    * @param {any} event
    * @param {string} conv
    * @param {boolean} isSummary whether it may carry its latest edit
+   * @param {boolean} isMessage whether it is shown as a message, whatever its kind
    */
-  #veil(event, conv, isSummary) {
-    if (!isEncrypted(conv) || !SEALED.has(event?.kind)) return;
+  #veil(event, conv, isSummary, isMessage = isSummary) {
+    if (!event || !isEncrypted(conv)) return;
+    if (!isMessage && !SEALED.has(event.kind)) {
+      delete event.files; // the server words a notice, but it attaches nothing
+      return;
+    }
     const { text, data, files } = event;
     const sealed = text || data || files ? { text, data, files } : undefined; // otherwise it was deleted
     Object.assign(event, NOTHING, { conv, sealed, unreadable: sealed && this.#pending });

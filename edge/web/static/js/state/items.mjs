@@ -4,6 +4,7 @@
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { describeCall, isCall, standingCalls } from './calls.mjs';
+import { mayReferTo } from './encrypted.mjs';
 import { dayAt } from '../shared/format.mjs';
 import { idOf } from './log.mjs';
 import { plain } from '../shared/markdown.mjs';
@@ -73,7 +74,7 @@ export function itemsOf(events, nameOf, direct = false, me = '') {
     }
     first.set(key, id);
     const ref = copies.get(event.ref) ?? event.ref;
-    const about = messages.get(ref);
+    const about = mayReferTo(event, messages.get(ref)?.event) ? messages.get(ref) : undefined;
     if (event.unsent?.state === 'failed' && event.kind !== 'message') {
       items.push({ type: 'failed', key, event, ts });
     } else if (event.kind === 'message') {
