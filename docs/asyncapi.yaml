@@ -889,7 +889,7 @@ components:
       payload: { $ref: '#/components/schemas/server.records' }
     server.records_changed:
       name: records_changed
-      summary: A watched set of signed records has changed.
+      summary: A watched set of signed records has changed. This ends the watch, so request the set again.
       payload: { $ref: '#/components/schemas/server.records_changed' }
     server.invitation:
       name: invitation
@@ -1188,7 +1188,7 @@ components:
         t: { const: records }
         id: { $ref: '#/components/schemas/id' }
         sets: { type: array, minItems: 1, maxItems: 200, items: { $ref: '#/components/schemas/recordQuery' } }
-        watch: { type: boolean, description: Subscribes the session to `records_changed` for these sets. }
+        watch: { type: boolean, description: Subscribes the session to the next `records_changed` of each set. }
     signedRecord: { type: string, pattern: '^[A-Za-z0-9_.-]+$', maxLength: 65536, description: A JWS in compact form. }
     recordQuery:
       type: object
@@ -1864,7 +1864,7 @@ components:
         records: { type: array, items: { $ref: '#/components/schemas/signedRecord' }, description: Absent if `digest` is that of the request. }
         more: { type: boolean, description: 'Request the set again, with `after` if there is one.' }
         after: { type: string }
-        watched: { type: boolean, description: The session receives `records_changed` for this set. }
+        watched: { type: boolean, description: The session receives the next `records_changed` of this set. }
     server.records_changed:
       type: object
       required: [t]
