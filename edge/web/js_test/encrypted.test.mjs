@@ -123,6 +123,13 @@ test('nothing that the server writes is shown as a message', async (t) => {
   assert.match(tab.shown()[0], /wasn.t encrypted/);
 });
 
+test('the list names a call, which the server presents as a message', async (t) => {
+  const { id, start } = await room(t);
+  const { client } = await start();
+  const last = { kind: 'message', from: 'bob', key: 'call/1/end', text: 'Missed voice call' };
+  assert.equal(lastWords(client.encrypted.screen({ id, last }).last, 'alice', true), 'Missed voice call');
+});
+
 test('a message becomes readable once the device is approved', async (t) => {
   const { server, alice, bob, id, start } = await room(t);
   const device = await server.device('alice');

@@ -11,13 +11,14 @@ import { idOf } from './log.mjs';
 
 /** The kinds of events whose content comes from a member. */
 const SEALED = new Set(['message', 'edit', 'reaction']);
+const CALL_SUMMARY = /^(missed |declined )?(voice|video) call(, [\d:]+)?$/i;
 const NOTHING = { text: undefined, files: undefined, forwarded: undefined, summary: undefined };
 
-/**
- * Reports whether the list shows an event in its own words, and not as a member's.
- * @param {any} event
- */
-const isNotice = (event) => event && (isCall(event) || !event.key?.startsWith('call/'));
+/** @param {any} event The list shows its text as it is, whatever its kind. */
+const hasCallKey = (event) => Boolean(event.key?.startsWith('call/'));
+
+/** @param {any} event In a list, the server presents a call as a message with a few fixed words. */
+const isListedCall = (event) => hasCallKey(event) && CALL_SUMMARY.test(event.text ?? '');
 
 /**
  * Reports whether a conversation is encrypted. Its ID says so, so no server can claim otherwise later.
@@ -118,7 +119,9 @@ export class Encrypted {
     const conv = request.conv ?? frame.conv ?? frame.id;
     for (const c of [frame, ...frame.conversations ?? []].filter(({ id }) => isEncrypted(id))) {
       this.load().catch(() => {}); // its messages say why
-      for (const event of [c.last, c.last_in_room]) this.#veil(event, c.id, true, !isNotice(event));
+      for (const event of [c.last, c.last_in_room]) {
+        if (event && !isListedCall(event)) this.#veil(event, c.id, true, !isCall(event) && hasCallKey(event));
+      }
     }
     if (frame.t === 'event') this.#veil(frame, conv, false);
     for (const event of frame.events ?? []) this.#veil(event, conv, request.t === 'pins');
