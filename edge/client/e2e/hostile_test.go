@@ -48,6 +48,9 @@ func TestRecordsThatClientsCouldReadDifferentlyAreInvalid(t *testing.T) {
 	require.Nil(t, parseRecord(sign(header, payload)+"\n"))
 	require.Nil(t, parseRecord(sign(header, strings.Replace(payload, "?", "\xff", 1))))
 	require.Nil(t, parseRecord(sign(header, strings.Replace(payload, `"user"`, `"USER"`, 1))))
+	require.NotNil(t, parseRecord(sign(header, `{"later":{"a":1e999},`+payload[1:])))
+	require.Nil(t, parseRecord(sign(header, `{"later":{"a":1,"a":2},`+payload[1:])))
+	require.Nil(t, parseRecord(sign(header, `{"vault":"AA\nAA",`+payload[1:])))
 }
 
 func TestServerCannotReplayMessagesOrEdits(t *testing.T) {

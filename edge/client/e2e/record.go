@@ -172,7 +172,14 @@ func verify(jws string, p payload) (id string, ok bool) {
 		return "", false
 	}
 	content, err := signed.Verify(key)
-	return hash(content), err == nil && utf8.Valid(content)
+	return hash(content), err == nil && utf8.Valid(content) && hasUniqueNames(content)
+}
+
+// hasUniqueNames reports whether no object repeats a name. Decoding into a struct skips those in unknown fields.
+func hasUniqueNames(content []byte) bool {
+	d := strictjson.NewDecoder(bytes.NewReader(content))
+	d.SetNumberType(strictjson.UnmarshalJSONNumber)
+	return d.Decode(new(any)) == nil
 }
 
 // publicKey returns nil unless id is the one spelling of an Ed25519 key.
@@ -192,6 +199,9 @@ func (b binary) MarshalText() ([]byte, error) { return base64.RawURLEncoding.App
 
 // UnmarshalText implements encoding.TextUnmarshaler.
 func (b *binary) UnmarshalText(text []byte) (err error) {
+	if i := bytes.IndexAny(text, "\r\n"); i >= 0 { // which the decoder would skip
+		return base64.CorruptInputError(i)
+	}
 	*b, err = base64.RawURLEncoding.AppendDecode(nil, text)
 	return err
 }
