@@ -269,3 +269,11 @@ func BenchmarkMessage(b *testing.B) {
 		})
 	}
 }
+
+func TestUploadReportsProgressUpToTheSizeOfItsContent(t *testing.T) {
+	_, alice, _, _, conv := threeUsers(t)
+	var sent int64
+	progress := func(n int64) { sent = n }
+	must(alice.UploadWithProgress(t.Context(), conv, File{Name: "plan.txt"}, strings.NewReader("plan"), progress))
+	require.EqualValues(t, len("plan"), sent)
+}

@@ -40,6 +40,13 @@ func (f File) description() event.File {
 // Upload encrypts content with a new key, and uploads it for a conversation. It returns file with its ID, size and key,
 // for Draft.Files. Only file.Name is required. The ciphertext passes through Config.Dir, so that the upload can resume.
 func (d *Device) Upload(ctx context.Context, conv event.Conv, file File, content io.Reader) (File, error) {
+	return d.UploadWithProgress(ctx, conv, file, content, func(int64) {})
+}
+
+// UploadWithProgress is Upload that reports about how many bytes of content have been sent.
+func (d *Device) UploadWithProgress(
+	ctx context.Context, conv event.Conv, file File, content io.Reader, progress func(sent int64),
+) (File, error) {
 	if !conv.IsEncrypted() {
 		return File{}, fail(CodeNotEncrypted)
 	}
@@ -67,11 +74,26 @@ func (d *Device) Upload(ctx context.Context, conv event.Conv, file File, content
 	if err != nil {
 		return File{}, err
 	}
-	file.ID, err = d.server.UploadFor(ctx, conv, event.File{Name: "encrypted", Type: opaqueType, Size: size}, spool)
+	ciphertext := watchedSpool{spool, func(read int64) { progress(min(read, file.Size)) }}
+	id, err := d.server.UploadFor(ctx, conv, event.File{Name: "encrypted", Type: opaqueType, Size: size}, ciphertext)
 	if err != nil {
 		return File{}, err
 	}
+	file.ID = id
 	return file, nil
+}
+
+// watchedSpool reports where each read has ended.
+type watchedSpool struct {
+	io.ReaderAt
+	report func(int64)
+}
+
+// ReadAt implements io.ReaderAt.
+func (s watchedSpool) ReadAt(p []byte, at int64) (int, error) {
+	n, err := s.ReaderAt.ReadAt(p, at)
+	s.report(at + int64(n))
+	return n, err
 }
 
 // Download returns the decrypted content of a file. The caller closes it. It yields only authentic bytes, and reading
