@@ -182,6 +182,7 @@ check-e2e: ## test end-to-end encryption in the clients, and between them in thr
 	go test -count=1 -timeout 10m -skip TestRoomInTwoRegions ./edge/web/browser/protocol ./edge/client/e2e
 	go test -race -count=1 -timeout 10m -run TestRoomInTwoRegions ./edge/client/e2e
 	go test -count=1 -timeout 10m ./edge/web/browser/encryption
+	go test -count=1 -timeout 10m -run 'TestEncryptionWithARealServer|TestChatEncrypts' ./cmd/internal/screen ./cmd/parley
 
 .PHONY: check-types
 check-types: ## type-check the JavaScript client with TypeScript

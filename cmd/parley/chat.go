@@ -10,6 +10,7 @@ import (
 	"github.com/charmbracelet/x/term"
 	"github.com/spf13/cobra"
 
+	"github.com/parley-chat/parley/cmd/internal/chate2e"
 	"github.com/parley-chat/parley/cmd/internal/chatlogin"
 	"github.com/parley-chat/parley/cmd/internal/escape"
 	"github.com/parley-chat/parley/cmd/internal/linechat"
@@ -21,8 +22,9 @@ import (
 
 func newChat() *cobra.Command {
 	var (
-		url, token, tokenFile, user, with string
-		frames, plain, noBrowser, signOut bool
+		access                            chatAccess
+		with                              string
+		frames, plain, signOut, encrypted bool
 	)
 	c := &cobra.Command{
 		Use:   "chat --url URL [--user NAME | --token-file FILE] [--with USER|CONVERSATION]",
@@ -41,9 +43,13 @@ With --json, it prints each frame from the server on its own line, and sends inp
 with { as frames. Their ids must be less than 4294967296. It exits once the server has responded to
 all of them, with status 1 if any was rejected.
 
+With --encrypted, --with opens your end-to-end encrypted conversation with a user. To set up encryption,
+enter /encryption, or see "parley chat encryption --help".
+
 The first time, you sign in through your browser, or with --user and your password. Over SSH or with
 --no-browser, open the printed link on any device and paste its code. The session is remembered for
-this URL, also in scripts, until it expires or you run the command with --sign-out.
+this URL, also in scripts, until it expires or you run the command with --sign-out, which also deletes
+your encryption keys from this machine.
 
 To use a token from "parley token" instead, pass it in --token-file, which is reread on each
 connection, or in the PARLEY_TOKEN environment variable. --token also works, but exposes the token to
@@ -54,17 +60,14 @@ anyone who can list processes on the machine.`,
   parley chat --url http://127.0.0.1:8080 --token-file token --json < frames`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			url := access.url
 			if signOut {
-				login, err := newChatLogin(cmd, url, noBrowser)
-				if err != nil {
-					return err
-				}
-				return login.SignOut(cmd.Context())
+				return signOutOfChat(cmd, url)
 			}
-			signIn, err := tokenFrom(token, tokenFile)
-			if user != "" || errors.Is(err, errNoToken) {
-				signIn, err = sessionToken(cmd, url, user, noBrowser)
+			if encrypted && with == "" {
+				return usagef("--encrypted: no recipient: set --with")
 			}
+			signIn, err := access.signIn(cmd)
 			if err != nil {
 				return err
 			}
@@ -72,20 +75,24 @@ anyone who can list processes on the machine.`,
 			var chat interface{ Run(context.Context) error }
 			if in != nil && out != nil && !plain && !frames && os.Getenv("TERM") != "dumb" {
 				chat, err = screen.New(screen.Config{
-					Client: client.Config{URLs: []string{url}, Roam: true, Token: signIn, Device: "terminal"},
-					With:   with,
-					In:     in,
-					Out:    out,
-					Notes:  cmd.ErrOrStderr(),
+					Client:    client.Config{URLs: []string{url}, Roam: true, Token: signIn, Device: "terminal"},
+					With:      with,
+					Encrypted: encrypted,
+					KeysDir:   chate2e.DefaultDir(url),
+					In:        in,
+					Out:       out,
+					Notes:     cmd.ErrOrStderr(),
 				})
 			} else {
 				chat, err = linechat.New(linechat.Config{
-					URL:    url,
-					Token:  signIn,
-					With:   with,
-					Frames: frames,
-					In:     cmd.InOrStdin(),
-					Out:    cmd.OutOrStdout(),
+					URL:       url,
+					Token:     signIn,
+					With:      with,
+					Encrypted: encrypted,
+					KeysDir:   chate2e.DefaultDir(url),
+					Frames:    frames,
+					In:        cmd.InOrStdin(),
+					Out:       cmd.OutOrStdout(),
 				})
 			}
 			if err != nil {
@@ -97,19 +104,41 @@ anyone who can list processes on the machine.`,
 			return err
 		},
 	}
+	access.addFlags(c)
 	f := c.Flags()
-	f.StringVar(&url, "url", "", "`URL` of a region or node")
-	f.StringVar(&user, "user", "", "sign in with the password of the user `NAME`")
-	f.BoolVar(&noBrowser, "no-browser", false, "print the sign-in link instead of opening it")
 	f.BoolVar(&signOut, "sign-out", false, "end the remembered session and exit")
-	f.StringVar(&token, "token", "", "token from parley token; visible to other users of this machine")
-	f.StringVar(&tokenFile, "token-file", "", "`FILE` that contains the token (default: $PARLEY_TOKEN)")
 	f.StringVar(&with, "with", "", "`USER` or conversation to open, or to send the input to")
+	f.BoolVar(&encrypted, "encrypted", false, "use the end-to-end encrypted conversation for --with")
 	f.BoolVar(&plain, "plain", false, "use line mode even in a terminal")
 	f.BoolVar(&frames, "json", false, "print every frame, and send frames from the input")
-	requireFlags(c, "url")
 	c.MarkFlagsMutuallyExclusive("token", "token-file", "user", "sign-out")
+	c.AddCommand(newChatEncryption())
 	return c
+}
+
+// chatAccess has the flags that say where and how to sign in.
+type chatAccess struct {
+	url, token, tokenFile, user string
+	noBrowser                   bool
+}
+
+func (a *chatAccess) addFlags(c *cobra.Command) {
+	f := c.Flags()
+	f.StringVar(&a.url, "url", "", "`URL` of a region or node")
+	f.StringVar(&a.user, "user", "", "sign in with the password of the user `NAME`")
+	f.BoolVar(&a.noBrowser, "no-browser", false, "print the sign-in link instead of opening it")
+	f.StringVar(&a.token, "token", "", "token from parley token; visible to other users of this machine")
+	f.StringVar(&a.tokenFile, "token-file", "", "`FILE` that contains the token (default: $PARLEY_TOKEN)")
+	requireFlags(c, "url")
+}
+
+// signIn returns the source of the client's token, and signs in if there is none.
+func (a *chatAccess) signIn(cmd *cobra.Command) (func(context.Context) (string, error), error) {
+	token, err := tokenFrom(a.token, a.tokenFile)
+	if a.user != "" || errors.Is(err, errNoToken) {
+		return sessionToken(cmd, a.url, a.user, a.noBrowser)
+	}
+	return token, err
 }
 
 // newChatLogin returns the user's access to a server. It prompts only if the input and the error output are a terminal.

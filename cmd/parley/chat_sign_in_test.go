@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -62,7 +63,12 @@ func testChatSignsInThroughTheBrowser(t *testing.T, d *devProcess) {
 	out, err := output(t, chat())
 	require.NoError(t, err)
 	require.Contains(t, out, "-- ida in us-east")
+	require.NoError(t, chat("encryption", "status").Run())
+	dirs, err := filepath.Glob(filepath.Join(home, ".config/parley/keys/*/ida-*"))
+	require.NoError(t, err)
+	require.Len(t, dirs, 1)
 	require.NoError(t, chat("--sign-out").Run())
+	require.NoDirExists(t, dirs[0])
 	refused, _ := chat().CombinedOutput() // the text shows the result
 	require.Contains(t, string(refused), "run parley chat in a terminal to sign in")
 	require.Error(t, chat("--token", token).Run(), "the token is revoked")

@@ -119,6 +119,12 @@ func (l *Login) start(ctx context.Context, path string, body map[string]any) (s 
 	return s, err
 }
 
+// User returns the user of the remembered session, or "".
+func (l *Login) User() string {
+	s, _ := l.load() // a session that can't be read has no user
+	return s.User
+}
+
 // SignOut ends the remembered session. If the server can't confirm that, the session is kept for another attempt.
 func (l *Login) SignOut(ctx context.Context) error {
 	s, err := l.load()

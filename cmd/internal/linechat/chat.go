@@ -13,9 +13,11 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"github.com/parley-chat/parley/cmd/internal/chate2e"
 	"github.com/parley-chat/parley/cmd/internal/escape"
 	"github.com/parley-chat/parley/config/textfile"
 	"github.com/parley-chat/parley/edge/client"
+	"github.com/parley-chat/parley/edge/client/e2e"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -37,6 +39,9 @@ type Config struct {
 	Frames bool   // print every frame, and send input lines that start with { as frames
 	In     io.Reader
 	Out    io.Writer
+
+	Encrypted bool   // With names an end-to-end encrypted conversation
+	KeysDir   string // see chate2e.Config.Dir
 }
 
 // Chat is a session that reads and prints lines.
@@ -44,13 +49,18 @@ type Chat struct {
 	cfg    Config
 	client *client.Client
 	to     event.Conv     // zero without --with
-	me     string         // the user; known before the first event
 	unsent sync.WaitGroup // counts messages until they are answered and received
 	slots  chan struct{}  // has an element for each unanswered message
+
+	encryption *chate2e.Session
+	sealed     *e2e.Inbox    // events of encrypted conversations
+	hasSealed  chan struct{} // signals that one was added
+	skipped    []string      // members who couldn't read the latest message; owned by Run
 
 	hasOutage bool // some conversations are unavailable; owned by the handlers
 
 	mu            sync.Mutex
+	me            string                // the user; known before the first event
 	failed        error                 // the error of the latest message that was rejected
 	echoes        map[event.ID]struct{} // messages that were either answered or received, but not both yet
 	pendingFrames map[uint64][][]byte   // unanswered frames from the input, by id
@@ -64,10 +74,13 @@ func New(cfg Config) (*Chat, error) {
 		slots:         make(chan struct{}, maxUnanswered),
 		pendingFrames: make(map[uint64][][]byte),
 		pace:          rate.NewLimiter(rate.Inf, 0),
+		sealed:        e2e.NewInbox(),
+		hasSealed:     make(chan struct{}, 1),
 	}
-	handlers := client.Handlers{Event: c.printEvent, State: c.handleConnection, Notice: c.handleNotice}
+	handlers := client.Handlers{Event: c.handleEvent, State: c.handleConnection, Notice: c.handleNotice}
+	changed := c.printRemark
 	if cfg.Frames {
-		handlers = client.Handlers{Frame: c.printFrame, State: c.handleState}
+		handlers, changed = client.Handlers{Frame: c.printFrame, State: c.handleState}, nil
 	}
 	var err error
 	c.client, err = client.New(client.Config{
@@ -77,12 +90,14 @@ func New(cfg Config) (*Chat, error) {
 		Device:   "terminal",
 		Handlers: handlers,
 	})
+	c.encryption = chate2e.New(c.client, chate2e.Config{Dir: cfg.KeysDir, Prefix: EncryptionCommand, Changed: changed})
 	return c, err
 }
 
 // Run sends the input, waits for the responses, and closes the connection.
 func (c *Chat) Run(ctx context.Context) (err error) {
 	defer c.client.Close()
+	defer c.encryption.Close()
 	if _, err := c.client.Connected(ctx); err != nil {
 		return fmt.Errorf("cannot connect to %s: %w", c.cfg.URL, err)
 	}
@@ -91,6 +106,11 @@ func (c *Chat) Run(ctx context.Context) (err error) {
 			return fmt.Errorf("--with %s: %w", with, err)
 		}
 	}
+	ctx, cancel := context.WithCancel(ctx)
+	var printing sync.WaitGroup
+	defer printing.Wait()
+	defer cancel()
+	printing.Go(func() { c.printSealed(ctx) })
 	lines := make(chan string)
 	reading := make(chan error, 1)
 	go func() { // ends with the input, possibly after Run has returned
@@ -123,6 +143,13 @@ func (c *Chat) Run(ctx context.Context) (err error) {
 
 // find returns the conversation for --with. It creates a direct conversation with a user if necessary.
 func (c *Chat) find(ctx context.Context, with string) (event.Conv, error) {
+	if c.cfg.Encrypted {
+		conv, err := c.encryption.Find(ctx, with)
+		if err != nil {
+			return event.Conv{}, err
+		}
+		return conv.ID, nil
+	}
 	if conv, err := event.ParseConv(with); err == nil {
 		return conv, nil
 	}
@@ -147,6 +174,13 @@ func (c *Chat) sendLine(ctx context.Context, line string) error {
 	if c.to == (event.Conv{}) {
 		return fmt.Errorf("%q has %w", clip(line), ErrNoRecipient)
 	}
+	message := wire.Send{Conv: c.to, Kind: event.KindMessage, Text: line, Mentions: client.Mentions(line)}
+	if c.to.IsEncrypted() {
+		var err error
+		if message, err = c.seal(ctx, line); err != nil {
+			return errors.Join(err, c.finish(ctx))
+		}
+	}
 	select {
 	case c.slots <- struct{}{}:
 	case <-c.client.Done():
@@ -155,7 +189,6 @@ func (c *Chat) sendLine(ctx context.Context, line string) error {
 		return ctx.Err()
 	}
 	c.unsent.Add(1)
-	message := wire.Send{Conv: c.to, Kind: event.KindMessage, Text: line, Mentions: client.Mentions(line)}
 	err := c.client.Post(message, func(sent *wire.Sent, err error) {
 		<-c.slots
 		if err == nil {
@@ -188,6 +221,16 @@ func (c *Chat) noteEcho(id event.ID) {
 	}
 	delete(c.echoes, id)
 	c.unsent.Done()
+}
+
+// notePrinted calls noteEcho if an event may be a message from the input.
+func (c *Chat) notePrinted(e *event.Event) {
+	c.mu.Lock()
+	isOwn := e.From == c.me
+	c.mu.Unlock()
+	if isOwn && e.Kind == event.KindMessage && e.Conv == c.to {
+		c.noteEcho(e.ID())
+	}
 }
 
 func clip(line string) string {
@@ -232,9 +275,7 @@ func (c *Chat) printEvent(e *event.Event) {
 	switch e.Kind {
 	case event.KindMessage, event.KindEdit, event.KindReaction:
 		c.print("%s  %s (%s): %s\n", at, e.From, event.RegionOf(e.Origin), escape.Line(e.Text))
-		if e.Kind == event.KindMessage && e.Conv == c.to && e.From == c.me {
-			c.noteEcho(e.ID())
-		}
+		c.notePrinted(e)
 	case event.KindJoin:
 		if string(e.Data) == event.SelfJoin {
 			c.print("%s  %s joined\n", at, escape.Line(strings.ReplaceAll(e.Text, " ", ", ")))
@@ -256,7 +297,9 @@ func (c *Chat) printEvent(e *event.Event) {
 
 func (c *Chat) handleConnection(s client.State) {
 	if s.Welcome != nil {
+		c.mu.Lock()
 		c.me = s.Welcome.User
+		c.mu.Unlock()
 		c.print("-- %s in %s, home region %s\n", s.Welcome.User, s.Welcome.Region, s.Welcome.Home)
 		c.setOutage(s.Welcome.Incomplete)
 		return

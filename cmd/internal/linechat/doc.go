@@ -4,5 +4,8 @@
 // Run returns nil only if the server has accepted everything that was sent, or if its context was canceled. Input is
 // paced to the server's rate limits, and at most 500 requests are outstanding.
 //
+// Lines for an encrypted conversation are encrypted first. One goroutine decrypts and prints the events of such
+// conversations, in order.
+//
 // A Chat owns its client. Its one lock is shared with the client's handlers, and also serializes the output.
 package linechat

@@ -25,6 +25,9 @@ func (c *Chat) sendFrame(ctx context.Context, frame []byte) error {
 	}
 	_ = json.Unmarshal(frame, &head) // the server reports errors in the frame
 	if head.T == wire.TypeSend {
+		if err := checkNoPlainText(frame); err != nil {
+			return err
+		}
 		c.mu.Lock()
 		pace := c.pace
 		c.mu.Unlock()

@@ -3,6 +3,7 @@ package screen
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"strings"
 
 	"github.com/parley-chat/parley/region/event"
@@ -19,7 +20,15 @@ func readableText(text string, e *event.Event) string {
 }
 
 // rowText returns the text of a row for display.
-func (m *model) rowText(r *row) string { return m.withNames(readableText(r.text, r.Event), r.mentions) }
+func (m *model) rowText(r *row) string {
+	switch {
+	case errors.Is(r.unreadable, errDecrypting):
+		return "(decrypting…)"
+	case r.unreadable != nil:
+		return "(this message can't be read)"
+	}
+	return m.withNames(readableText(r.text, r.Event), r.mentions)
+}
 
 // excerpt returns a row with its author and files on one line.
 func (m *model) excerpt(r *row) string {

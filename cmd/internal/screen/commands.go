@@ -26,7 +26,7 @@ func commands() []command {
 		{"join", "NAME", "Join a public room", 1, (*model).joinRoom},
 		{"add", "USER...", "Add people to this room", 1, func(m *model, words []string) (tea.Cmd, error) {
 			names := namesIn(words)
-			return m.change(names, "Added "+m.nameList(names)+".", m.client.AddByName)
+			return m.change(names, "Added "+m.nameList(names)+".", m.signed("add", m.client.AddByName))
 		}},
 		{"leave", "", "Leave this conversation", 0, (*model).leave},
 		{"block", "[USER]", "Block a user", 0, func(m *model, users []string) (tea.Cmd, error) {
@@ -36,7 +36,7 @@ func commands() []command {
 			return m.block(users, false)
 		}},
 		{"remove", "USER...", "Remove people from this room", 1, func(m *model, users []string) (tea.Cmd, error) {
-			return m.changeMembers(users, "Removed %s.", m.amongMembers(m.client.Remove))
+			return m.changeMembers(users, "Removed %s.", m.amongMembers(m.signed("remove", m.client.Remove)))
 		}},
 		{"name", "NAME", "Rename this room", 1, (*model).rename},
 		{"topic", "[TOPIC]", "Set or clear the topic", 0, (*model).setTopic},
@@ -62,10 +62,18 @@ func commands() []command {
 		{"upload", "FILE [TEXT]", "Send a file", 1, (*model).upload},
 		{"save", "[FOLDER]", "Save the latest file", 0, (*model).saveLatest},
 		{"cancel", "", "Cancel an upload or a download", 0, (*model).cancelTransfer},
+		{encryptionCommand[1:], "[COMMAND]", "Manage end-to-end encryption", 0, (*model).runEncryption},
 		{"retry", "", "Resend failed messages", 0, (*model).retry},
 		{"drop", "", "Discard failed messages", 0, (*model).drop},
 		{"quit", "", "Quit", 0, func(m *model, _ []string) (tea.Cmd, error) { return m.quit(), nil }},
 	}
+}
+
+// offeredCommands returns the commands that work with this server.
+func (m *model) offeredCommands() []command {
+	return slices.DeleteFunc(commands(), func(c command) bool {
+		return "/"+c.name == encryptionCommand && !m.encryption.isOffered
+	})
 }
 
 // command runs the command after a slash.
@@ -167,12 +175,19 @@ func (m *model) showMembers([]string) (tea.Cmd, error) {
 		if err != nil {
 			return errorAnswer(err)
 		}
+		var states map[string]string
+		if t.conv.IsEncrypted() {
+			if states, err = m.encryption.MemberStates(ctx, t.conv); err != nil {
+				return errorAnswer(err)
+			}
+		}
 		profiles := m.fetchNamed(ctx, usersOf(reply.Members))
 		return func(m *model) tea.Cmd {
 			m.learn(profiles...)
 			p := &panel{kind: panelText, title: "Members of " + m.title(t.conv)}
 			for _, x := range reply.Members {
-				p.lines = append(p.lines, oneLine(fmt.Sprintf("%s · %s · %s", m.fullName(x.User), x.Role, x.Home)))
+				text := fmt.Sprintf("%s · %s · %s · %s", m.fullName(x.User), x.Role, x.Home, states[x.User])
+				p.lines = append(p.lines, oneLine(strings.TrimSuffix(text, " · ")))
 			}
 			if reply.More {
 				p.lines = append(p.lines, fmt.Sprintf("Showing the first %d members.", len(reply.Members)))

@@ -39,7 +39,7 @@ func (m *model) completeKey(name string) (tea.Cmd, bool) {
 	line := []rune(strings.Split(m.input.Value(), "\n")[m.input.Line()])
 	before := string(line[:min(m.input.Column(), len(line))])
 	if m.input.Line() == 0 && m.isCommand(before) {
-		if cmd, ok := m.completeCommand(before[1:]); ok {
+		if cmd, ok := m.completeCommand(strings.TrimLeft(before, " ")[1:]); ok {
 			return cmd, true
 		}
 	}
@@ -53,12 +53,14 @@ func (m *model) completeCommand(text string) (tea.Cmd, bool) {
 	switch {
 	case !hasArgs:
 		var found []suggestion
-		for _, c := range commands() {
+		for _, c := range m.offeredCommands() {
 			if strings.HasPrefix(c.name, name) {
 				found = append(found, suggestion{c.name + " ", "/" + c.name})
 			}
 		}
 		m.suggest(name, found, 0)
+	case "/"+name == encryptionCommand:
+		return m.completeEncryption(args, word), true
 	case name == "upload" || name == "save":
 		args = strings.TrimLeft(args, " ")
 		path, rest := cutPath(args)

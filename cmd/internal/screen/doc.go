@@ -13,12 +13,15 @@
 //     which sorts before an event that was read, can't be skipped. A bar counts the unseen messages above the screen.
 //   - Control and format characters in received text never reach the terminal. Each screen has exactly the size of the
 //     terminal.
+//   - An encrypted conversation shows only signed content, and gets only ciphertext. A retry resends the same bytes.
+//     An unreadable message says why, and appears by itself once it can be read.
 //   - A saved file stays in its folder and replaces no other, whatever its name. An incomplete one is removed.
 //
 // # Left to others
 //
-// Nothing is stored on disk, except the files that the user saves. The package holds only the latest events of a
-// conversation, or those around the visible part. It fetches others when the user scrolls to them.
+// Nothing is stored on disk, except the files that the user saves, and the keys of package chate2e. The package holds
+// only the latest events of a conversation, or those around the visible part. It fetches others when the user scrolls
+// to them.
 //
 // # Ownership
 //

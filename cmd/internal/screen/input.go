@@ -68,6 +68,9 @@ func (m *model) writeAbout(kind string) tea.Cmd {
 	case r == nil || r.Kind != event.KindMessage || r.deleted:
 		m.showError(errNoMessageChosen)
 		return nil
+	case r.unreadable != nil:
+		m.showError(r.unreadable)
+		return nil
 	case kind == event.KindEdit && r.From != m.user:
 		m.showError(errNotOwnMessage)
 		return nil
@@ -118,15 +121,17 @@ func (m *model) submit() tea.Cmd {
 	}
 	var err error
 	switch {
-	case m.target.kind == event.KindReaction:
+	case m.target.kind == event.KindReaction && !m.isCommand(text):
 		err = m.react(m.target.id, text)
 	case m.isCommand(text):
-		cmd, err := m.command(text[1:])
+		cmd, err := m.command(strings.TrimSpace(text)[1:])
 		if err != nil {
 			m.showError(err)
 			return nil
 		}
-		m.recall.add(text)
+		if !isEncryptionCommand(text) {
+			m.recall.add(text)
+		}
 		m.input.Reset()
 		m.resize()
 		return cmd
@@ -152,8 +157,11 @@ func (m *model) submit() tea.Cmd {
 	return nil
 }
 
-// isCommand reports whether a text in the input is a command. The only one in a reply is /upload.
+// isCommand reports whether a text in the input is a command. In a reply, only /upload and /encryption are.
 func (m *model) isCommand(text string) bool {
+	if isEncryptionCommand(text) {
+		return true
+	}
 	if m.target.kind != "" {
 		return m.target.kind == event.KindMessage && strings.HasPrefix(text, "/upload ")
 	}

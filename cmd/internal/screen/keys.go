@@ -38,7 +38,7 @@ func (m *model) key(k tea.KeyPressMsg) tea.Cmd {
 		m.panel = m.switcher()
 		return nil
 	case "f1":
-		m.panel = help()
+		m.panel = m.help()
 		return nil
 	case "ctrl+o":
 		m.jumpToUnseen()
@@ -145,7 +145,7 @@ func (m *model) chosenKey(name string) tea.Cmd {
 			m.showError(errNoMessageChosen)
 		}
 	case "?":
-		m.panel = help()
+		m.panel = m.help()
 	}
 	return nil
 }
@@ -155,7 +155,7 @@ func (m *model) inputKey(name string, k tea.KeyPressMsg) tea.Cmd {
 	case name == "enter":
 		return m.submit()
 	case name == "?" && m.input.Length() == 0 && m.target.kind == "":
-		m.panel = help()
+		m.panel = m.help()
 		return nil
 	case m.recallKey(name):
 		return nil

@@ -1,6 +1,7 @@
 package screen
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -24,6 +25,7 @@ type line struct {
 // rowLook has everything on which the lines of a row depend, without control characters.
 type rowLook struct {
 	at, author, text, quote, reactions, end string
+	remark                                  string
 	chosen, isDark, hasEndLine              bool // hasEndLine: end has its own line if there is no room beside the text
 	width                                   int
 	cells                                   cells
@@ -57,9 +59,14 @@ type layout struct {
 func (t *thread) rows() []*row {
 	l := &t.layout
 	if l.rows == nil || l.rowsOf != t.version {
-		l.rows, l.rowsOf = rowsOf(slices.Concat(t.events, t.window.changes)), t.version
+		if events := slices.Concat(t.events, t.window.changes); t.conv.IsEncrypted() {
+			l.rows = decryptedRows(t.conv, events, t.sealed.opened)
+		} else {
+			l.rows = rowsOf(events)
+		}
+		l.rowsOf = t.version
 		l.rows = slices.DeleteFunc(l.rows, func(r *row) bool { return t.hasExpired(r.Event) })
-		if t.info != nil && t.info.Kind == event.ConvDM {
+		if t.isDirect() {
 			l.rows = slices.DeleteFunc(l.rows, func(r *row) bool { return r.ServerMade() })
 		}
 	}
@@ -141,10 +148,16 @@ func (m *model) look(r *row) rowLook {
 	case r.deleted:
 		v.text = "(message deleted)"
 		return v
+	case r.unreadable != nil:
+		v.text = m.rowText(r)
+		if !errors.Is(r.unreadable, errDecrypting) {
+			v.remark = errorText(r.unreadable)
+		}
 	case r.text == "" && len(r.Files) == 0:
 		v.text = "(this message can't be displayed)"
 	default:
 		v.text, v.color = withFiles(paragraphs(m.rowText(r)), r.Files), r.color()
+		v.remark = oneLine(r.remark)
 	}
 	if r.edited {
 		v.text += " (edited)"
@@ -213,6 +226,11 @@ func (m *model) draw(v rowLook) []string {
 	} else if v.end != "" {
 		out[last] = m.cells.ends(out[last], end, v.width)
 	}
+	if v.remark != "" {
+		for _, text := range m.cells.wrap("! "+v.remark, room) {
+			out = append(out, margin+m.styles.bad.Render(text))
+		}
+	}
 	if v.reactions != "" {
 		for _, text := range m.cells.wrap(v.reactions, room) {
 			out = append(out, margin+m.styles.dim.Render(text))
@@ -253,7 +271,7 @@ func (m *model) drawOutgoing(o *outgoing) []string {
 	}
 	out := m.draw(v)
 	if o.state == refused {
-		for _, text := range m.cells.wrapTo(errorText(o.err), v.width-indent, maxHints) {
+		for _, text := range m.cells.wrapTo(errorText(o.err), v.width-indent, 2*maxHints) {
 			out = append(out, m.cells.fit(strings.Repeat(" ", indent)+m.styles.bad.Render(text), v.width))
 		}
 	}

@@ -16,6 +16,7 @@ func (m *model) entry(conv event.Conv, width int, chosen bool) string {
 	if room, ok := strings.CutPrefix(name, "#"); ok && m.directPartner(t) == "" {
 		sign, name = "#", room
 	}
+	name = markedTitle(conv, name)
 	open := " "
 	if conv == m.open {
 		open = "›"

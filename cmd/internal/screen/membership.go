@@ -17,7 +17,7 @@ func (m *model) leave([]string) (tea.Cmd, error) {
 		return nil, errNoConversation
 	}
 	return m.request(func(ctx context.Context) answerMsg {
-		err := m.client.Remove(ctx, t.conv, m.user)
+		err := m.signed("leave", m.client.Remove)(ctx, t.conv, m.user)
 		return func(m *model) tea.Cmd {
 			switch {
 			case err != nil:
@@ -65,7 +65,11 @@ func (m *model) block(words []string, blocks bool) (tea.Cmd, error) {
 	if user == "" || user == m.user || len(users) > 1 {
 		return nil, errNoUserToBlock
 	}
-	conv := event.Direct(m.user, user)
+	both := []event.Conv{event.Direct(m.user, user), event.EncryptedDirect(m.user, user)} // a block holds in both
+	conv := both[0]
+	if m.threads[conv] == nil && m.threads[both[1]] != nil {
+		conv = both[1]
+	}
 	change, done := m.client.Unblock, "Unblocked %s."
 	if blocks {
 		change, done = m.client.Block, "Blocked %s. Use /unblock to undo this."
@@ -77,8 +81,10 @@ func (m *model) block(words []string, blocks bool) (tea.Cmd, error) {
 				m.showError(err)
 				return nil
 			}
-			if t := m.threads[conv]; t != nil {
-				t.setBlocked(blocks)
+			for _, conv := range both {
+				if t := m.threads[conv]; t != nil {
+					t.setBlocked(blocks)
+				}
 			}
 			m.showNote(done, m.name(user))
 			return nil

@@ -71,6 +71,8 @@ type model struct {
 	people    people
 	transfers transfers
 
+	encryption encryption
+
 	threads        map[event.Conv]*thread
 	order          []event.Conv // the latest is first
 	open           event.Conv   // zero if none is open
@@ -166,7 +168,7 @@ func (m *model) thread() *thread { return m.threads[m.open] }
 // Update implements tea.Model.
 func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	cmd := tea.Batch(m.handle(msg), m.markInView(), m.fetchUnread())
-	return m, tea.Batch(cmd, m.tick(), m.fetchNearby(), m.fetchMemberCount())
+	return m, tea.Batch(cmd, m.tick(), m.fetchNearby(), m.fetchMemberCount(), m.updateEncryption())
 }
 
 func (m *model) handle(msg tea.Msg) tea.Cmd {
@@ -232,6 +234,8 @@ func (m *model) handleClientMsg(msg tea.Msg) tea.Cmd {
 	case *wire.Conversation:
 		m.updateConversation(msg)
 		return tea.Batch(m.openFirst(), m.watch())
+	case keysChangedMsg:
+		m.handleKeysChanged(msg)
 	case outcomeMsg:
 		return m.handleOutcome(msg)
 	case client.Violation:
@@ -269,7 +273,7 @@ func (m *model) handleEvent(e *event.Event) {
 	m.noteArrival(t, e)
 	m.moveInOrder(e.Conv)
 	if e.ServerMade() {
-		t.hasMemberChanges, t.roster.isCurrent = true, false
+		t.hasMemberChanges, t.roster.isCurrent, t.sealed.checkedAt = true, false, 0
 		switch {
 		case t == m.thread() && t.hasLeft:
 			m.showNote("You're no longer a member of %s.", m.title(t.conv))
@@ -355,7 +359,7 @@ func (m *model) handleState(st client.State) tea.Cmd {
 	for _, about := range w.Conversations {
 		m.updateConversation(about)
 	}
-	return tea.Batch(m.ping(), m.openFirst(), m.watch())
+	return tea.Batch(m.ping(), m.startEncryption(w), m.openFirst(), m.watch())
 }
 
 // openFirst opens the conversation in the configuration, or the latest one.
@@ -365,10 +369,16 @@ func (m *model) openFirst() tea.Cmd {
 		return nil
 	case m.cfg.With != "":
 		m.hasOpenedFirst = true
-		return m.openNamed(m.cfg.With, func(m *model, err error) tea.Cmd {
+		failed := func(m *model, err error) tea.Cmd {
 			m.err = fmt.Errorf("--with %s: %w", m.cfg.With, err)
 			return tea.Quit
-		})
+		}
+		if !m.cfg.Encrypted {
+			return m.openNamed(m.cfg.With, failed)
+		}
+		return m.openFound(m.cfg.With, func(ctx context.Context) (*wire.Conversation, error) {
+			return m.encryption.Find(ctx, m.cfg.With)
+		}, failed)
 	case len(m.order) > 0 && m.input.Length() == 0: // otherwise the unsent text would go to another conversation
 		m.hasOpenedFirst = true
 		return m.openConversation(m.order[0])
@@ -382,7 +392,7 @@ func (m *model) title(conv event.Conv) string {
 	switch {
 	case t == nil || t.info == nil:
 		return "#" + conv.String()[:8]
-	case t.info.Kind == event.ConvDM:
+	case m.directPartner(t) != "":
 		if other := m.directPartner(t); other != m.user {
 			return m.name(other)
 		}
@@ -395,7 +405,15 @@ func (m *model) title(conv event.Conv) string {
 
 // directPartner returns the other user of a direct conversation, which may be this user, or "" for a room.
 func (m *model) directPartner(t *thread) string {
-	if t.info == nil || t.info.Kind != event.ConvDM {
+	if !t.isDirect() {
+		return ""
+	}
+	if t.conv.IsEncrypted() { // its ID proves who can read it
+		for _, x := range t.info.Members {
+			if event.EncryptedDirect(m.user, x.User) == t.conv {
+				return x.User
+			}
+		}
 		return ""
 	}
 	for _, x := range t.info.Members {

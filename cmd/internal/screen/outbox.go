@@ -9,6 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/google/uuid"
 
+	"github.com/parley-chat/parley/cmd/internal/chate2e"
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
@@ -35,6 +36,12 @@ func (m *model) postWith(files attachments, kind, text string, ref event.ID) err
 	if kind == event.KindMessage || kind == event.KindEdit {
 		o.Mentions, o.attachments = m.mentionsIn(t, text), files
 	}
+	if chate2e.NeedsSealing(t.conv, kind) {
+		var err error
+		if o.draft, err = t.draftOf(o); err != nil {
+			return err
+		}
+	}
 	if err := m.send(o); err != nil {
 		return err
 	}
@@ -50,8 +57,15 @@ func (m *model) send(o *outgoing) error {
 		m.startUpload(o)
 		return nil
 	}
+	f := o.Send
+	if o.draft != nil {
+		if o.awaitsSeal = o.sealed == nil; o.awaitsSeal {
+			return nil // sealNext takes it from here
+		}
+		f = *o.sealed
+	}
 	in, conv, key := m.inbox, o.Conv, o.Key
-	return m.client.Post(o.Send, func(_ *wire.Sent, err error) { in.put(outcomeMsg{conv, key, err}) })
+	return m.client.Post(f, func(_ *wire.Sent, err error) { in.put(outcomeMsg{conv, key, err}) })
 }
 
 // handleOutcome handles the answer to a sent event.

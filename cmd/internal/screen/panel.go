@@ -7,6 +7,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/parley-chat/parley/cmd/internal/chate2e"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -24,6 +25,9 @@ type panel struct {
 
 	id       event.ID          // the message to delete, in a confirmation
 	heldKeys []tea.KeyPressMsg // keys pressed while waiting
+
+	hint  string         // the keys of a question
+	agree func() tea.Cmd // answers it
 }
 
 type panelKind int
@@ -33,12 +37,13 @@ const (
 	panelSwitcher
 	panelConfirm
 	panelWaiting
+	panelQuestion // can appear while the user types, so no letter answers it
 )
 
 // maxTyped is how many keys are kept while a conversation is being opened.
 const maxTyped = 1000
 
-func help() *panel {
+func (m *model) help() *panel {
 	p := &panel{kind: panelText, title: "Help"}
 	put := func(what, means string) { p.lines = append(p.lines, fmt.Sprintf("%-20s  %s", what, means)) }
 	for _, k := range [][2]string{
@@ -58,11 +63,17 @@ func help() *panel {
 		put(k[0], k[1])
 	}
 	p.lines = append(p.lines, "")
-	for _, c := range commands() {
+	for _, c := range m.offeredCommands() {
 		put(strings.TrimSpace("/"+c.name+" "+c.args), c.help)
 	}
 	put("@NAME, then Tab", "Complete a name, command or path")
 	put("//TEXT, ??", "Start a message with / or ?")
+	if m.encryption.isOffered {
+		p.lines = append(p.lines, "", "Commands after "+encryptionCommand)
+		for _, c := range chate2e.Commands() {
+			put(strings.TrimSpace(c.Name+" "+c.Args), c.Help)
+		}
+	}
 	return p
 }
 
@@ -122,6 +133,11 @@ func (m *model) panelKey(name string, k tea.KeyPressMsg) tea.Cmd {
 			m.panel = nil
 			return m.focusInput()
 		}
+	case panelQuestion:
+		if name == "ctrl+y" {
+			m.panel = nil
+			return p.agree()
+		}
 	case panelWaiting:
 		if len(p.heldKeys) < maxTyped {
 			p.heldKeys = append(p.heldKeys, k)
@@ -146,6 +162,8 @@ func (m *model) panelHints(p *panel) string {
 		return "Enter to open · Esc to cancel"
 	case panelWaiting:
 		return "Esc to cancel"
+	case panelQuestion:
+		return p.hint
 	case panelConfirm:
 		return ""
 	case panelText:

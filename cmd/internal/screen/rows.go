@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/parley-chat/parley/edge/client"
+	"github.com/parley-chat/parley/edge/client/e2e"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -19,6 +20,11 @@ type row struct {
 	deleted   bool
 	quoted    *row       // the message that it answers, if that is loaded
 	reactions []reaction // in the order of the first reaction of each kind
+
+	// These are for encrypted conversations.
+	fileKeys   []e2e.File
+	remark     string // is shown below the text
+	unreadable error  // why there is no text
 }
 
 // reaction is a text with which users have reacted.

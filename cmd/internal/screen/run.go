@@ -11,6 +11,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/parley-chat/parley/cmd/internal/chate2e"
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -18,13 +19,17 @@ import (
 // ErrNotSent means that a message was refused or not answered.
 var ErrNotSent = errors.New("not sent")
 
-// Config configures a Screen. With and Location are optional.
+// Config configures a Screen. Client, In, Out and Notes are required.
 type Config struct {
 	// Client configures the connection. Its Handlers are replaced.
 	Client client.Config
 	// With is the conversation to open first: a user, or the ID of a conversation. The default is the latest active
 	// one.
 	With string
+	// Encrypted means that With names an end-to-end encrypted conversation.
+	Encrypted bool
+	// KeysDir has the keys for encrypted conversations: see chate2e.Config.Dir.
+	KeysDir string
 	// In and Out must be a terminal.
 	In, Out *os.File
 	// Notes receives, after the end, messages that were not sent and unsent text.
@@ -35,8 +40,9 @@ type Config struct {
 
 // Screen is a connected client that Run shows.
 type Screen struct {
-	client *client.Client
-	model  *model
+	client     *client.Client
+	model      *model
+	encryption *chate2e.Session
 }
 
 // New checks the configuration and starts to connect. The caller must call Run.
@@ -48,8 +54,13 @@ func New(cfg Config) (*Screen, error) {
 		return nil, err
 	}
 	m := newModel(cfg, in)
-	m.client = c
-	return &Screen{c, m}, nil
+	session := chate2e.New(c, chate2e.Config{
+		Dir:     cfg.KeysDir,
+		Prefix:  encryptionCommand,
+		Changed: func(news string) { in.put(keysChangedMsg(news)) },
+	})
+	m.client, m.encryption.encryptionAPI = c, session
+	return &Screen{c, m, session}, nil
 }
 
 // Run shows the screen until the user ends it, ctx ends, or the server refuses the token. It also returns an error if
@@ -63,6 +74,7 @@ func (s *Screen) Run(ctx context.Context) error {
 	close(m.inbox.stop) // so that the client's handlers do not block
 	cancel()
 	m.transfers.running.Wait()
+	s.encryption.Close()
 	s.client.Close()
 	if err != nil {
 		err = fmt.Errorf("screen: %w", err)
@@ -94,7 +106,7 @@ func (m *model) result() error {
 			d = &draft{m.input.Value(), m.target, m.savedDraft}
 		}
 		for ; d != nil; d = d.previous {
-			if strings.TrimSpace(d.text) != "" {
+			if strings.TrimSpace(d.text) != "" && !isEncryptionCommand(d.text) {
 				_, _ = fmt.Fprintf(m.cfg.Notes, "Unsent draft for %s: %q\n", m.title(conv), d.text)
 			}
 		}
@@ -103,6 +115,9 @@ func (m *model) result() error {
 		if x.message == nil {
 			_, _ = fmt.Fprintf(m.cfg.Notes, "Download canceled: %s\n", filesText(x.files))
 		}
+	}
+	if p := m.encryption.unsaved; p != nil {
+		_, _ = fmt.Fprintf(m.cfg.Notes, "%s\n%s\n", p.title, strings.Join(p.lines, "\n"))
 	}
 	if n == 0 {
 		return nil

@@ -58,11 +58,20 @@ func (m *model) save(r *row, folder string) (err error) {
 		}
 	}
 	x := &transfer{conv: r.Conv, files: r.Files}
+	download := func(ctx context.Context, i int) (io.ReadCloser, error) {
+		if x.conv.IsEncrypted() {
+			return m.encryption.Download(ctx, x.conv, r.fileKeys[i])
+		}
+		return m.client.Download(ctx, x.conv, x.files[i].ID)
+	}
 	m.startTransfer(x, func(ctx context.Context, progress progressFunc) answerMsg {
 		var path string
 		for i, file := range x.files {
-			var err error
-			if path, err = m.saveFile(ctx, x.conv, file, folder, func(n int64) { progress(i, n) }); err != nil {
+			content, err := download(ctx, i)
+			if err == nil {
+				path, err = saveFile(ctx, content, file, folder, func(n int64) { progress(i, n) })
+			}
+			if err != nil {
 				return func(m *model) tea.Cmd {
 					m.showFailure("save "+oneLine(file.Name), fileError(err))
 					return nil
@@ -94,21 +103,17 @@ func downloadsFolder() (string, error) {
 	return folder, os.MkdirAll(folder, 0o700) //nolint:gosec // the user's own setting
 }
 
-// saveFile downloads a file into a folder, and returns its path. The file gets its name once it is complete. It runs in
-// a transfer.
-func (m *model) saveFile(
-	ctx context.Context, conv event.Conv, file event.File, folder string, progress func(int64),
+// saveFile copies a download into a folder, closes it, and returns the path. The file gets its name once it is
+// complete. It runs in a transfer.
+func saveFile(
+	ctx context.Context, content io.ReadCloser, file event.File, folder string, progress func(int64),
 ) (string, error) {
+	defer content.Close() //nolint:errcheck // it is only read
 	part, err := os.CreateTemp(folder, ".parley-*.part")
 	if err != nil {
 		return "", err
 	}
 	defer os.Remove(part.Name()) //nolint:errcheck // it is gone after the rename
-	content, err := m.client.Download(ctx, conv, file.ID)
-	if err != nil {
-		return "", errors.Join(err, part.Close())
-	}
-	defer content.Close() //nolint:errcheck // it is only read
 	n, err := io.Copy(io.MultiWriter(part, &progressWriter{report: progress}), io.LimitReader(content, file.Size+1))
 	if errors.Is(err, io.ErrUnexpectedEOF) || err == nil && n != file.Size {
 		err = errIncomplete

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -34,6 +35,9 @@ func (m *model) showPins([]string) (tea.Cmd, error) {
 		if err != nil {
 			return errorAnswer(err)
 		}
+		if t.conv.IsEncrypted() {
+			page.Events = m.openSummaries(ctx, t.conv, page.Events)
+		}
 		profiles := m.fetchNamed(ctx, namedIn(page.Events...))
 		return func(m *model) tea.Cmd {
 			m.learn(profiles...)
@@ -51,6 +55,9 @@ func (m *model) showPins([]string) (tea.Cmd, error) {
 
 // search shows messages that match a query, the latest first.
 func (m *model) search(words []string) (tea.Cmd, error) {
+	if t := m.thread(); t != nil && t.conv.IsEncrypted() {
+		return m.searchSealed(t, words), nil
+	}
 	query := strings.Join(words, " ")
 	return m.request(func(ctx context.Context) answerMsg {
 		zone := timeZoneOf(m.cfg.Location)
@@ -58,6 +65,10 @@ func (m *model) search(words []string) (tea.Cmd, error) {
 		if err != nil {
 			return errorAnswer(err)
 		}
+		// Nobody has signed what the server claims to have found in an encrypted conversation.
+		found.Results = slices.DeleteFunc(found.Results, func(r wire.FoundMessage) bool {
+			return r.Event.Conv.IsEncrypted()
+		})
 		var users []string
 		for _, r := range found.Results {
 			users = append(users, namedIn(r.Event)...)
@@ -77,6 +88,9 @@ func (m *model) search(words []string) (tea.Cmd, error) {
 			}
 			if found.Incomplete {
 				p.lines = append(p.lines, "Some messages can't be searched right now, so results may be incomplete.")
+			}
+			if slices.ContainsFunc(m.order, event.Conv.IsEncrypted) {
+				p.lines = append(p.lines, "Encrypted conversations aren't included. To search one, open it first.")
 			}
 			m.panel = p
 			return nil

@@ -45,7 +45,7 @@ func (m *model) listChoices(p *panel) {
 		}
 		if strings.Contains(foldName(m.title(conv)+"\n@"+partner), foldName(name)) {
 			p.choices = append(p.choices, choice{conv: conv})
-			partners[partner] = true
+			partners[partner] = partners[partner] || !conv.IsEncrypted() // the plain one is separate
 		}
 	}
 	for _, person := range p.matches.people {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parley-chat/parley/edge/client/e2e"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -51,6 +52,7 @@ type thread struct {
 	roster   roster
 
 	window eventWindow
+	sealed sealedState
 
 	version int // counts changes of the visible content
 	layout  layout
@@ -65,6 +67,11 @@ type outgoing struct {
 	at    time.Time
 	state sending
 	err   error // the reason of a refusal
+
+	// In an encrypted conversation, Send is only shown. draft is encrypted into sealed, which is sent.
+	draft      *e2e.Draft
+	sealed     *wire.Send
+	awaitsSeal bool
 }
 
 type sending int
@@ -80,6 +87,11 @@ func newThread(conv event.Conv) *thread {
 		conv: conv, known: make(map[event.ID]bool), typing: make(map[string]time.Time), scroll: scroll{follow: true},
 		counted: struct{ version, unread int }{version: -1}, delayed: make(map[event.ID]bool),
 	}
+}
+
+// isDirect reports whether the thread is known to be a direct conversation.
+func (t *thread) isDirect() bool {
+	return t.info != nil && (t.conv.IsEncryptedDirect() || t.info.Kind == event.ConvDM && !t.conv.IsEncrypted())
 }
 
 // describe applies the server's description of the conversation.

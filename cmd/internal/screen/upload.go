@@ -10,6 +10,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/parley-chat/parley/edge/client/e2e"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -96,17 +97,22 @@ func (m *model) startUpload(o *outgoing) {
 	x, from := &transfer{conv: o.Conv, files: o.files, message: o}, len(o.Files)
 	m.startTransfer(x, func(ctx context.Context, progress progressFunc) answerMsg {
 		var (
-			ids []string
-			err error
+			done []e2e.File
+			err  error
 		)
 		for i := from; i < len(x.files) && err == nil; i++ {
-			var id string
-			if id, err = m.uploadFile(ctx, o, i, progress); err == nil {
-				ids = append(ids, id)
+			var file e2e.File
+			if file, err = m.uploadFile(ctx, o, i, progress); err == nil {
+				done = append(done, file)
 			}
 		}
 		return func(m *model) tea.Cmd {
-			if o.Files = append(o.Files, ids...); err == nil {
+			for _, file := range done {
+				if o.Files = append(o.Files, file.ID); o.draft != nil {
+					o.draft.Files = append(o.draft.Files, file)
+				}
+			}
+			if err == nil {
 				err = m.send(o)
 			}
 			if err != nil {
@@ -117,13 +123,16 @@ func (m *model) startUpload(o *outgoing) {
 	})
 }
 
-// uploadFile uploads one of a message's files, and returns its ID. It runs in a transfer.
-func (m *model) uploadFile(ctx context.Context, o *outgoing, i int, progress progressFunc) (string, error) {
+// uploadFile uploads one of a message's files, and returns its ID, with its key if it has one. It runs in a transfer.
+func (m *model) uploadFile(ctx context.Context, o *outgoing, i int, progress progressFunc) (e2e.File, error) {
 	f, err := os.Open(o.paths[i])
 	if err != nil {
-		return "", err
+		return e2e.File{}, err
 	}
 	defer f.Close() //nolint:errcheck // it is only read
+	if o.Conv.IsEncrypted() {
+		return m.encryption.Upload(ctx, o.Conv, o.files[i], f, func(sent int64) { progress(i, sent) })
+	}
 	// The client takes a failed read for a failed connection, and would try again forever.
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
@@ -138,7 +147,7 @@ func (m *model) uploadFile(ctx context.Context, o *outgoing, i int, progress pro
 	if err != nil && ctx.Err() != nil {
 		err = context.Cause(ctx)
 	}
-	return id, err
+	return e2e.File{ID: id}, err
 }
 
 // readerAtFunc implements io.ReaderAt.

@@ -52,7 +52,7 @@ func (m *model) View() tea.View {
 	lines, cursor := m.screen()
 	v := tea.View{AltScreen: true, ReportFocus: true, Content: strings.Join(lines, "\n"), Cursor: cursor, WindowTitle: "Parley"}
 	if t := m.thread(); t != nil {
-		v.WindowTitle = m.title(t.conv) + " - Parley"
+		v.WindowTitle = markedTitle(t.conv, m.title(t.conv)) + " - Parley"
 	}
 	if unread := m.unread(); unread > 0 {
 		v.WindowTitle = fmt.Sprintf("(%d) %s", unread, v.WindowTitle)
@@ -133,7 +133,10 @@ func (m *model) header(width int) string {
 	if t.info != nil && t.info.Zone != "" {
 		right = "stored in " + t.info.Zone + " · " + right
 	}
-	title := m.cells.clip(m.title(t.conv), width-1)
+	if t.conv.IsEncrypted() {
+		right = strings.TrimSuffix("encrypted · "+right, " · ")
+	}
+	title := m.cells.clip(markedTitle(t.conv, m.title(t.conv)), width-1)
 	name := m.styles.strong.Render(title)
 	if t.info != nil && t.info.Topic != "" {
 		room := width - m.cells.StringWidth(title+right) - 6
@@ -193,6 +196,8 @@ func (m *model) hints(width int) []string {
 		text, style = offlineText(m.connErr), m.styles.dim // the status line has no room for it
 	case text == "" && m.target.kind == "" && m.panel == nil && m.chosen.IsZero() && m.online && m.outage.IsActive():
 		text, style = m.outageText(), m.styles.dim
+	case text == "" && m.target.kind == "" && m.panel == nil && m.chosen.IsZero() && m.warning() != "":
+		text, style = "! "+m.warning(), m.styles.bad
 	case text == "":
 		return []string{m.hint(width)}
 	}

@@ -1,0 +1,272 @@
+package screen
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/parley-chat/parley/cmd/internal/chate2e"
+	"github.com/parley-chat/parley/edge/client/e2e"
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// A thread holds the events of an encrypted conversation as the server has sent them. Its rows are made only from what
+// decrypting them has yielded.
+
+const (
+	// openBatch is how many events are decrypted between two screens.
+	openBatch = 100
+	// maxSearched is how many of an encrypted conversation's latest events are searched.
+	maxSearched = 5000
+
+	errDecrypting = userError("Decrypting…")
+)
+
+// sealedState is the part of a thread that concerns encryption.
+type sealedState struct {
+	opened    map[event.ID]openedEvent
+	warning   string
+	checkedAt int // encryption.changes when the warning was requested
+
+	isOpening, isSealing, isChecking bool // a request for that is running
+}
+
+// openedEvent is the result of decrypting an event.
+type openedEvent struct {
+	chate2e.Opened
+	at      int  // encryption.changes before the attempt
+	isStale bool // the message that it refers to was decrypted later, so the reference has yet to be checked
+}
+
+// openNext decrypts, in order, loaded events that are new or may have become readable.
+func (m *model) openNext(t *thread) tea.Cmd {
+	s, changes := &t.sealed, m.encryption.changes
+	if s.isOpening {
+		return nil
+	}
+	var batch []*event.Event
+	for _, e := range slices.Concat(t.events, t.window.changes) {
+		o, ok := s.opened[e.ID()]
+		if len(batch) < openBatch && chate2e.NeedsOpening(e) && (!ok || o.isStale || o.at != changes && o.MayChange()) {
+			batch = append(batch, e)
+		}
+	}
+	if s.isOpening = batch != nil; !s.isOpening {
+		return nil
+	}
+	return func() tea.Msg { // without a deadline, because it may have to wait for a connection
+		results := m.openAll(m.ctx, batch, changes)
+		return answerMsg(func(m *model) tea.Cmd {
+			s.isOpening = false
+			t.addOpened(results)
+			for _, o := range results {
+				m.people.want(namedIn(o.Event)...)
+			}
+			return nil
+		})
+	}
+}
+
+// openAll decrypts events. It runs in a request.
+func (m *model) openAll(ctx context.Context, events []*event.Event, changes int) map[event.ID]openedEvent {
+	results := make(map[event.ID]openedEvent, len(events))
+	for _, e := range events {
+		results[e.ID()] = openedEvent{Opened: m.encryption.Open(ctx, e, false), at: changes}
+	}
+	return results
+}
+
+// addOpened stores results of decryption, and drops those of events that are no longer loaded.
+func (t *thread) addOpened(results map[event.ID]openedEvent) {
+	before := t.sealed.opened
+	t.sealed.opened = maps.Clone(results)
+	for _, e := range slices.Concat(t.events, t.window.changes) {
+		o, ok := before[e.ID()]
+		if _, isNew := results[e.ID()]; ok && !isNew {
+			target, isOpened := results[o.Event.Ref]
+			o.isStale = o.isStale || isOpened && target.Err == nil && o.Err == nil && !wasRead(before, o)
+			t.sealed.opened[e.ID()] = o
+		}
+	}
+	t.version++
+}
+
+// wasRead reports whether the message that o refers to is readable in opened.
+func wasRead(opened map[event.ID]openedEvent, o openedEvent) bool {
+	target, ok := opened[o.Event.Ref]
+	return ok && target.Err == nil
+}
+
+// decryptedRows is rowsOf for an encrypted conversation. An unreadable message has the reason instead of its text, and
+// an unreadable edit or reaction leaves a remark below its message.
+func decryptedRows(conv event.Conv, events []*event.Event, opened map[event.ID]openedEvent) []*row {
+	events = slices.DeleteFunc(slices.Clone(events), func(e *event.Event) bool { return e.Conv != conv })
+	var (
+		shown   []*event.Event
+		copies  = withoutDuplicates(events)
+		results = make(map[event.ID]chate2e.Opened)
+		remarks = make(map[event.ID]string)
+	)
+	for _, e := range events {
+		if !chate2e.NeedsOpening(e) {
+			shown = append(shown, e)
+			continue
+		}
+		o := opened[e.ID()].Opened
+		if o.Event == nil {
+			o = chate2e.Unreadable(e, errDecrypting)
+		}
+		ref := copies.resolve(o.Event.Ref)
+		switch target, isLoaded := results[ref]; {
+		case e.Kind == event.KindMessage && o.Err != nil:
+			results[e.ID()], o.Event = o, new(*o.Event)
+			o.Event.Text = "unreadable" // or it would count as deleted
+		case e.Kind == event.KindMessage:
+			results[e.ID()], remarks[e.ID()] = o, o.Remark
+		case o.IsCopy() || opened[e.ID()].Event == nil:
+			continue
+		case o.Err != nil:
+			remarks[ref] = "The " + e.Kind + " from " + e.From + " can't be read. " + errorText(o.Err)
+			continue
+		case e.Kind == event.KindEdit && (!isLoaded || target.Event.From != e.From):
+			continue
+		case e.Kind == event.KindEdit:
+			remarks[ref] = cmp.Or(target.Remark, o.Remark)
+		}
+		shown = append(shown, o.Event)
+	}
+	rows := slices.DeleteFunc(rowsOf(shown), func(r *row) bool { return results[r.ID()].IsCopy() })
+	for _, r := range rows {
+		o := results[r.ID()]
+		if r.fileKeys, r.remark, r.unreadable = o.Files, remarks[r.ID()], o.Err; o.Err != nil {
+			r.text, r.mentions, r.edited, r.remark = "", nil, false, ""
+		}
+	}
+	return rows
+}
+
+// draftOf returns what is to be encrypted of an outgoing event, without its new files.
+func (t *thread) draftOf(o *outgoing) (*e2e.Draft, error) {
+	d := &e2e.Draft{Conv: o.Conv, Key: o.Key, Kind: o.Kind, Text: o.Text, InThread: o.InThread, Mentions: o.Mentions}
+	if o.Ref.IsZero() {
+		return d, nil
+	}
+	r := t.row(o.Ref)
+	if r == nil || r.unreadable != nil {
+		return nil, userError("That message isn't available anymore. Press Esc, and select it again.")
+	}
+	if d.Ref = r.Event; o.Kind == event.KindEdit {
+		d.Files, d.Forwarded = r.fileKeys, r.Forwarded // a pin shows only the latest edit
+	}
+	return d, nil
+}
+
+// sealNext encrypts and sends a thread's first event that waits for that. One at a time keeps them in order.
+func (m *model) sealNext(t *thread) tea.Cmd {
+	i := slices.IndexFunc(t.outgoing, func(o *outgoing) bool { return o.awaitsSeal })
+	if i < 0 || t.sealed.isSealing {
+		return nil
+	}
+	o := t.outgoing[i]
+	draft := *o.draft
+	t.sealed.isSealing = true
+	return func() tea.Msg { // without a deadline, because it may have to wait for a connection
+		f, skipped, err := m.encryption.Seal(m.ctx, draft)
+		return answerMsg(func(m *model) tea.Cmd {
+			if t.sealed.isSealing, o.awaitsSeal = false, false; len(skipped) > 0 {
+				t.sealed.checkedAt = 0
+			}
+			if err == nil {
+				o.sealed = &f
+				err = m.send(o)
+			}
+			if err != nil {
+				return m.handleOutcome(outcomeMsg{o.Conv, o.Key, err})
+			}
+			return nil
+		})
+	}
+}
+
+// searchSealed searches the open conversation on this device, so that the server never sees the query.
+func (m *model) searchSealed(t *thread, words []string) tea.Cmd {
+	m.showNote("Searching on this device…")
+	return m.request(func(ctx context.Context) answerMsg {
+		var events []*event.Event
+		next, more := wire.History{Conv: t.conv, Limit: wire.MaxPage}, true
+		for more && len(events) < maxSearched {
+			page, err := m.client.History(ctx, next)
+			if err != nil {
+				return errorAnswer(err)
+			}
+			if more = page.More && len(page.Events) > 0; more {
+				next.Before = page.Events[0].ID()
+			}
+			events = slices.Concat(page.Events, events)
+		}
+		rows := decryptedRows(t.conv, events, m.openAll(ctx, events, 0))
+		return func(m *model) tea.Cmd {
+			query := oneLine(strings.Join(words, " "))
+			p := &panel{kind: panelText, title: "Results in " + m.title(t.conv) + " for " + query}
+			for _, r := range slices.Backward(rows) {
+				if r.has(words) && !t.hasExpired(r.Event) {
+					latest := *r.Event
+					latest.Text, latest.Mentions = r.text, r.mentions
+					p.lines = append(p.lines, m.listLine(&latest, ""))
+				}
+			}
+			if p.lines == nil {
+				p.lines = []string{"No results"}
+			}
+			if more {
+				p.lines = append(p.lines, "Only the latest messages were searched.")
+			}
+			if slices.ContainsFunc(rows, func(r *row) bool { return r.unreadable != nil && !r.deleted }) {
+				p.lines = append(p.lines, "Messages that this device can't read weren't searched.")
+			}
+			m.panel, m.note = p, note{}
+			return nil
+		}
+	})
+}
+
+// has reports whether a readable message has all words in its text or its files' names. from:USER names its sender.
+func (r *row) has(words []string) bool {
+	if r.Kind != event.KindMessage || r.deleted || r.unreadable != nil {
+		return false
+	}
+	text := r.text
+	for _, f := range r.Files {
+		text += "\n" + f.Name
+	}
+	return !slices.ContainsFunc(words, func(word string) bool {
+		if user, ok := strings.CutPrefix(word, "from:"); ok {
+			return !strings.EqualFold(strings.TrimPrefix(user, "@"), r.From)
+		}
+		return !strings.Contains(foldName(text), foldName(strings.Trim(word, `"`)))
+	})
+}
+
+// openSummaries replaces pinned messages of an encrypted conversation with their text, or with why they have none. It
+// runs in a request.
+func (m *model) openSummaries(ctx context.Context, conv event.Conv, events []*event.Event) (opened []*event.Event) {
+	for _, e := range events {
+		if e.Conv != conv || e.Kind != event.KindMessage { // it would pass unchecked
+			continue
+		}
+		o := m.encryption.Open(ctx, e, true)
+		shown := *o.Event
+		if o.Err != nil {
+			shown.Text = "(" + errorText(o.Err) + ")"
+		} else if o.Remark != "" {
+			shown.Text += " (" + o.Remark + ")"
+		}
+		opened = append(opened, &shown)
+	}
+	return opened
+}

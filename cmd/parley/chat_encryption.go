@@ -1,0 +1,143 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/parley-chat/parley/cmd/internal/chate2e"
+	"github.com/parley-chat/parley/cmd/internal/chatlogin"
+	"github.com/parley-chat/parley/cmd/internal/linechat"
+	"github.com/parley-chat/parley/config/textfile"
+	"github.com/parley-chat/parley/edge/client"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// encryptionTimeout bounds a command of parley chat encryption, from when it connects.
+const encryptionTimeout = time.Minute
+
+func newChatEncryption() *cobra.Command {
+	var (
+		access chatAccess
+		with   string
+		list   strings.Builder
+	)
+	for _, c := range chate2e.Commands() {
+		if c.Name == "recover" {
+			c.Args = ""
+		}
+		fmt.Fprintf(&list, "  %-20s  %s\n", c.Name+" "+c.Args, c.Help)
+	}
+	c := &cobra.Command{
+		Use:   "encryption --url URL [--with CONVERSATION] [COMMAND]",
+		Short: "Manage end-to-end encryption on this machine",
+		Long: `Manage your keys, devices and encrypted conversations. In the full-screen interface, /encryption has
+the same commands:
+
+` + list.String() + `
+recover prompts for the recovery code, or reads it from the input. dm and room print the ID of the
+conversation. members, add, admit, remove and leave apply to the conversation in --with. reset, revoke
+and verify change nothing until you run the command that they print.
+
+Keys are stored in parley/keys in your configuration directory, for each URL and user. Anyone who can
+read them can read your encrypted messages. You sign in as for parley chat.`,
+		Example: `  parley chat encryption --url https://chat.example.net setup
+  parley chat encryption --url https://chat.example.net recover < recovery-code
+  parley chat encryption --url https://chat.example.net room plans bob carol`,
+		Args: cobra.ArbitraryArgs,
+		RunE: func(cmd *cobra.Command, words []string) error {
+			var conv event.Conv
+			token, err := access.signIn(cmd)
+			if err != nil {
+				return err
+			}
+			if with != "" {
+				if conv, err = event.ParseConv(with); err != nil {
+					return usagef("--with: %w", err)
+				}
+			}
+			if len(words) > 0 && words[0] == "recover" {
+				if len(words) > 1 {
+					return usagef("recover: other users of this machine can see arguments: pass the code in the input")
+				}
+				code, err := readRecoveryCode(cmd)
+				if err != nil {
+					return err
+				}
+				words = append(words, code)
+			}
+			return runEncryption(cmd, access.url, token, conv, words)
+		},
+	}
+	access.addFlags(c)
+	c.Flags().StringVar(&with, "with", "", "ID of the encrypted `CONVERSATION` to which the command applies")
+	c.MarkFlagsMutuallyExclusive("token", "token-file", "user")
+	return c
+}
+
+func readRecoveryCode(cmd *cobra.Command) (string, error) {
+	if in := terminalOf(cmd.InOrStdin()); in != nil {
+		return chatlogin.AskIn(in, cmd.ErrOrStderr())(cmd.Context(), "Recovery code: ")
+	}
+	line, err := bufio.NewReader(textfile.NewReader(cmd.InOrStdin())).ReadString('\n')
+	if errors.Is(err, io.EOF) {
+		err = nil
+	}
+	return strings.TrimSpace(line), err
+}
+
+// runEncryption connects, runs a command, and prints its result.
+func runEncryption(
+	cmd *cobra.Command, url string, token func(context.Context) (string, error), conv event.Conv, words []string,
+) error {
+	c, err := client.New(client.Config{URLs: []string{url}, Token: token, Device: "terminal"})
+	if err != nil {
+		return &usageError{err}
+	}
+	defer c.Close()
+	session := chate2e.New(c, chate2e.Config{Dir: chate2e.DefaultDir(url), Prefix: linechat.EncryptionCommand})
+	defer session.Close()
+	ctx, cancel := context.WithTimeout(cmd.Context(), encryptionTimeout)
+	defer cancel()
+	if _, err := c.Connected(ctx); err != nil {
+		return fmt.Errorf("cannot connect to %s: %w", url, err)
+	}
+	r, err := session.Run(ctx, conv, words...)
+	if err != nil {
+		return err
+	}
+	lines := append([]string{r.Title}, r.Lines...)
+	if r.Conversation != nil {
+		lines = []string{r.Conversation.ID.String()}
+	}
+	if r.Confirm != nil {
+		confirm := strings.Join(r.Confirm, " ")
+		lines = append(lines, "", "To confirm, run: "+linechat.EncryptionCommand+" --url "+url+" "+confirm)
+	}
+	_, err = fmt.Fprintln(cmd.OutOrStdout(), strings.Join(lines, "\n"))
+	return err
+}
+
+// signOutOfChat ends the remembered session, and deletes its user's keys.
+func signOutOfChat(cmd *cobra.Command, url string) error {
+	login, err := newChatLogin(cmd, url, true)
+	if err != nil {
+		return err
+	}
+	user := login.User()
+	if err := login.SignOut(cmd.Context()); err != nil || user == "" {
+		return err
+	}
+	hadKeys, err := chate2e.Forget(chate2e.DefaultDir(url), user)
+	if hadKeys && err == nil {
+		_, err = fmt.Fprintln(cmd.ErrOrStderr(), "Deleted the encryption keys on this machine. "+
+			"To read encrypted messages here again, you need another device or your recovery code.")
+	}
+	return err
+}
