@@ -141,11 +141,29 @@ func (r *relay) remove(a *allocation) {
 // allocation is the socket through which a client exchanges packets with its peers. It drops those that it refuses.
 type allocation struct {
 	*net.UDPConn
-	relay   *relay
-	user    string
-	port    uint16
-	quota   *quota
-	closing sync.Once
+	relay     *relay
+	user      string
+	port      uint16
+	quota     *quota
+	permitted sync.Map // of netip.Addr: the peers that the client has a permission for
+	closing   sync.Once
+}
+
+// onPermission returns pion's handler for a permission that is created or deleted.
+func (r *relay) onPermission(isCreated bool) func(_, _ net.Addr, _, _, _ string, relayed net.Addr, peer net.IP) {
+	return func(_, _ net.Addr, _, _, _ string, relayed net.Addr, peer net.IP) {
+		r.mu.Lock()
+		a := r.allocations[addrPortOf(relayed).Port()]
+		r.mu.Unlock()
+		address, _ := netip.AddrFromSlice(peer) // pion has parsed it
+		switch {
+		case a == nil:
+		case isCreated:
+			a.permitted.Store(address.Unmap(), true)
+		default:
+			a.permitted.Delete(address.Unmap())
+		}
+	}
 }
 
 // WriteTo sends a packet to a peer. A packet for another allocation stays on the machine, because many NATs don't
@@ -172,7 +190,8 @@ func (a *allocation) ReadFrom(packet []byte) (int, net.Addr, error) {
 		if peer.Addr().Unmap() == a.relay.local {
 			peer = netip.AddrPortFrom(a.relay.peers.public, peer.Port())
 		}
-		if a.admits(peer, n) {
+		// Pion would drop a stranger's packet too, but only after it has used up the user's bandwidth.
+		if _, isPermitted := a.permitted.Load(peer.Addr().Unmap()); isPermitted && a.admits(peer, n) {
 			a.relay.metrics.fromPeers.Add(float64(n))
 			return n, net.UDPAddrFromAddrPort(peer), nil
 		}

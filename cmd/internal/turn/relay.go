@@ -77,6 +77,7 @@ func startRelay(ctx context.Context, c Config, rules func() *rules) (*relay, err
 		QuotaHandler:  r.isBelowQuota,
 		EventHandler: pion.EventHandler{
 			OnAuth: r.onAuth, OnAllocationCreated: r.onCreated, OnAllocationDeleted: r.onDeleted,
+			OnPermissionCreated: r.onPermission(true), OnPermissionDeleted: r.onPermission(false),
 		},
 		PacketConnConfigs: []pion.PacketConnConfig{
 			{PacketConn: udp, RelayAddressGenerator: r, PermissionHandler: r.permits},

@@ -3,6 +3,7 @@ package turn
 import (
 	"crypto/tls"
 	"crypto/x509"
+	"fmt"
 	"io"
 	"log/slog"
 	"net"
@@ -189,11 +190,13 @@ func TestWhichPeersAreRefused(t *testing.T) {
 	settings.Address, settings.NAT = "10.8.0.5", []string{"10.8.0.5=11.0.0.5"}
 	f, err := newPeerFilter(settings)
 	require.NoError(t, err)
+	f.addInterface(netip.MustParsePrefix("11.0.1.5/24"))
 	vpn := []netip.Prefix{netip.MustParsePrefix("10.8.0.0/16"), netip.MustParsePrefix("0.0.0.0/8")}
 	for peer, want := range map[string][2]reason{ // without and with the allow list
 		"11.0.0.6:5000":          {"", ""},
 		"[2a00::1]:5000":         {"", ""},
 		"11.0.0.5:61000":         {"", ""},
+		"11.0.1.255:7947":        {privateAddress, privateAddress},
 		"11.0.0.5:7947":          {ownPort, ownPort},
 		"[::ffff:11.0.0.5]:7947": {ownPort, ownPort},
 		"10.8.0.5:7947":          {privateAddress, ownPort},
@@ -257,6 +260,18 @@ func TestBandwidthIsLimitedPerUser(t *testing.T) {
 	send(t, alice, bob.LocalAddr(), strings.Repeat("x", 1001))
 	pass(t, alice, bob, "small")
 	assert.Equal(t, 1, refused(s, tooManyBytes))
+}
+
+func TestStrangersUseNoBandwidth(t *testing.T) {
+	s := start(t, func(c *Config) { c.Settings.Allow = []string{"127.0.0.2"} })
+	alice, bob := pair(t, connect(t, s, "alice", "udp"), connect(t, s, "bob", "udp"))
+	address := fmt.Sprint("127.0.0.2:", addrPortOf(bob.LocalAddr()).Port()) // in the range, and free
+	stranger, err := new(net.ListenConfig).ListenPacket(t.Context(), "udp4", address)
+	require.NoError(t, err)
+	send(t, stranger, bob.LocalAddr(), "noise")
+	require.NoError(t, stranger.Close())
+	pass(t, alice, bob, "hi")
+	assert.InDelta(t, 2, testutil.ToFloat64(s.relay.metrics.fromPeers), 0)
 }
 
 func TestFullRangeRefusesAllocations(t *testing.T) {
