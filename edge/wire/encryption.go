@@ -75,7 +75,7 @@ func (f *AddRecords) decode(r reader) *Error {
 type GetRecords struct {
 	ID   uint64
 	Sets []RecordQuery
-	// Watch makes the session receive a RecordsChanged for each later change of these sets.
+	// Watch makes the session receive a RecordsChanged for the next change of each of these sets.
 	Watch bool
 }
 
@@ -165,7 +165,7 @@ type RecordSet struct {
 	Records []string // none if Digest is that of the query
 	More    bool     // request the set again with After, which may be ""
 	After   string
-	Watched bool // the session receives a RecordsChanged for each later change
+	Watched bool // the session receives a RecordsChanged for the next change
 }
 
 // Type returns "records".
