@@ -41,7 +41,8 @@ func (c *content) seal(device signer, ts int64, recipients []string) []byte {
 // isSealed reports whether e has content that must be encrypted. What the server writes, such as joins, isn't.
 func isSealed(e *event.Event) bool {
 	isContent := e.Kind == event.KindMessage || e.Kind == event.KindEdit || e.Kind == event.KindReaction
-	return e.Conv.IsEncrypted() && (len(e.Data) > 0 || isContent && (e.Text != "" || len(e.Files) > 0))
+	isSelfJoin := e.Kind == event.KindJoin && string(e.Data) == event.SelfJoin
+	return e.Conv.IsEncrypted() && !isSelfJoin && (len(e.Data) > 0 || isContent && (e.Text != "" || len(e.Files) > 0))
 }
 
 // unseal decrypts an event, and checks that it is what some key has signed. referenced is the message that e.Ref names,
