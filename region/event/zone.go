@@ -15,7 +15,9 @@ func PinnedRoom(creator, key, zone string) Conv {
 
 // IsPinned reports whether c identifies a room that is pinned to a zone. Regions outside the zone can tell that too,
 // although they have nothing of the room.
-func (c Conv) IsPinned() bool { return c.version() == pinnedVersion || c.version() == encryptedPinnedVersion }
+func (c Conv) IsPinned() bool {
+	return c.version() == pinnedVersion || c.version() == encryptedPinnedVersion
+}
 
 // CheckZone returns an error if s is not a valid name of a zone. The rules are those of regions.
 func CheckZone(s string) error {
