@@ -45,7 +45,11 @@ func (x *export) readAccount(ctx context.Context, user string) error {
 		}
 	}
 	x.account.Account.Home, x.authors = home, x.account.Authors
-	return nil
+	records, err := x.Region.Directory.SignedRecords(ctx, user) // every region has them
+	for _, record := range records {
+		x.account.Account.SignedRecords = append(x.account.Account.SignedRecords, record.GetText())
+	}
+	return err
 }
 
 // addSettings adds the user's settings to one of their conversations.

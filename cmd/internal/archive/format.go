@@ -103,6 +103,12 @@ func (c Conversation) Title() string {
 	return cmp.Or(strings.Join(users, " and "), "Direct message "+c.ID)
 }
 
+// isEncrypted reports whether the conversation's messages and files are ciphertext.
+func (c Conversation) isEncrypted() bool {
+	id, err := event.ParseConv(c.ID)
+	return err == nil && id.IsEncrypted()
+}
+
 // Member is a member of a conversation.
 type Member struct {
 	User string `json:"user"`
@@ -180,6 +186,9 @@ type Account struct {
 	StatusUntil time.Time `json:"status_until,omitzero"`
 	TimeZone    string    `json:"time_zone,omitempty"`
 	HidesTime   bool      `json:"hide_time,omitempty"`
+
+	// SignedRecords are the user's devices and wrapped keys for end-to-end encryption.
+	SignedRecords []string `json:"signed_records,omitempty"`
 
 	Notifications Notifications `json:"notifications,omitzero"`
 	Picture       string        `json:"picture,omitempty"` // a path, set by the Writer

@@ -42,6 +42,7 @@ func (x index) Title() string {
 type page struct {
 	Title, Topic   string
 	User           string // the page has only the events of this user and their bots; "" for those of all
+	IsEncrypted    bool
 	Number         int
 	Previous, Next string // paths, or ""
 	Lines          []*line

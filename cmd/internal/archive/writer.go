@@ -92,6 +92,9 @@ func (w *Writer) AddAccount(a Account, picture []byte, pictureType string) error
 
 // AddConversation adds a conversation with its events, the oldest first, and their files.
 func (w *Writer) AddConversation(ctx context.Context, c Conversation, events iter.Seq[Event]) error {
+	if c.isEncrypted() {
+		w.LeaveOutf("End-to-end encrypted messages and files are only included as ciphertext.")
+	}
 	var page []Event
 	size := 0
 	for e := range events {
@@ -126,6 +129,7 @@ func (w *Writer) addPage(ctx context.Context, c *Conversation, events []Event, h
 	}
 	pathOf := func(number int) string { return fmt.Sprintf("%s/%05d.json", directoryOf(*c), number) }
 	p := page{Title: c.Title(), Topic: c.Topic, User: w.User, Number: len(c.Pages) + 1, Lines: linesOf(events)}
+	p.IsEncrypted = c.isEncrypted()
 	p.Names = w.source.DisplayNames(ctx, sendersOf(events))
 	if p.Number > 1 {
 		p.Previous = pathOf(p.Number - 1)

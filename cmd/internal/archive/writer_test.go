@@ -122,6 +122,19 @@ func TestPagesSayWhatAnAdministratorDid(t *testing.T) {
 	require.Contains(t, a.html(0), "An administrator removed")
 }
 
+func TestEncryptedConversationIsExplained(t *testing.T) {
+	var out bytes.Buffer
+	w := NewWriter(&out, Manifest{}, testSource{})
+	c := Conversation{ID: event.EncryptedRoom("ann", "k", "").String()}
+	events := []Event{{ID: "aa.1/1", From: "ann", Kind: event.KindMessage, Data: []byte(event.CiphertextPrefix)}}
+	require.NoError(t, w.AddConversation(t.Context(), c, slices.Values(events)))
+	require.Contains(t, w.LeftOut[0], "included as ciphertext")
+
+	out.Reset()
+	require.NoError(t, templates.ExecuteTemplate(&out, "page", page{IsEncrypted: true, Lines: linesOf(events)}))
+	require.Contains(t, out.String(), "This message is end-to-end encrypted.")
+}
+
 func TestLongConversationsAreSplitIntoPages(t *testing.T) {
 	events := []Event{
 		message(0, "draft"),
