@@ -2091,6 +2091,7 @@ components:
               files: { type: array, items: { type: object, properties: { name: { type: string }, type: { type: string }, size: { type: integer } } } }
               forwarded: { type: string, description: The author of the original message }
               edited: { type: boolean, description: The message has been edited since }
+              encrypted: { type: boolean, description: 'The message is end-to-end encrypted, so `text` was supplied by the reporter and is unverified' }
               outcome: { type: string, enum: [dismissed, resolved, deleted] }
               resolved_by: { type: string }
               resolved_at: { type: string, format: date-time }

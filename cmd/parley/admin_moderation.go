@@ -45,6 +45,10 @@ func reportedText(r admin.MessageReport) string {
 		return "(" + r.Outcome + " by " + cmp.Or(r.ResolvedBy, "an operator") + ")"
 	case r.Content != admin.ContentAvailable:
 		return "(" + r.Content + ")"
+	case r.Encrypted && r.Text == "":
+		return "(encrypted)"
+	case r.Encrypted:
+		return "(unverified, from the reporter) " + r.Text
 	}
 	parts := []string{r.Text}
 	for _, f := range r.Files {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 var (
@@ -62,6 +63,8 @@ type ReportedMessage struct {
 	Files     []ReportedFile `json:"files,omitempty"`
 	Forwarded string         `json:"forwarded,omitempty"` // the author of the original
 	Edited    bool           `json:"edited,omitempty"`    // since it was reported
+	// Encrypted means that Text is what the reporter claims to have decrypted, if anything. Nobody has verified it.
+	Encrypted bool `json:"encrypted,omitempty"`
 }
 
 // ReportedFile is a file in a reported message.
@@ -117,7 +120,12 @@ func (b *Backend) describeReport(ctx context.Context, x *logpb.Report) MessageRe
 		ResolvedBy: x.GetResolvedBy(),
 		ResolvedAt: fromMillis(x.GetResolvedAt()),
 	}
-	switch message, err := firstAnswer(ctx, b, reportedCall, x); {
+	message, err := firstAnswer(ctx, b, reportedCall, x)
+	if message == nil && err == nil && x.GetHasText() { // the message may have outlived the reporter's text
+		x.HasText = false
+		message, err = firstAnswer(ctx, b, reportedCall, x)
+	}
+	switch {
 	case message != nil:
 		r.ReportedMessage = *message
 	case x.GetOutcome() != "":
@@ -149,11 +157,16 @@ func (b *Backend) reportedHere(ctx context.Context, x *logpb.Report) (*ReportedM
 		return m, nil
 	}
 	events, err := sh.Reported(ctx, x)
-	if err != nil || len(events) == 0 {
+	switch {
+	case err != nil:
 		return nil, err
-	}
-	if events[0].IsDeleted() || events[len(events)-1].IsDeleted() || events[0].Stamp.TS < v.ExpiredBefore {
+	case len(events) > 0 && (events[0].IsDeleted() || events[len(events)-1].IsDeleted()),
+		len(events) > 0 && events[0].Stamp.TS < v.ExpiredBefore, conv.IsEncrypted() && x.GetSent() < v.ExpiredBefore:
 		return m, nil
+	case len(events) == 0 && !x.GetHasText():
+		return nil, nil
+	case conv.IsEncrypted():
+		return withReportersText(ctx, sh, x, m)
 	}
 	if events, err = b.Region.History.WithContent(ctx, events); err != nil {
 		return nil, err
@@ -167,6 +180,21 @@ func (b *Backend) reportedHere(ctx context.Context, x *logpb.Report) (*ReportedM
 	current, err := sh.Messages(ctx, conv, []event.ID{message.ID()}, "")
 	m.Edited = len(current) > 0 && current[len(current)-1].ID() != version.ID()
 	return m, err
+}
+
+// withReportersText completes an encrypted message. It returns nil if another region has the text.
+func withReportersText(
+	ctx context.Context, sh shard.Shard, x *logpb.Report, m *ReportedMessage,
+) (*ReportedMessage, error) {
+	if x.GetHasText() {
+		found, err := sh.List(ctx, &logpb.ListQuery{Kind: logpb.ListQuery_REPORT, Of: x.GetId()})
+		if err != nil || len(found) == 0 || found[0].GetReport().GetText() == "" {
+			return nil, err
+		}
+		m.Text = found[0].GetReport().GetText()
+	}
+	m.Content, m.Sent, m.Encrypted = ContentAvailable, fromMillis(x.GetSent()), true
+	return m, nil
 }
 
 // fromMillis converts Unix milliseconds. 0 becomes the zero time.

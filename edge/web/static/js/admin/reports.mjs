@@ -31,6 +31,7 @@ import { deactivate } from './users.mjs';
  * @property {{name: string, size: number}[]} [files]
  * @property {string} [forwarded] the author of the original
  * @property {boolean} [edited]
+ * @property {boolean} [encrypted] the text is what the reporter claims to have decrypted
  * @property {'available' | 'deleted' | 'unavailable' | 'closed'} content
  * @property {Outcome} [outcome]
  * @property {string} [resolved_by]
@@ -49,6 +50,8 @@ const MISSING = {
   deleted: 'This message was deleted.',
   unavailable: 'This message can’t be loaded because its region is unreachable.',
 };
+const NO_TEXT = 'This message is end-to-end encrypted, and the report doesn’t have its text.';
+const UNVERIFIED = 'This message is end-to-end encrypted. The reporter supplied this text, and it can’t be verified.';
 
 /** @type {Section} */
 export const reportsSection = {
@@ -96,6 +99,7 @@ function card(admin, r, close) {
       h('p', { class: 'hint' }, 'Reported by ', userLink(r.reporter), ' · ', moment(r.time))),
     identity(r.author, r.author, { below: about }),
     quote(r),
+    r.encrypted && r.text && h('p', { class: 'hint' }, UNVERIFIED),
     r.outcome
       ? h('p', { class: 'hint' }, h('strong', {}, OUTCOMES[r.outcome]), r.resolved_by && ` by ${r.resolved_by}`,
         r.resolved_at && [' · ', moment(r.resolved_at)])
@@ -106,9 +110,10 @@ function card(admin, r, close) {
  * Returns the reported message as plain text, so that its links show where they lead and can't be clicked by mistake.
  * @param {Report} r
  */
-function quote({ content, text, files = [] }) {
+function quote({ content, text, files = [], encrypted }) {
   if (content === 'closed') return false;
   if (content !== 'available') return h('blockquote', { class: 'gone' }, MISSING[content]);
+  if (encrypted && !text) return h('blockquote', { class: 'gone' }, NO_TEXT);
   return h('blockquote', {},
     text && h('p', { dir: 'auto' }, text),
     files.map(({ name, size }) => h('p', { class: 'together' },
