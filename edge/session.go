@@ -136,7 +136,7 @@ func (s *Server) startRequestsOnly(sess *session, welcome *wire.Welcome, h clien
 // welcomeFrame returns the response to a hello, without the user's conversations.
 func (s *Server) welcomeFrame(entry entryPoint, h clientHello) *wire.Welcome {
 	configured := &s.rules.Load().Limits
-	return &wire.Welcome{
+	welcome := &wire.Welcome{
 		Re:          h.hello.ID,
 		User:        h.identity.User,
 		Session:     rand.Text()[:16],
@@ -152,13 +152,12 @@ func (s *Server) welcomeFrame(entry entryPoint, h clientHello) *wire.Welcome {
 			SendBurst:      configured.SendBurst,
 			FileBytes:      s.cfg.Files.MaxBytes(),
 		},
-		Calls:   s.requests.OffersCalls(s.ctx, h.identity.User),
 		Better:  s.place(entry.nearest),
 		PushKey: s.cfg.Notifier.PushKey(),
 		Zones:   s.region.Zones.Names(),
-
-		Encryption: s.requests.OffersEncryption(s.ctx, h.identity.User),
 	}
+	s.requests.OfferFeatures(s.ctx, welcome)
+	return welcome
 }
 
 // place returns a region with its URL, or nil if it is unknown.

@@ -135,9 +135,10 @@ func Describe(views []*state.View) []*wire.Conversation {
 }
 
 // listed returns an event as a list of conversations shows it. A call becomes a message that describes it, because
-// released clients take any other kind there for a change of members.
+// released clients take any other kind there for a change of members. In an encrypted conversation it doesn't, since
+// clients must distrust a message with text there.
 func listed(e *event.Event) *event.Event {
-	if e == nil || !e.IsCall() {
+	if e == nil || !e.IsCall() || e.Conv.IsEncrypted() {
 		return e
 	}
 	message := *e

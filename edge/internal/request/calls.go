@@ -2,7 +2,6 @@ package request
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -34,9 +33,6 @@ var signalPolicy = policy.Policy{
 	Deadline: 3 * time.Second,
 }
 
-// versionTimeout bounds how long the question whether calls are available may delay a sign-in.
-const versionTimeout = 500 * time.Millisecond
-
 // CallRelay is a TURN server that carries calls between clients that can't reach each other.
 type CallRelay interface {
 	// Credentials returns the relay's URLs, and credentials for a user. It must not block. Without URLs, there is no
@@ -51,27 +47,7 @@ var errNoCalls = refusal(state.Unsupported, "Calls aren't available until the se
 // checkCalls returns errNoCalls unless all regions have finalized their upgrade. Earlier nodes would forward a signal
 // without its payload.
 func (n *Node) checkCalls(ctx context.Context, user string) error {
-	if !n.knowsCalls.Load() {
-		bootstrap, err := n.Region.UserShard(user).Bootstrap(ctx)
-		if err != nil {
-			return err
-		}
-		if bootstrap.GetInUse() < state.VersionCalls {
-			return errNoCalls
-		}
-		n.knowsCalls.Store(true)
-	}
-	if n.Region.Peers.CheckVersions(state.VersionCalls) != nil {
-		return errNoCalls
-	}
-	return nil
-}
-
-// OffersCalls reports whether the welcome of a user offers calls. In doubt it does: each request checks again.
-func (n *Node) OffersCalls(ctx context.Context, user string) bool {
-	ctx, cancel := context.WithTimeout(ctx, versionTimeout)
-	defer cancel()
-	return !state.IsBot(user) && !errors.Is(n.checkCalls(ctx, user), errNoCalls)
+	return n.checkFinalized(ctx, user, state.VersionCalls, errNoCalls)
 }
 
 // callParties returns the user and the other member of a conversation, if the two may call each other there. It is the

@@ -4,10 +4,8 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/json"
-	"errors"
 	"slices"
 	"strings"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -18,8 +16,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Neither is shed under load: a removal must get through, and a sender needs the keys of the recipients. A bot that only
-// reads has keys too.
+// Neither is shed under load: a removal must get through, and a sender needs the keys of the recipients. A bot that
+// only reads has keys too.
 var encryptionRecords = []declaration{
 	declare(addRecords, serial, changePolicy.For(policy.Readers)).extraCost(addRecordsCost).route("POST /v1/records"),
 	declare(getRecords, parallel, controlPolicy.For(policy.Readers)).
@@ -30,33 +28,10 @@ var encryptionRecords = []declaration{
 var errNoEncryption = refusal(state.Unsupported,
 	"End-to-end encryption isn't available until the server's upgrade is complete.")
 
-// offerTimeout bounds how long the question whether encryption is available may delay a sign-in.
-const offerTimeout = 500 * time.Millisecond
-
 // checkEncryption returns errNoEncryption unless all regions have finalized their upgrade. An earlier one would accept
 // plain text, and lose signed records.
 func (n *Node) checkEncryption(ctx context.Context, user string) error {
-	if !n.knowsEncryption.Load() {
-		bootstrap, err := n.Region.UserShard(user).Bootstrap(ctx)
-		if err != nil {
-			return err
-		}
-		if bootstrap.GetInUse() < state.VersionEncryption {
-			return errNoEncryption
-		}
-		n.knowsEncryption.Store(true)
-	}
-	if n.Region.Peers.CheckVersions(state.VersionEncryption) != nil {
-		return errNoEncryption
-	}
-	return nil
-}
-
-// OffersEncryption reports whether a user's welcome offers encryption. In doubt it does: each request checks again.
-func (n *Node) OffersEncryption(ctx context.Context, user string) bool {
-	ctx, cancel := context.WithTimeout(ctx, offerTimeout)
-	defer cancel()
-	return !errors.Is(n.checkEncryption(ctx, user), errNoEncryption)
+	return n.checkFinalized(ctx, user, state.VersionEncryption, errNoEncryption)
 }
 
 func addRecordsCost(f *wire.AddRecords) int {

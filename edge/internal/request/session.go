@@ -50,10 +50,8 @@ type Node struct {
 	Received, Refused *prometheus.CounterVec
 	Logger            *slog.Logger
 
-	knowsCalls atomic.Bool // the region has finalized the version with calls
-
-	recordWatches   recordWatches
-	knowsEncryption atomic.Bool // this region has finalized the upgrade that brings it
+	finalized     atomic.Uint32 // a version of entries that this region is known to have finalized
+	recordWatches recordWatches
 }
 
 // Session is the sender of a request: who they are, and the parts of their session.

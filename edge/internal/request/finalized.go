@@ -1,0 +1,40 @@
+package request
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/commitlog/state"
+)
+
+// versionTimeout bounds how long the question which features are available may delay a sign-in.
+const versionTimeout = 500 * time.Millisecond
+
+// checkFinalized returns refused unless all regions have finalized the upgrade to a version of entries.
+func (n *Node) checkFinalized(ctx context.Context, user string, version uint32, refused error) error {
+	if n.finalized.Load() < version {
+		bootstrap, err := n.Region.UserShard(user).Bootstrap(ctx)
+		if err != nil {
+			return err
+		}
+		if bootstrap.GetInUse() < version {
+			return refused
+		}
+		n.finalized.Store(bootstrap.GetInUse())
+	}
+	if n.Region.Peers.CheckVersions(version) != nil {
+		return refused
+	}
+	return nil
+}
+
+// OfferFeatures adds the features to a welcome that need all regions to be upgraded. In doubt it offers them: each
+// request checks again.
+func (n *Node) OfferFeatures(ctx context.Context, w *wire.Welcome) {
+	ctx, cancel := context.WithTimeout(ctx, versionTimeout)
+	defer cancel()
+	w.Calls = !state.IsBot(w.User) && !errors.Is(n.checkCalls(ctx, w.User), errNoCalls)
+	w.Encryption = !errors.Is(n.checkEncryption(ctx, w.User), errNoEncryption)
+}
