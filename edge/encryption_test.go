@@ -3,14 +3,17 @@ package edge
 import (
 	"encoding/base64"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/search"
 )
 
 const ciphertext = event.CiphertextPrefix + "v1\n"
@@ -126,6 +129,23 @@ func TestEncryptedDirectConversationIsARoomThatSharesBlocks(t *testing.T) {
 	answer[*wire.Sent](ben, ben.say(plain.ID, "hello"))
 }
 
+func TestCallsWorkInAnEncryptedDirectConversation(t *testing.T) {
+	t.Parallel()
+	n := start(t, nil)
+	ben, _ := n.connectForCalls("ben")
+	ann, _ := n.connectForCalls("ann")
+	conv := ann.encrypted(event.ConvDM, "ben").ID
+	next[*wire.Conversation](ben)
+	next[*wire.Event](ben)
+	next[*wire.Event](ann)
+	ann.signal(conv, "", "signed")
+	require.Equal(t, "signed", next[*wire.SignalNotice](ben).Payload)
+	ann.reportCall(wire.ReportCall{Conv: conv, Call: "c", State: wire.CallStarted})
+	_, welcome := n.connect("ben")
+	require.True(t, welcome.Conversations[0].Last.IsCall(), "it must not look like a message with plain text")
+	ann.refusesCalls(ann.encrypted(event.ConvRoom, "ben").ID, wire.CodeForbidden, "in a direct message")
+}
+
 func TestWatchedRecordSetsAnnounceTheirChanges(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
@@ -156,14 +176,9 @@ func TestWatchedRecordSetsAnnounceTheirChanges(t *testing.T) {
 	require.Len(t, found.([]any)[0].(map[string]any)["records"], 3)
 	require.NotContains(t, found.([]any)[0], "watched")
 
-	other := n.apiUser("ann").bot(`{"name":"other","convs":["` + ann.encryptedWithKey("other").String() + `"]}`)
+	other := n.apiUser("ben").bot(`{"name":"other","convs":["` + ben.encrypted(event.ConvRoom).ID.String() + `"]}`)
 	status, _, _ := other.call("POST", "/v1/records/query", `{"sets":[{"conv":"`+room.String()+`"}]}`)
 	require.Equal(t, http.StatusForbidden, status)
-}
-
-func (p *peer) encryptedWithKey(key string) event.Conv {
-	p.send(&wire.Create{ID: 90, Kind: event.ConvRoom, Key: key, Encrypted: true})
-	return answer[*wire.Conversation](p, 90).ID
 }
 
 func TestRecordSetsComeInPagesThatFitAFrame(t *testing.T) {
@@ -195,6 +210,27 @@ func TestRecordSetsComeInPagesThatFitAFrame(t *testing.T) {
 		}
 	}
 	require.Equal(t, want, got)
+}
+
+func TestSearchSkipsEncryptedMessages(t *testing.T) {
+	t.Parallel()
+	n := start(t, nil)
+	t.Cleanup(search.Start(search.Config{Shards: n.log.Shards, Logger: slog.New(slog.DiscardHandler)}).Close)
+	ann, _ := n.connect("ann")
+	plain, encrypted := ann.encrypted(event.ConvDM, "ann").ID.DirectPair() // one index has both
+	ann.send(&wire.Send{ID: 50, Conv: encrypted, Key: "k", Data: []byte(ciphertext)})
+	answer[*wire.Sent](ann, 50)
+	ann.send(&wire.Create{ID: 51, Kind: event.ConvDM, Members: []string{"ann"}})
+	answer[*wire.Conversation](ann, 51)
+	answer[*wire.Sent](ann, ann.say(plain, "hello"))
+	var results []any
+	user := n.apiUser("ann")
+	require.Eventually(t, func() bool {
+		_, found, _ := user.call("GET", "/v1/search?query=from:ann", "")
+		results, _ = found["results"].([]any) // the index may not be open yet
+		return strings.Contains(fmt.Sprint(results), "hello")
+	}, time.Minute, 10*time.Millisecond)
+	require.Len(t, results, 1)
 }
 
 func TestEncryptionWaitsForTheUpgrade(t *testing.T) {

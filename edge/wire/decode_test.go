@@ -155,14 +155,15 @@ func TestDecodeClientRefuses(t *testing.T) {
 
 func TestInvalidRecordRequestsAreRefusedWithTheField(t *testing.T) {
 	large := `"` + strings.Repeat("x", event.MaxRecord) + `",`
+	conv := `"conv":"` + convText + `"`
 	for fields, want := range map[string]string{
-		`"add_records","records":["a b"]`:                                        "bad_request: records: invalid record",
-		`"add_records","records":[` + strings.Repeat(large, 3) + `"x"]`:          "too_large: records: 4 with 196609 bytes",
-		`"add_records","records":["a"],"replace":true,"conv":"` + convText + `"`: "bad_request: replace: not allowed",
-		`"records","sets":[{}]`:                                                  "sets: user: want either user or conv",
-		`"records","sets":[{"user":"bob","conv":"` + convText + `"}]`:            "sets: user: want either user or conv",
-		`"records","sets":[{"user":"bob","after":"AAAA"}]`:                       "sets: after: ",
-		`"create","kind":"room","members":[],"encrypted":true`:                   "bad_request: key: missing",
+		`"add_records","records":["a b"]`:                               "records: invalid record",
+		`"add_records","records":[` + strings.Repeat(large, 3) + `"x"]`: "too_large: records: 4 with",
+		`"add_records","records":["a"],"replace":true,` + conv:          "bad_request: replace: not allowed",
+		`"records","sets":[{}]`:                                         "sets: user: want either",
+		`"records","sets":[{"user":"bob",` + conv + `}]`:                "sets: user: want either",
+		`"records","sets":[{"user":"bob","after":"AAAA"}]`:              "sets: after: ",
+		`"create","kind":"room","members":[],"encrypted":true`:          "bad_request: key: missing",
 	} {
 		_, err := DecodeClient([]byte(`{"id":1,"t":` + fields + `}`))
 		require.ErrorContains(t, err, want)

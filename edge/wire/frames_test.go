@@ -71,7 +71,9 @@ func clientFrames() []ClientFrame {
 		&Create{ID: 10, Kind: event.ConvRoom, Name: "Board", Key: "k", Encrypted: true},
 		&AddRecords{ID: 10, Records: []string{"eyJ.e30.c2ln"}, Replace: true},
 		&AddRecords{ID: 10, Conv: convB, Records: []string{"eyJ.e30.c2ln", "eyJ.e30.-_"}},
-		&GetRecords{ID: 10, Sets: []RecordQuery{{User: "bob", Digest: digest}, {Conv: convB, After: digest}}, Watch: true},
+		&GetRecords{ID: 10, Watch: true, Sets: []RecordQuery{
+			{User: "bob", Digest: digest}, {Conv: convB, After: digest},
+		}},
 		&Ban{ID: 10, Conv: convB, User: "dan"},
 		&Unban{ID: 10, Conv: convB, User: "dan"},
 		&ListBans{ID: 10, Conv: convB, After: "bob", Limit: 50},

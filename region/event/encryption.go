@@ -37,8 +37,8 @@ func (c Conv) withVersion(version byte) Conv {
 // EncryptedDirect is Direct for the end-to-end encrypted conversation of two users.
 func EncryptedDirect(a, b string) Conv { return Direct(a, b).withVersion(encryptedDirectVersion) }
 
-// EncryptedRoom returns the identifier of the end-to-end encrypted room that creator creates with key. zone is "" unless
-// the room is pinned.
+// EncryptedRoom returns the identifier of the end-to-end encrypted room that creator creates with key. zone is ""
+// unless the room is pinned.
 func EncryptedRoom(creator, key, zone string) Conv {
 	if zone != "" {
 		return KeyedRoom(creator, key+"\n"+zone).withVersion(encryptedPinnedVersion)

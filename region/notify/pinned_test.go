@@ -45,3 +45,19 @@ func TestNotificationsOfAPinnedRoomHaveNoContent(t *testing.T) {
 	require.Contains(t, digest, "ann: at five")
 	require.NotContains(t, digest, "Secret")
 }
+
+func TestNotificationsOfAnEncryptedConversationHaveNoContent(t *testing.T) {
+	t.Parallel()
+	r, conv := newTestRegion(t), event.EncryptedDirect("ann", "bob")
+	r.do(conv, &logpb.Command{CreateConversation: &logpb.ConversationChange{
+		Conv: conv[:], By: "ann", Kind: event.ConvDM,
+		Members: []*logpb.Member{{User: "ann", Home: "aa"}, {User: "bob", Home: "aa"}},
+	}})
+	r.startFirst()
+	browser := r.subscribe("bob")
+	id := r.do(conv, &logpb.Command{PostEvent: &logpb.Event{
+		Conv: conv[:], From: "ann", Key: "k", Kind: event.KindMessage, Data: []byte(event.CiphertextPrefix),
+		Files: []*logpb.File{{Id: "aa.1", Name: "file", Type: event.CiphertextType, Size: 5}},
+	}})
+	require.Equal(t, map[string]any{"conv": conv.String(), "event": id.String(), "count": 1.0}, browser.Next().Content)
+}

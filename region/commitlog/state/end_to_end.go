@@ -29,7 +29,8 @@ func (t *txn) checkCiphertext(c *conversation, e *event.Event) *Refusal {
 	default: // the server has worded it
 		return nil
 	}
-	isPlainFile := func(f event.File) bool { return f.Size > 0 && f.Type != event.CiphertextType } // see refuseMissingFiles
+	// A file without a size is missing, which has its own refusal.
+	isPlainFile := func(f event.File) bool { return f.Size > 0 && f.Type != event.CiphertextType }
 	if isPlain || slices.ContainsFunc(e.Files, isPlainFile) {
 		return refuse(Forbidden, "This conversation is end-to-end encrypted, and this message isn't. "+
 			"Send it from an app that supports encryption.").Refusal

@@ -209,7 +209,8 @@ func (t *txn) deleteRecordSet(conv event.Conv) error {
 		return nil
 	}
 	x := &logpb.RecordSet{Conv: conv[:]}
-	return cmp.Or(t.removeRecords(x, func(*logpb.SignedRecord) bool { return true }), t.delete(setKey(tableRecordSet, x)))
+	all := func(*logpb.SignedRecord) bool { return true }
+	return cmp.Or(t.removeRecords(x, all), t.delete(setKey(tableRecordSet, x)))
 }
 
 // maxRemovedInRow is how many removed records one row names.
