@@ -281,10 +281,11 @@ check-notifications: ## send digests to a real mail server (mailpit), and pushes
 	go test -count=1 -timeout 10m -run TestPushArrivesOnce -v ./cmd/parley
 
 .PHONY: check-calls
-check-calls: ## test calls between regions, across a cut link and a failover, and in browsers (2 minutes)
+check-calls: ## test calls between regions, across a cut link and a failover, and calls and direct connections in browsers (5 minutes)
 	go test -count=1 -timeout 10m -run 'TestCalls' -v ./cmd/parley
 	@.ci/deps
 	go test -count=1 -timeout 10m ./edge/web/browser/calls
+	go test -count=1 -timeout 10m -v ./edge/web/browser/direct
 
 .PHONY: check-residency
 check-residency: ## check that cuts, failovers and moves leave no pinned data outside its zone (1 minute)

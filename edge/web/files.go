@@ -48,6 +48,7 @@ var lazyFolders = []string{
 	pageFolder + "js/admin",
 	pageFolder + "js/call",
 	pageFolder + "js/code",
+	pageFolder + "js/direct",
 	pageFolder + "js/e2e",
 	pageFolder + "js/panel",
 	pageFolder + "js/peer",

@@ -13,6 +13,7 @@
 //	content       highlighted code, emoji codes, forwarding and profiles, for make check-web
 //	panel         the details panel and the settings, for make check-web
 //	calls         calls between three regions, directly and through relays, for make check-calls
+//	direct        files and messages over direct connections, and the latency that they gain, for make check-calls
 //	admin         the admin console, for make check-web
 //	encryption    encrypted conversations in the page, in three regions, for make check-e2e
 //	protocol      end-to-end encryption in the JavaScript client, also with the Go client, for make check-e2e

@@ -10,11 +10,13 @@ export const DESK = { viewport: { width: 1000, height: 700 }, serviceWorkers: 'b
 export const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, serviceWorkers: 'block' };
 
 // launch starts the browser that the Go test has found: one without notifications, or Chromium itself.
-export function launch({ notifies = false, args = [] } = {}) {
-  return chromium.launch({
+// With the folder of a profile, it returns a context that keeps its files on disk.
+export function launch({ notifies = false, args = [], profile = '' } = {}) {
+  const options = {
     executablePath: notifies ? process.env.PARLEY_CHROMIUM : process.env.PARLEY_SHELL, chromiumSandbox: false, // tests may run as root
     args: ['--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync', ...args],
-  });
+  };
+  return profile ? chromium.launchPersistentContext(profile, { ...DESK, ...options }) : chromium.launch(options);
 }
 
 export class Person {

@@ -19,11 +19,40 @@ function seeded(seed) {
   };
 }
 
+/** Stands in for a negotiated RTCDataChannel. Its `other` is the end of the connection that has its ID too. */
+class Channel {
+  readyState = 'connecting';
+  bufferedAmount = 0;
+  isHeld = false; // whether the network takes nothing
+  #buffer = [];
+
+  send(data) {
+    this.#buffer.push(typeof data === 'string' ? data : data.buffer);
+    this.bufferedAmount += data.length;
+    if (!this.isHeld) queueMicrotask(() => this.flush());
+  }
+
+  flush() {
+    for (const data of this.#buffer.splice(0)) this.other.onmessage?.({ data });
+    this.bufferedAmount = 0;
+    this.onbufferedamountlow?.();
+  }
+
+  close() {
+    for (const end of [this, this.other ?? this]) {
+      end.readyState = 'closed';
+      queueMicrotask(() => end.onclose?.());
+    }
+  }
+}
+
 /** Stands in for RTCPeerConnection. It connects once it has both descriptions and a candidate of the latest round. */
 class Connection {
   static all = [];
   connectionState = 'new';
   transceivers = [];
+  channels = [];
+  candidateType = 'host';
   round = 0; // of ICE
   isReachable = true;
   #isOfferPending = false;
@@ -46,6 +75,17 @@ class Connection {
     const sender = { track: null, replaceTrack: async (track) => { sender.track = track; } };
     this.transceivers.push({ kind, sender, receiver: { track: { kind } } });
     this.restartIce();
+  }
+
+  createDataChannel(_, { id }) {
+    this.channels[id] = new Channel();
+    this.restartIce();
+    return this.channels[id];
+  }
+
+  async getStats() {
+    const pair = { selected: true, localCandidateId: 'local' };
+    return [['pair', pair], ['local', { candidateType: this.candidateType }]];
   }
 
   restartIce() {
@@ -78,6 +118,14 @@ class Connection {
   become(state) {
     this.connectionState = state;
     this.onconnectionstatechange();
+    const ends = Connection.all.filter((end) => end.connectionState === 'connected' && !end.channels[0]?.other);
+    if (ends.length !== 2) return;
+    for (const [i, { channels }] of ends.entries()) {
+      for (const [id, channel] of channels.entries()) {
+        Object.assign(channel, { other: ends[1 - i].channels[id], readyState: 'open' });
+        queueMicrotask(() => channel.onopen?.());
+      }
+    }
   }
 
   close() { this.connectionState = 'closed'; }
@@ -138,6 +186,7 @@ export class Network {
   /** Signs in a device of alice or bob. */
   async device(user) {
     const device = { user, notices: [], outcomes: [], media: new Media(), store: new Store(), isCut: false };
+    Object.assign(device, { sends: [], alerts: [] });
     const network = this;
     class Socket {
       constructor() {
@@ -154,7 +203,7 @@ export class Network {
       url: 'https://parley.test',
       token: 'secret',
       store: device.store,
-      on: { changed() {}, notice: (text) => device.notices.push(text) },
+      on: { changed() {}, notice: (text) => device.notices.push(text), message: (_, e) => device.alerts.push(e) },
       env: {
         ...this.time.env(),
         WebSocket: Socket,
@@ -192,6 +241,8 @@ export class Network {
       case 'users': return answer({ t: 'profiles', profiles: [] });
       case 'ice': return answer({ t: 'ice', ...this.ice });
       case 'call': this.reports.push({ from: device.user, ...frame }); break;
+      case 'send': return device.sends.push(frame); // the test answers it
+      case 'history': return answer({ t: 'page', conv: CONV, events: [], more: false });
       case 'signal': this.signal(device, frame); break;
       default:
     }

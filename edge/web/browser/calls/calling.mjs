@@ -6,8 +6,9 @@ import { eventually, launch, Person } from '../person.mjs';
 export const LINKS = JSON.parse(process.env.PARLEY_LINKS); // {name: url}
 
 /** Starts a browser with fake devices. Unless it allows them, it refuses permissions that a test hasn't granted. */
-export const launchForCalls = ({ allows = true, notifies = false } = {}) => launch({
+export const launchForCalls = ({ allows = true, notifies = false, profile = '' } = {}) => launch({
   notifies,
+  profile,
   args: [
     '--allow-loopback-in-peer-connection',
     '--disable-features=WebRtcHideLocalIpsWithMdns',

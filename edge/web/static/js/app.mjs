@@ -204,6 +204,10 @@ function start(token) {
       profile: (user) => loadProfileCard()
         .then(({ profileCard }) => profileCard(client, user, write))
         .catch((error) => notice(error.message)),
+      connect: () => {
+        const c = client.get(client.open);
+        calls.load().then(() => direct.connect(c), (error) => notice(error.message));
+      },
       signedOut: () => {
         unsubscribe(client).catch(() => {}); // who is signed out from elsewhere is not notified here either
         signedOut(client.connection.welcome ? 'You’ve been signed out. Sign in again to continue.'
@@ -342,8 +346,12 @@ function start(token) {
   }, PRELOAD_AFTER));
 
   // Calls are downloaded early too: after an upgrade, this page's files are no longer served, and it couldn't ring.
-  const calls = new CallLink(client, () => import('./call/view.mjs').catch(failedToLoad)
-    .then(({ CallView }) => new CallView(client, open)));
+  let direct = null; // direct connections come with them
+  const calls = new CallLink(client, () => Promise.all([import('./call/view.mjs'), import('./direct/view.mjs')])
+    .catch(failedToLoad).then(([{ CallView }, { DirectView }]) => {
+      direct = new DirectView(client, conversation.composer, open);
+      return new CallView(client, open);
+    }));
   client.onFrame('welcome', (welcome) => {
     if (welcome.calls) setTimeout(() => calls.load().catch(() => {}), PRELOAD_AFTER);
   });
@@ -491,6 +499,7 @@ function start(token) {
     list.update();
     activity.update();
     calls.update();
+    direct?.update();
     welcome.update(list.isSearch);
     conversation.update();
     if (panel?.box.isConnected) panel.update();
@@ -571,6 +580,7 @@ function start(token) {
       clearInterval(links);
       admin?.el.remove();
       calls.stop();
+      direct?.stop();
       client.stop();
     },
   };

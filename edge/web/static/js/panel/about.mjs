@@ -2,6 +2,7 @@
 
 import { avatar, h, Rows } from '../shared/dom.mjs';
 import { count, hue } from '../shared/format.mjs';
+import { peerOf } from '../state/calls.mjs';
 import { listed } from '../state/items.mjs';
 import { actionRow } from '../views/view_dialog.mjs';
 import { confirm, PRESENCE } from './parts.mjs';
@@ -80,6 +81,10 @@ function directParts(client, c, on) {
   const name = client.profiles.name(user);
   const presence = other ? client.signals.statusOf(user) : '';
   const block = () => client.block(c, !c.blocked);
+  const connect = () => {
+    on.close();
+    client.on.connect();
+  };
   const hide = () => confirm('Hide this conversation?', ['Its messages are kept, and it comes back with the next one.'],
     'Hide conversation', () => remove(client, c, on));
   return [
@@ -92,6 +97,7 @@ function directParts(client, c, on) {
       ['Home region', home, `region ${hue(home ?? '')}`],
       retention(c),
     ]),
+    Boolean(peerOf(client, c)) && action('Connect', 'Send files of any size directly between your devices.', connect),
     action('Hide…', 'Remove this conversation from your list.', hide),
     Boolean(other) && {
       ...(c.blocked

@@ -35,7 +35,7 @@ const WORDED = new Set(['message', 'edit']); // what can mention users
 
 export class Client {
   // on: { changed(), notice(message), signedOut(message), message?(conversation, event): a new message of another user }
-  // Views also call on.profile(user), which shows a user's profile.
+  // Views also call on.profile(user), which shows a user's profile, and on.connect() for a direct connection.
   // env.now() is a clock that nobody sets: it tells how long something takes. env.date() is the time of day.
   // user is the one that the token names, for the time before the server has confirmed it.
   constructor({ url, token, user = '', store, away, on, env }) {
@@ -81,6 +81,8 @@ export class Client {
     this.pins = new Pins(this);
     this.threads = new Threads(this);
     this.rooms = new Rooms(this);
+    /** @type {any} the Links of js/direct, once that is downloaded */
+    this.direct = null;
     this.connection = new ScreenedConnection(this.encrypted, {
       url,
       token,

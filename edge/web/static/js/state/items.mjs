@@ -128,7 +128,7 @@ export function arrange(items, me, newAfter) {
       out.push({ type: 'day', key: `day ${day[0]}`, ts });
       above = null;
     }
-    if (!told && item.type === 'message' && event.from !== me && !Cursor.has(newAfter, event)) {
+    if (!told && item.type === 'message' && event.from !== me && !event.unsent && !Cursor.has(newAfter, event)) {
       out.push({ type: 'new', key: 'new' });
       told = true;
       above = null;

@@ -93,7 +93,7 @@ export class Thread {
     const { client: { threads }, c, id: root } = this;
     if (!this.mark.following && threads.isKnown(c, root)) return [];
     return items.filter(({ type, id, event, deleted }) => (
-      type === 'message' && id !== root && !deleted && threads.isUnread(c, event)));
+      type === 'message' && id !== root && !deleted && !event.unsent && threads.isUnread(c, event)));
   }
 
   /**

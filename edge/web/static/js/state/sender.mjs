@@ -21,6 +21,7 @@ export class Sender {
     const { files, forwarded } = isEncrypted(said.conv) ? {} : item; // files with their names
     try {
       if (isEncrypted(said.conv)) said = await (await client.encrypted.load()).seal(item);
+      else client.direct?.onSend({ t, ...said });
       const { origin, seq, ts, n } = await client.connection.request({ t, ...said });
       const event = { ...said, files, forwarded, origin, seq, ts, n, from: client.me, own: true, took: client.outbox.acknowledge(said.key) };
       client.encrypted.screen({ conv: said.conv, events: [event] });

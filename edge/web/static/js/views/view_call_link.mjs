@@ -23,7 +23,8 @@ export class CallLink {
   #view = null;
   el = h('div', { class: 'call-buttons', hidden: true },
     iconButton('phone', 'Start voice call', () => this.dial(false)),
-    iconButton('video', 'Start video call', () => this.dial(true)));
+    iconButton('video', 'Start video call', () => this.dial(true)),
+    iconButton('exchange', 'Connect directly', () => this.#client.on.connect(), { class: 'connect' }));
 
   /**
    * @param {Client} client

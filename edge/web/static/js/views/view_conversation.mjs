@@ -177,7 +177,8 @@ export class ConversationView {
     setText(this.outage, this.client.isUnavailable(c) ? 'This conversation is temporarily unavailable. Your messages will be sent when it’s back.' : '');
     if (!(this.#looking && this.stick) && !c.newAfter && c.isUnread) c.newAfter = c.read;
     if (this.stick) this.client.trim(c);
-    const items = itemsOf([...c.unexpired, ...(c.log.ahead ? [] : outbox.of(c.id).map((item) => unsentEvent(item, me)))], (user) => this.client.profiles.name(user), c.direct, me);
+    const events = this.client.direct?.earlyIn(c)?.among(c.unexpired, c.log) ?? c.unexpired;
+    const items = itemsOf([...events, ...(c.log.ahead ? [] : outbox.of(c.id).map((item) => unsentEvent(item, me)))], (user) => this.client.profiles.name(user), c.direct, me);
     this.items = roomItems(items, !c.log.ahead, c.log.loaded && !c.log.more);
     this.context = { me, room: !c.direct, threads: c.threads, users: new Set(c.people.map(({ user }) => user).concat(me)), seenId: this.#seenId(c), online: connection.state === 'online', profiles: this.client.profiles };
     this.hasEnd = !c.log.ahead;
@@ -328,7 +329,8 @@ export class ConversationView {
     if (this.stick) return;
     const missed = new Set(c.reading.missed.map(idOf));
     const news = this.items.filter(({ type, id, event }) => (
-      type === 'message' && event.from !== this.client.me && !c.reading.has(event) && !missed.has(id))).length;
+      type === 'message' && event.from !== this.client.me && !event.unsent
+      && !c.reading.has(event) && !missed.has(id))).length;
     setText(this.jump.lastChild, news > 0 ? count(news, 'new message') : 'Jump to latest');
   }
 

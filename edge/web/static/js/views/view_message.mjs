@@ -70,7 +70,10 @@ export function draw(f, on) {
   }
   if (f.type === 'failed') return h('li', { class: 'notice' }, refused(f, on, `Couldn’t ${f.what}${f.text ? ` “${f.text}”` : ''}.`));
   const { mine, unsent } = f;
-  const classes = ['msg', mine && 'mine', !f.room && 'direct', f.group && 'group', f.followed && 'followed', f.calls && 'calls', (unsent || f.changing) && 'pale', unsent?.state === 'failed' && 'refused'];
+  const isEarly = unsent?.state === 'early'; // it came over a direct connection, and looks as its copy in the log will
+  const isRefused = unsent?.state === 'failed' || unsent?.state === 'unconfirmed';
+  const isPending = unsent && !isEarly;
+  const classes = ['msg', mine && 'mine', !f.room && 'direct', f.group && 'group', f.followed && 'followed', f.calls && 'calls', (isPending || f.changing) && 'pale', isRefused && 'refused'];
   return h('li', { class: classes.filter(Boolean).join(' '), 'data-id': unsent ? null : f.id, tabindex: -1 },
     !f.group && avatar(f.from, 'person', '', { name: f.name || f.from, picture: f.picture }),
     h('div', { class: 'msg-main', onclick: (event) => touched(event, f, on) },
@@ -90,7 +93,7 @@ export function draw(f, on) {
         type: 'button', class: 'chip', tabindex: -1, title: users.join(', '), 'aria-pressed': String(own),
         'aria-label': `${shown} ${count(users.length, 'reaction')} from ${users.join(', ')}`, onclick: () => on.react(f.id, text),
       }, h('span', { class: 'reaction', dir: 'auto' }, shown), ' ', h('span', {}, users.length)))),
-      h('div', { class: `meta${unsent || f.edited || f.hasUnreadableEdit || f.seen || f.delayed ? '' : ' quiet'}` }, unsent ? sending(f, on) : facts(f)),
+      h('div', { class: `meta${isPending || f.edited || f.hasUnreadableEdit || f.seen || f.delayed ? '' : ' quiet'}` }, unsent ? sending(f, on) : facts(f)),
       f.summary && drawSummary(f.summary, () => on.thread(f.id))));
 }
 
@@ -120,6 +123,10 @@ function region(name) {
 
 function sending({ at, unsent }, on) {
   if (unsent.state === 'failed') return refused(unsent, on);
+  if (unsent.state === 'early') return h('time', {}, at);
+  if (unsent.state === 'unconfirmed') {
+    return h('span', { class: 'problem' }, 'Not confirmed. This came directly, and isn’t in your history.');
+  }
   return [h('time', {}, at), h('span', {}, unsent.online ? 'Sending…' : 'Waiting for connection…')];
 }
 

@@ -133,7 +133,8 @@ export class ThreadView {
     const nameOf = (user) => client.profiles.name(user);
     const unsent = client.outbox.of(c.id).filter((item) => rootOf(item) === id)
       .map((item) => unsentEvent(item, client.me));
-    this.items = itemsOf([...log.events.filter((event) => !c.hasExpired(event)), ...unsent], nameOf);
+    const events = log.events.filter((event) => !c.hasExpired(event));
+    this.items = itemsOf([...client.direct?.earlyIn(c)?.among(events, log, id) ?? events, ...unsent], nameOf);
     for (const item of this.items) if (item.replyTo === id) item.replyTo = undefined; // the list itself says so
     // Where all replies went to the room, as those of earlier clients do, none needs a label.
     const sharedLabel = this.items.some(({ event }) => event.in_thread) && `Also sent ${destinationOf(c)}`;
