@@ -64,7 +64,7 @@ func testChatSignsInThroughTheBrowser(t *testing.T, d *devProcess) {
 	require.NoError(t, err)
 	require.Contains(t, out, "-- ida in us-east")
 	require.NoError(t, chat("encryption", "status").Run())
-	dirs, err := filepath.Glob(filepath.Join(home, ".config/parley/keys/*/ida-*"))
+	dirs, err := filepath.Glob(filepath.Join(home, ".config", "parley", "keys", "*", "ida-*"))
 	require.NoError(t, err)
 	require.Len(t, dirs, 1)
 	require.NoError(t, chat("--sign-out").Run())

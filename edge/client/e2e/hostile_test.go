@@ -19,7 +19,8 @@ import (
 func threeUsers(t *testing.T) (w *world, alice, bob, mallory *testDevice, conv event.Conv) {
 	w = newWorld(t)
 	alice, bob, mallory = w.user("alice"), w.user("bob"), w.user("mallory")
-	return w, alice, bob, mallory, alice.room("bob")
+	room := alice.room("bob")
+	return w, alice, bob, mallory, room
 }
 
 func TestServerCannotForgeASender(t *testing.T) {
