@@ -334,6 +334,8 @@ func TestUnreadableFilesAreErrorsAndStay(t *testing.T) {
 		require.Positive(t, counts.Remaining(keyringtest.ID(2)), name)
 		require.True(t, bytes.Equal(damage.content, rawObject(t, b, fileDir+id)), name)
 	}
+	putRaw(t, b, fileDir+id, good)
+	putRaw(t, b, fileDir+id+infoSuffix, info)
 	keyringtest.Use(t, f.cfg.Keys, 2)
 	requireContent(t, f, twin, content)
 
