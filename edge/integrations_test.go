@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/config/programtest"
 	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
@@ -57,6 +58,7 @@ func (n *node) command(text string) *exec.Cmd {
 
 func TestExamplesOfTheHTTPAPIWork(t *testing.T) {
 	t.Parallel()
+	programtest.Need(t, "bash", "curl", "jq")
 	n, _ := startWithFiles(t)
 	bob, _ := n.connect("bob")
 	commands := examples(t, "Send a message", "sh")
@@ -86,6 +88,7 @@ func TestExamplesOfTheHTTPAPIWork(t *testing.T) {
 // Whatever follows the stream gets what bob writes.
 func TestExamplesOfEventStreamsWork(t *testing.T) {
 	t.Parallel()
+	programtest.Need(t, "bash", "curl", "jq", "node")
 	n := start(t, nil)
 	alice, _ := n.connect("alice")
 	bob, _ := n.connect("bob")
@@ -126,6 +129,7 @@ func TestExamplesOfEventStreamsWork(t *testing.T) {
 
 func TestExamplesOfBotsAndWebhooksWork(t *testing.T) {
 	t.Parallel()
+	programtest.Need(t, "bash", "curl", "jq")
 	n := start(t, nil)
 	bob, _ := n.connect("bob")
 	for section, text := range map[string]string{
@@ -149,6 +153,7 @@ func TestExamplesOfBotsAndWebhooksWork(t *testing.T) {
 // is configured as in the manual.
 func TestPeopleAndAlertmanagerTalkOverAllInterfaces(t *testing.T) {
 	t.Parallel()
+	programtest.Need(t, "bash", "curl", "jq", "prometheus-alertmanager")
 	n := start(t, nil)
 	alice, _ := n.connect("alice")
 	for _, user := range []string{"bob", "carol"} {
@@ -277,6 +282,7 @@ func startAlertmanager(t *testing.T, binary, hook string) (setAlert func(until t
 // The example in the manual of the JavaScript client works.
 func TestExampleOfTheJavaScriptClientWorks(t *testing.T) {
 	t.Parallel()
+	programtest.Need(t, "bash", "node")
 	n := start(t, nil)
 	alice, _ := n.connect("alice")
 	bob, _ := n.connect("bob")

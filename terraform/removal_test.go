@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/config/programtest"
 )
 
 // sshStandin logs its machine and command. i-away does not answer, and i-refuses runs a command that fails.
@@ -20,6 +22,7 @@ esac
 `
 
 func TestDestroyGoesOnOnlyAfterRemoveRegion(t *testing.T) {
+	programtest.Need(t, "bash")
 	input := planned(t, open(t, "modules/region", region(t, "us-east")), "terraform_data.users").GetAttr("input")
 	require.Equal(t, "ap-south eu-west", input.GetAttr("others").AsString())
 

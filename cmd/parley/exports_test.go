@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/config/programtest"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
@@ -21,6 +22,7 @@ import (
 // The webhook of the manual is added while the node runs, and receives the next message.
 func TestExamplesOfExportWork(t *testing.T) {
 	t.Parallel()
+	programtest.Need(t, "node")
 	text, err := os.ReadFile("../../docs/integrate/export.md")
 	require.NoError(t, err)
 	examples := func(language string) (all []string) {

@@ -18,6 +18,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/config/programtest"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
@@ -67,6 +68,7 @@ func (l *nodeLog) String() string {
 
 func openRunbook(t *testing.T) *runbook {
 	t.Helper()
+	programtest.Need(t, "bash", "openssl")
 	pages, err := filepath.Glob("../../docs/*/*.md")
 	require.NoError(t, err)
 	var text strings.Builder

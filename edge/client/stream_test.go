@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/config/programtest"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -38,6 +39,7 @@ func startProxy(t *testing.T, to string) (at string, cut func()) {
 // startNginx does the same with nginx, whose default configuration passes no WebSockets.
 func startNginx(t *testing.T, to string) (at string, cut func()) {
 	t.Helper()
+	nginx := programtest.Path(t, "nginx")
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	address := l.Addr().String()
@@ -50,7 +52,7 @@ func startNginx(t *testing.T, to string) (at string, cut func()) {
 	file := filepath.Join(dir, "nginx.conf")
 	require.NoError(t, os.WriteFile(file, []byte(config+"}\n"), 0o600))
 	start := func() *exec.Cmd {
-		c := exec.CommandContext(t.Context(), "nginx", "-e", "stderr", "-c", file) //nolint:gosec // written above
+		c := exec.CommandContext(t.Context(), nginx, "-e", "stderr", "-c", file) //nolint:gosec // written above
 		c.Stderr = t.Output()
 		require.NoError(t, c.Start())
 		return c

@@ -4,15 +4,14 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"github.com/parley-chat/parley/config/programtest"
 )
 
-// TestEveryResourceIsPlanned runs the unit tests of the client's modules under Node's own test runner. Node is
+// TestModules runs the unit tests of the client's modules under Node's own test runner. Node is
 // needed to test the client, never to build or serve it.
 func TestModules(t *testing.T) {
-	node, err := exec.LookPath("node")
-	if err != nil {
-		t.Fatal("the tests of the web client need Node.js 20 or later as `node` in PATH: ", err)
-	}
+	node := programtest.Path(t, "node")
 	files, err := filepath.Glob("js_test/*.test.mjs")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no js_test/*.test.mjs found: %v", err)

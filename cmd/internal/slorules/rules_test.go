@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/config/programtest"
 )
 
 var update = flag.Bool("update", false, "write the golden files again")
@@ -32,6 +33,7 @@ func TestRulesMatchGoldenFiles(t *testing.T) {
 
 // Prometheus's own tool tries them on series that are made up.
 func TestPromtoolAcceptsTheRules(t *testing.T) {
+	programtest.Need(t, "promtool")
 	out, err := exec.Command("promtool", "test", "rules", "testdata/tests.yml", "testdata/slow.yml").CombinedOutput()
 	require.NoError(t, err, "%s", out)
 }
@@ -53,6 +55,7 @@ func TestEachAlertLeadsToASectionOfTheManual(t *testing.T) {
 
 // Whatever times are made of it, Prometheus reads them.
 func TestShortenedRulesAreValid(t *testing.T) {
+	programtest.Need(t, "promtool")
 	o, err := config.LoadObjectives("")
 	require.NoError(t, err)
 	o.List[0].Window, o.List[2].Within.Plus = time.Hour, time.Second

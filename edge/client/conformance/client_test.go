@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/config/programtest"
 )
 
 var command = flag.String("client", "", "the command that runs a client, from the root of the repository")
@@ -122,6 +124,9 @@ func TestClients(t *testing.T) {
 		for situation, play := range situations {
 			t.Run(name+" "+situation, func(t *testing.T) {
 				t.Parallel()
+				if name == "JavaScript" {
+					programtest.Need(t, "node")
+				}
 				s := newServer(t)
 				play(t, s, run(t, command, s.http.URL))
 			})

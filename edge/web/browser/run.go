@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/config/programtest"
 	"github.com/parley-chat/parley/edge/web"
 )
 
@@ -20,20 +21,11 @@ const timeToEnd = 10 * time.Second
 // Run runs a script under Node.js and returns its output. The script is in the folder of the test, which is one of this folder.
 func Run(t *testing.T, script string, env ...string) (output []byte) {
 	t.Helper()
-	node, err := exec.LookPath("node")
-	if err != nil {
-		t.Fatal("the browser tests need Node.js 20 or later as `node` in PATH")
-	}
-	chromium, err := exec.LookPath("chromium")
-	if err != nil {
-		t.Fatal("the browser tests need `chromium` in PATH")
-	}
+	programtest.Need(t, "node", "chromium", "browser-modules", "client-modules")
+	chromium := programtest.Path(t, "chromium")
 	shell, err := exec.LookPath("chromium-headless-shell") // it needs half the processor time, and has no notifications
 	if err != nil {
 		shell = chromium
-	}
-	if _, err := os.Stat("../node_modules/playwright-core"); err != nil {
-		t.Fatal("the browser tests need `npm ci` in edge/web/browser")
 	}
 	ctx := t.Context()
 	if end, ok := t.Deadline(); ok {
@@ -41,7 +33,7 @@ func Run(t *testing.T, script string, env ...string) (output []byte) {
 		ctx, cancel = context.WithDeadline(ctx, end.Add(-timeToEnd))
 		defer cancel()
 	}
-	cmd := exec.CommandContext(ctx, node, script) //nolint:gosec // a script of the caller
+	cmd := exec.CommandContext(ctx, "node", script) //nolint:gosec // a script of the caller
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.WaitDelay = timeToEnd / 2
 	cmd.Env = append(append(os.Environ(), "PARLEY_CHROMIUM="+chromium, "PARLEY_SHELL="+shell), env...)

@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/config/programtest"
 	"github.com/parley-chat/parley/region/store/pgserver"
 )
 
@@ -43,6 +44,7 @@ func Run(m *testing.M) int {
 // Database returns the URL of a new, empty database on the server that the tests share.
 func Database(t testing.TB) string {
 	t.Helper()
+	programtest.Need(t, "initdb")
 	shared.Do(func() { shared.server, shared.err = start(context.Background()) }) //nolint:usetesting // for all tests
 	require.NoError(t, shared.err)
 	return shared.server.Database(t)
@@ -51,6 +53,7 @@ func Database(t testing.TB) string {
 // New returns a server for one test alone.
 func New(t testing.TB) *Server {
 	t.Helper()
+	programtest.Need(t, "initdb")
 	s, err := start(t.Context())
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, s.Remove()) })

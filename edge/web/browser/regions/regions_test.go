@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cmd/parley/parleytest"
+	"github.com/parley-chat/parley/config/programtest"
 	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/edge/web/browser"
 )
@@ -93,7 +94,8 @@ func startNginx(t *testing.T, link string) string {
 	}
 	file := filepath.Join(dir, "nginx.conf")
 	require.NoError(t, os.WriteFile(file, []byte(config+"}\n"), 0o600))
-	nginx := exec.CommandContext(t.Context(), "nginx", "-e", "stderr", "-c", file) //nolint:gosec // written above
+	program := programtest.Path(t, "nginx")
+	nginx := exec.CommandContext(t.Context(), program, "-e", "stderr", "-c", file) //nolint:gosec // written above
 	nginx.Stderr = t.Output()
 	require.NoError(t, nginx.Start())
 	t.Cleanup(func() { _ = nginx.Wait() }) // ends with the test's context

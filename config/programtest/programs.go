@@ -1,0 +1,85 @@
+package programtest
+
+// Program is something that tests need besides Go. One of Debian, Conda and NPM says how to install it.
+type Program struct {
+	// Name is looked up in PATH and in /usr/sbin, unless the program is a set of npm packages.
+	Name string
+	// Glob matches the program's file where Debian keeps it outside of PATH.
+	Glob string
+	// Probe has arguments with which the program fails if it is too old, and Version says which one is needed.
+	Probe   []string
+	Version string
+
+	Debian string // the Debian package
+	Conda  string // the conda-forge packages, separated by spaces
+	NPM    string // the directory of package-lock.json, relative to the repository
+
+	// Only names the make targets that need the program, separated by spaces. It is empty if make test needs it.
+	Only string
+}
+
+// kubernetes has the server and the client, whose versions must match.
+const kubernetes = "kubernetes-server=1.34 kubernetes-client=1.34"
+
+// Programs is the only list of what tests, the gate and the slow tests need.
+var Programs = []Program{
+	{Name: "bash", Debian: "bash"},
+	{Name: "chromium", Debian: "chromium"},
+	{Name: "chromium-headless-shell", Debian: "chromium-headless-shell"},
+	{Name: "curl", Debian: "curl"},
+	{Name: "initdb", Glob: "/usr/lib/postgresql/*/bin/initdb", Debian: "postgresql"},
+	{Name: "jq", Debian: "jq"},
+	{Name: "nginx", Debian: "nginx-light"},
+	{
+		Name:    "node",
+		Probe:   []string{"-e", "process.exit(parseInt(process.versions.node) >= 20 ? 0 : 1)"},
+		Version: "20 or later",
+		Debian:  "nodejs",
+	},
+	{Name: "npm", Debian: "npm"},
+	{Name: "openssl", Debian: "openssl"},
+	{Name: "prometheus-alertmanager", Debian: "prometheus-alertmanager"},
+	{Name: "promtool", Debian: "prometheus"},
+	{Name: "browser-modules", NPM: "edge/web/browser"},
+	{Name: "client-modules", NPM: "edge/client/js"},
+
+	{Name: "git", Debian: "git", Only: "gate"},
+	{Name: "gcc", Debian: "gcc", Only: "gate"}, // for the race detector
+	{Name: "stdio.h", Glob: "/usr/include/stdio.h", Debian: "libc6-dev", Only: "gate"},
+	{Name: "protoc", Debian: "protobuf-compiler", Only: "gate"},
+	{Name: "eslint-modules", NPM: ".ci/js", Only: "gate js"},
+
+	{Name: "haproxy", Debian: "haproxy", Only: "check-servers"},
+	{Name: "pdns_server", Debian: "pdns-server", Only: "check-servers"},
+	{
+		Name:   "nginx-stream",
+		Glob:   "/usr/lib/nginx/modules/ngx_stream_module.so",
+		Debian: "libnginx-mod-stream",
+		Only:   "check-servers",
+	},
+	{Name: "pdns-bind", Glob: "/usr/lib/*/pdns/libbindbackend.so", Debian: "pdns-backend-bind", Only: "check-servers"},
+	{
+		Name:   "pdns-geoip",
+		Glob:   "/usr/lib/*/pdns/libgeoipbackend.so",
+		Debian: "pdns-backend-geoip",
+		Only:   "check-servers",
+	},
+
+	{Name: "amqp-consume", Debian: "amqp-tools", Only: "check-export"},
+	{Name: "rabbitmq-server", Debian: "rabbitmq-server", Only: "check-export"},
+
+	{Name: "ip", Debian: "iproute2", Only: "check-disk check-package check-reports"},
+	{Name: "mkfs.ext4", Debian: "e2fsprogs", Only: "check-reports"},
+	{Name: "nft", Debian: "nftables", Only: "check-reports"},
+	{Name: "prometheus", Debian: "prometheus", Only: "check-incidents check-slo"},
+	{Name: "strace", Debian: "strace", Only: "check-incidents"},
+	{Name: "systemd-analyze", Debian: "systemd", Only: "check-package"},
+
+	{Name: "etcd", Conda: "etcd", Only: "check-kubernetes"},
+	{Name: "helm", Conda: "kubernetes-helm=4", Only: "check-kubernetes"},
+	{Name: "kube-apiserver", Conda: kubernetes, Only: "check-kubernetes"},
+	{Name: "kube-controller-manager", Conda: kubernetes, Only: "check-kubernetes"},
+	{Name: "kubectl", Conda: kubernetes, Only: "check-kubernetes"},
+	{Name: "mailpit", Conda: "mailpit", Only: "check-notifications"},
+	{Name: "terraform", Conda: "terraform=1.5.7", Only: "check-terraform"}, // the oldest that the modules allow
+}
