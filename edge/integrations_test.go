@@ -162,7 +162,7 @@ func TestPeopleAndAlertmanagerTalkOverAllInterfaces(t *testing.T) {
 	commands := examples(t, "Example: an on-call room", "sh")
 	require.Len(t, commands, 4)
 	queueGets := func(...string) {}
-	if slowtest.Enabled() {
+	if slowtest.Enabled("check-export") {
 		queueGets = n.exportToRabbitMQ(commands[3])
 	}
 	out, err := n.command(commands[0]).Output()

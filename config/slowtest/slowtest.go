@@ -5,13 +5,13 @@ import (
 	"testing"
 )
 
-// Enabled reports whether slow tests run. It is for a test that has a slow part.
-func Enabled() bool { return os.Getenv("SLOW_TESTS") != "" }
+// Enabled reports whether the slow part of a test runs. Its argument is the make target that runs that part.
+func Enabled(string) bool { return os.Getenv("SLOW_TESTS") != "" }
 
 // Mark skips a test unless slow tests are enabled. target is the make target that runs the test.
 func Mark(t testing.TB, target string) {
 	t.Helper()
-	if !Enabled() {
+	if !Enabled(target) {
 		t.Skipf("slow test: run make %s, or set SLOW_TESTS=1", target)
 	}
 }

@@ -76,7 +76,7 @@ func TestRoomsOfAllRegionsAreListedJoinedAndDeleted(t *testing.T) {
 	aa.waitForMember(legal, "a1", true)
 	require.Equal(t, []string{"tea", "bb"}, cc.directory())
 	require.ErrorIs(t, cc.Rooms.Join(ctx, art, c0), shard.ErrUnavailable)
-	if !slowtest.Enabled() {
+	if !slowtest.Enabled("check-residency") {
 		return // make check-residency also waits for regions to come back
 	}
 	w.start("bb")

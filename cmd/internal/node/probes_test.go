@@ -80,7 +80,7 @@ func TestRegionsProbeEachOtherAndSayWhyNot(t *testing.T) {
 		require.Contains(c, status.Problems(&s), want)
 	}, time.Minute, 100*time.Millisecond)
 
-	if slowtest.Enabled() { // make check-slo: a probe retries for 5 s before it fails
+	if slowtest.Enabled("check-slo") { // a probe retries for 5 s before it fails
 		target.http.stopAcceptingClients() // its commit log and its links still work
 		waitFor("a failed probe", func(a slo.Aggregate) bool { return a.Bad > 0 })
 	}

@@ -32,7 +32,11 @@ func TestTeam(t *testing.T) {
 	ready := filepath.Join(t.TempDir(), "ready.json")
 	parleytest.Start(t, "Ctrl-C", program,
 		"dev", "--nodes", "1", "--port", "0", "--data", t.TempDir(), "--ready-file", ready)
-	browser.Run(t, "team.test.mjs", "PARLEY_PROGRAM="+program, "PARLEY_READY="+ready)
+	env := []string{"PARLEY_PROGRAM=" + program, "PARLEY_READY=" + ready}
+	if slowtest.Enabled("check-web") {
+		env = append(env, "PARLEY_ALL=true")
+	}
+	browser.Run(t, "team.test.mjs", env...)
 }
 
 func TestStandbySignsInWhileHomeIsDown(t *testing.T) {

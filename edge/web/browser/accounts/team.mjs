@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { launch } from '../person.mjs';
 import { Member } from './member.mjs';
 
-const { PARLEY_PROGRAM, PARLEY_READY, SLOW_TESTS } = process.env;
+const { PARLEY_PROGRAM, PARLEY_READY, PARLEY_ALL } = process.env;
 const ready = JSON.parse(readFileSync(PARLEY_READY, 'utf8'));
 const browser = await launch();
 let hasFailed = false;
@@ -50,7 +50,7 @@ export async function admin(region, ...args) {
  * @param {{isInGate?: boolean}} [options] other steps run only with make check-web
  */
 export function step(name, run, { isInGate = false } = {}) {
-  test(name, { skip: !isInGate && !SLOW_TESTS }, async (t) => {
+  test(name, { skip: !isInGate && !PARLEY_ALL }, async (t) => {
     if (hasFailed) return t.skip('an earlier step failed');
     hasFailed = true;
     await run();

@@ -26,7 +26,7 @@ func TestRegions(t *testing.T) {
 	env := []string{
 		browser.LinksOf(t, people), "PARLEY_PROGRAM=" + program, "PARLEY_ADMIN=" + admin, "PARLEY_BLOCKED=" + blocked,
 	}
-	if slowtest.Enabled() { // also the cases that other tests cover with a scripted server
+	if slowtest.Enabled("check-web") { // also the cases that other tests cover with a scripted server
 		env = append(env, "PARLEY_ALL=true")
 	}
 	browser.Run(t, "regions.test.mjs", env...)
