@@ -22,6 +22,9 @@ export RAPID_SEED ?= 1
 # Builds the program as it is released. The profile is not named default.pgo: tests would compile all packages a second time.
 BUILD := CGO_ENABLED=0 go build -trimpath -pgo=cmd/parley/cpu.pgo
 
+# Installs what tests need, and selects and runs the slow tests.
+SUITE := go run ./cmd/internal/suite
+
 SOAK     ?= 20
 FUZZTIME ?= 20s
 
@@ -33,7 +36,7 @@ FUZZTIME ?= 20s
 help: ## list the targets
 	@awk 'BEGIN { FS = ":.*## " } \
 	  /^##@/ { printf "\n%s\n", substr($$0, 5) } \
-	  /^[a-z-]+:.*## / { printf "  make %-20s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	  /^[a-z0-9-]+:.*## / { printf "  make %-20s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 .PHONY: build
 build: ## build the binary, ./parley
@@ -108,8 +111,17 @@ race: ## run all tests, with the race detector where there are goroutines
 
 ##@ Slow tests and measurements
 
-# Each check runs tests that make test skips: see config/slowtest.
-check-%: export SLOW_TESTS := 1
+# `$(SLOW) check-NAME FLAGS` installs what the check needs, and runs the tests that are marked for it: see config/slowtest.
+SLOW := $(SUITE) slow
+
+check-%: export PATH := $(dir $(VERSITY)):$(TOOLS)/conda/bin:$(PATH):/usr/sbin
+
+# All the checks that make help lists.
+CHECKS ?= $(filter-out check-all,$(shell sed -n 's/^\(check-[a-z0-9-]*\):.* [#][#] .*/\1/p' Makefile))
+
+.PHONY: check-all
+check-all: ## run all the checks below (as root on Debian; RESUME=1 repeats only those that haven't passed)
+	@$(SUITE) all $(if $(RESUME),-resume) $(CHECKS)
 
 .PHONY: soak
 soak: ## run all tests SOAK times (20) with new random cases
@@ -117,8 +129,7 @@ soak: ## run all tests SOAK times (20) with new random cases
 
 .PHONY: check-slo
 check-slo: ## test the alerts against a real Prometheus and real nodes (2 minutes)
-	go test -count=1 -timeout 10m -run 'TestAlertsFireOnASlowLinkAlone|TestEachEventCountsOnce' ./cmd/parley
-	go test -count=1 -run TestRegionsProbeEachOther ./cmd/internal/node
+	$(SLOW) check-slo
 
 # FAULTS=cut,kill causes only those. SAVE=1 replaces the recordings that make test replays.
 FAULTS ?=
@@ -126,8 +137,7 @@ SAVE   ?=
 
 .PHONY: check-reports
 check-reports: ## compare SLO reports with what clients see during each fault of the drill (11 minutes, as root on Linux)
-	go test -count=1 -timeout 30m -run TestReportsMatchWhatClientsSee -v ./cmd/internal/drill \
-	  -faults '$(FAULTS)' $(if $(SAVE),-save testdata/reports)
+	$(SLOW) check-reports -timeout 30m -faults '$(FAULTS)' $(if $(SAVE),-save testdata/reports)
 
 # The commits that count as released: everything written for them, and by them, keeps working.
 RELEASED := 4fd94ec 824251b0
@@ -145,19 +155,7 @@ $(RELEASED:%=$(TOOLS)/parley-%): $(TOOLS)/parley-%:
 
 .PHONY: check-web
 check-web: ## test the web client's accessibility, speed, offline use and three-region scenario
-	@.ci/deps
-	go test -count=1 -timeout 10m -run TestScreens -v ./edge/web/browser/screens
-	go test -count=1 -timeout 10m ./edge/web/browser/late
-	go test -count=1 -timeout 10m ./edge/web/browser/activity
-	go test -count=1 -timeout 10m ./edge/web/browser/layout
-	go test -count=1 -timeout 10m ./edge/web/browser/rooms
-	go test -count=1 -timeout 10m ./edge/web/browser/threads
-	go test -count=1 -timeout 10m ./edge/web/browser/content
-	go test -count=1 -timeout 10m ./edge/web/browser/panel
-	go test -count=1 -timeout 10m ./edge/web/browser/admin
-	go test -count=1 -timeout 10m ./edge/web/browser/regions
-	go test -count=1 -timeout 10m ./edge/web/browser/accounts
-	go test -count=1 -run TestLinksAndPasswordsWorkInEveryRegion ./cmd/parley
+	$(SLOW) check-web
 
 .PHONY: pictures
 pictures: ## retake docs/chat.png, and write the other screenshots to .tools/pictures (needs pngquant and a color emoji font)
@@ -174,43 +172,38 @@ CLIENT ?=
 
 .PHONY: check-client
 check-client: ## run the conformance test on our clients, or on CLIENT="command"
-	go test -count=1 -v ./edge/client/conformance -client '$(CLIENT)'
+	@$(SUITE) install check-client
+	REQUIRE_PROGRAMS=1 go test -count=1 -v ./edge/client/conformance -client '$(CLIENT)'
 
 .PHONY: check-e2e
 check-e2e: ## test end-to-end encryption in the clients, and between them in three regions
-	@.ci/deps
-	go test -count=1 -timeout 10m -skip TestRoomInTwoRegions ./edge/web/browser/protocol ./edge/client/e2e
-	go test -race -count=1 -timeout 10m -run TestRoomInTwoRegions ./edge/client/e2e
-	go test -count=1 -timeout 10m ./edge/web/browser/encryption
-	go test -count=1 -timeout 10m -run 'TestEncryptionWithARealServer|TestChatEncrypts' ./cmd/internal/screen ./cmd/parley
+	$(SLOW) check-e2e -race
 
 .PHONY: check-types
 check-types: ## type-check the JavaScript client with TypeScript
+	@$(SUITE) install check-types
 	cd edge/client/js && npx --yes --package typescript@5.9.3 --package @types/node@20 tsc --noEmit --strict --module nodenext --target es2023 --skipLibCheck types_test.mts
 
 .PHONY: check-upgrade $(RELEASED:%=check-upgrade-%)
 check-upgrade: $(RELEASED:%=check-upgrade-%) ## upgrade, roll back and upgrade each release under traffic
 
 $(RELEASED:%=check-upgrade-%): check-upgrade-%: $(TOOLS)/parley-%
-	go test -count=1 -timeout 10m -run TestRollingUpgradeCanBeTakenBack -v ./cmd/parley -former $< -former-entries $(ENTRIES_$*)
+	FORMER_PARLEY=$< FORMER_ENTRIES=$(ENTRIES_$*) $(SLOW) check-upgrade
 
 .PHONY: check-placement
 check-placement: $(TOOLS)/parley-$(lastword $(RELEASED)) ## grow and shrink a released region, and lose two of nine voters (7 minutes)
-	go test -count=1 -timeout 15m -run TestPlacement -v ./cmd/parley -former $<
-	go test -count=1 -timeout 15m -p 1 -run TestPlacement -v ./cluster ./cmd/internal/bench ./cmd/internal/drill
+	FORMER_PARLEY=$< $(SLOW) check-placement
 
 # INCIDENT=disk causes those alone whose names match.
 INCIDENT ?=
 
 .PHONY: check-incidents
 check-incidents: $(TOOLS)/parley-$(firstword $(RELEASED)) ## check that node, disk, link and clock failures fire the right alerts (20 minutes, as root on Linux)
-	@for tool in unshare strace prometheus; do command -v $$tool >/dev/null || { echo "missing: $$tool (a package of Debian)" >&2; exit 1; }; done
-	unshare --mount go test -count=1 -timeout 40m -run 'TestIncidents/$(INCIDENT)' -v ./cmd/parley -former $<
+	FORMER_PARLEY=$< unshare --mount $(SLOW) 'check-incidents/$(INCIDENT)' -timeout 40m
 
 .PHONY: check-terraform
 check-terraform: ## add and remove a region under traffic with Terraform
-	@for tool in terraform jq openssl; do command -v $$tool >/dev/null || { \
-	  echo "missing: $$tool (terraform: go install github.com/hashicorp/terraform@v1.5.7 makes one)" >&2; exit 1; }; done
+	@$(SUITE) install check-terraform
 	terraform fmt -check -diff -recursive terraform
 	set -e; for dir in terraform/modules/config terraform/local; do \
 	  export TF_DATA_DIR=$$(mktemp -d); \
@@ -218,7 +211,7 @@ check-terraform: ## add and remove a region under traffic with Terraform
 	  terraform -chdir=$$dir validate -no-color; \
 	  rm -r "$$TF_DATA_DIR"; \
 	done
-	go test -race -count=1 -timeout 10m -v ./terraform/...
+	$(SLOW) check-terraform -race
 
 .PHONY: aws-schema
 aws-schema: ## refresh the AWS provider's schema after the modules use new resources
@@ -250,68 +243,52 @@ pgo: ## record cmd/parley/cpu.pgo, the profile for profile-guided optimization
 
 .PHONY: check-servers
 check-servers: ## test our load balancer and DNS configurations against Debian's servers
-	@.ci/deps servers
-	go test -run 'Servers$$|Balancers$$' -count=1 -timeout 10m -v ./cmd/parley
+	$(SLOW) check-servers
 
 .PHONY: check-kubernetes
-check-kubernetes: export PATH := $(TOOLS)/kubernetes/bin:$(PATH)
 check-kubernetes: ## test the Helm chart against a real API server and controllers, with processes as pods
-	@.ci/deps kubernetes
-	go test -count=1 -timeout 10m -v ./packaging/...
+	$(SLOW) check-kubernetes
 
 .PHONY: check-disk
 check-disk: ## test a full disk and a low file descriptor limit (as root on Linux)
+	$(SLOW) check-disk
 	.ci/check-disk
-	go test -count=1 -run TestServeWithFewDescriptors ./cmd/parley
 
 .PHONY: check-export
 check-export: ## export events to RabbitMQ while it is stopped and killed
-	@.ci/deps export
-	go test -count=1 -timeout 10m -run TestPeopleAndAlertmanager -v ./edge
-	go test -count=1 -timeout 10m -run TestRabbitMQ -v ./region/export
+	$(SLOW) check-export
 
 .PHONY: check-webhooks
 check-webhooks: $(ALERTMANAGER) ## have an Alertmanager that checks the response fire and resolve an alert
-	ALERTMANAGER=$(ALERTMANAGER) go test -count=1 -run TestAlertmanagerFiresAndResolves -v ./edge
+	ALERTMANAGER=$(ALERTMANAGER) $(SLOW) check-webhooks
 
 .PHONY: check-notifications
 check-notifications: ## send digests to a real mail server (mailpit), and pushes across a node crash
-	@command -v mailpit >/dev/null || { echo "missing: mailpit (from https://mailpit.axllent.org, or conda-forge)" >&2; exit 1; }
-	go test -race -count=1 -run 'RealMailServer' -v ./region/notify
-	go test -count=1 -timeout 10m -run TestPushArrivesOnce -v ./cmd/parley
+	$(SLOW) check-notifications -race
 
 .PHONY: check-calls
 check-calls: ## test calls between regions, across a cut link and a failover, and calls and direct connections in browsers (5 minutes)
-	go test -count=1 -timeout 10m -run 'TestCalls' -v ./cmd/parley
-	@.ci/deps
-	go test -count=1 -timeout 10m ./edge/web/browser/calls
-	go test -count=1 -timeout 10m -v ./edge/web/browser/direct
+	$(SLOW) check-calls
 
 .PHONY: check-residency
 check-residency: ## check that cuts, failovers and moves leave no pinned data outside its zone (1 minute)
-	go test -count=1 -timeout 10m -run TestPinnedRoomStaysInItsZone -v ./cmd/parley
-	go test -count=1 -run TestRoomsOfAllRegionsAreListedJoinedAndDeleted -v ./region/link
+	$(SLOW) check-residency
 
 .PHONY: check-encryption
 check-encryption: ## encrypt a running region, and rotate and retire its key (1 minute)
-	go test -race -count=1 -run 'TestEncryptedDatabase|TestUnreadableRows|TestNodeWithoutThePrimaryKey|TestRotation' -v ./region/store
-	go test -count=1 -timeout 10m -run TestRunbookEncrypts -v ./cmd/parley
+	$(SLOW) check-encryption -race
 
 .PHONY: check-archive
 check-archive: ## export users and rooms with a database, zones and an unreachable region (1 minute)
-	go test -count=1 -timeout 10m -run 'TestExport(Has|Keeps|Reports)' -v ./cmd/parley ./cmd/internal/node
-
-check-backup check-files: export PATH := $(dir $(VERSITY)):$(PATH)
+	$(SLOW) check-archive
 
 .PHONY: check-backup
 check-backup: $(VERSITY) ## back up to a real S3-compatible server, and restore from it
-	go test -race -count=1 -v ./region/backup
-	go test -count=1 -run TestFilesAndBackupsAreMigratedRotatedAndRecovered -v ./cmd/internal/node
+	$(SLOW) check-backup -race
 
 .PHONY: check-files
 check-files: $(VERSITY) ## store files in a real S3-compatible server, and delete those of a room in two regions
-	go test -race -count=1 -v ./region/files
-	go test -count=1 -run TestNewUserJoinsADefaultRoomWhoseDeletionRemovesItsFiles -v ./cmd/parley
+	$(SLOW) check-files -race
 
 ##@ Releases
 
@@ -321,6 +298,7 @@ package: $(NFPM) ## build a .deb and a .tar.gz of the current commit in dist
 
 .PHONY: check-package
 check-package: package ## install the packages, and chat across three regions (as root on Debian)
+	@$(SUITE) install check-package
 	.ci/check-package
 
 # The architectures of the container image.

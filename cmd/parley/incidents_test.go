@@ -366,7 +366,7 @@ func (s *stage) incidents(p *monitor, database *storetest.Server, said *atomic.I
 	}, {
 		name: "a voter runs an earlier version", alerts: []string{"ParleyVoterBehind", "ParleyVersionsDiffer"},
 		cause: func() func() {
-			s.restart(2, *formerProgram)
+			s.restart(2, formerProgram)
 			return again(2, program)
 		},
 	}, {

@@ -30,10 +30,10 @@ func TestShardMovesToANewVoter(t *testing.T) {
 // No acknowledged message is lost, duplicated or out of order, and nodes keep nothing of the shards that they gave up.
 func TestPlacementGrowsAndShrinksAReleasedRegion(t *testing.T) {
 	slowtest.Mark(t, "check-placement")
-	require.NotEmpty(t, *formerProgram, "-former: want the released binary to upgrade from")
+	require.NotEmpty(t, formerProgram, "FORMER_PARLEY: want the released binary to upgrade from")
 	old, added, all := []int{0, 1, 2}, []int{3, 4, 5}, []int{0, 1, 2, 3, 4, 5}
 	r := newPlacedRegion(t, 4)
-	r.configure(*formerProgram, old, 0)
+	r.configure(formerProgram, old, 0)
 	r.start(old...)
 	c := r.gather(r.connect("ann", "", 0, 1, 3), r.connect("ben", "", 1, 2, 4), r.connect("cem", "", 2, 0, 5))
 	c.postHeirlooms()

@@ -165,7 +165,7 @@ func (s *stage) launch(i int) {
 	n := s.nodes[i]
 	n.log, n.serves = &nodeLog{}, make(chan error, 1)
 	args := slices.Concat(n.program[1:], []string{"serve", "--config", filepath.Join(s.dir, n.name+".yaml")})
-	if n.program[0] != *formerProgram {
+	if n.program[0] != formerProgram {
 		args = append(args, "--clock-steps")
 	}
 	n.process = run(s.t, n.program[0], args...)

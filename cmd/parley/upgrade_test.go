@@ -1,8 +1,8 @@
 package main
 
 import (
-	"flag"
 	"os"
+	"strconv"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -17,17 +17,18 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
-// formerProgram is a program of the released version, from which regions are upgraded: see make check-upgrade.
-var formerProgram = flag.String("former", "", "`FILE` with a parley of the released version, to be upgraded from")
-
-var formerEntries = flag.Uint("former-entries", 0, "`VERSION` of the entries that the program in -former writes")
+// formerProgram is a released binary, and formerEntries the version of the entries that it writes. The make targets of
+// the tests that need them set both.
+var formerProgram, formerEntries = os.Getenv("FORMER_PARLEY"), os.Getenv("FORMER_ENTRIES")
 
 // A region is upgraded node by node while users talk, downgraded, and upgraded again, and then keeps the new version.
 // No acknowledged message is lost, duplicated or out of order, with any combination of versions.
 func TestRollingUpgradeCanBeTakenBack(t *testing.T) {
 	slowtest.Mark(t, "check-upgrade")
-	require.NotEmpty(t, *formerProgram, "-former: want the released binary to upgrade from")
-	r := startProcessesOf(t, 2, *formerProgram)
+	require.NotEmpty(t, formerProgram, "FORMER_PARLEY: want the released binary to upgrade from")
+	entries, err := strconv.ParseUint(formerEntries, 10, 32)
+	require.NoError(t, err, "FORMER_ENTRIES: want the version of the entries that FORMER_PARLEY writes")
+	r := startProcessesOf(t, 2, formerProgram)
 	c := gather(t, 12, 2, func(i int, name string) *testUser {
 		if i%2 == 0 {
 			return r.connect(name, "us-east", 0, 1, 2)
@@ -67,7 +68,7 @@ func TestRollingUpgradeCanBeTakenBack(t *testing.T) {
 			}
 		}, time.Minute, 50*time.Millisecond)
 	}
-	held := commitlog.Format{InUse: uint32(*formerEntries), Possible: state.Version} //nolint:gosec // a small number
+	held := commitlog.Format{InUse: uint32(entries), Possible: state.Version}
 
 	c.talk(c.times(5))
 	restart(build(t), 0, 1)
@@ -94,7 +95,7 @@ func TestRollingUpgradeCanBeTakenBack(t *testing.T) {
 	restart(build(t), 2)
 	format(0, held)
 	requireCommandsOfHeldVersion()
-	restart(*formerProgram, 1, 0, 2)
+	restart(formerProgram, 1, 0, 2)
 	restart(build(t), 0, 1, 2)
 	format(1, held)
 	done := parley(t, "admin", "finalize-upgrade", "--admin", r.admin(2))

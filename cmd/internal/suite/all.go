@@ -1,0 +1,121 @@
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+)
+
+// checkAll makes targets one after the other, whether or not they pass.
+type checkAll struct {
+	dir  string // has a log for each target, and the results so far
+	out  io.Writer
+	make func(target string, log io.Writer) error
+}
+
+type result struct {
+	Passed   bool
+	Duration time.Duration
+}
+
+func makeTarget(target string, log io.Writer) error {
+	cmd := command("make", "--no-print-directory", "--keep-going", target)
+	cmd.Stdout, cmd.Stderr = log, log
+	return cmd.Run()
+}
+
+func (c checkAll) resultsFile() string          { return filepath.Join(c.dir, "results.json") }
+func (c checkAll) logFile(target string) string { return filepath.Join(c.dir, target+".log") }
+
+// start discards the results of the last run, and makes all targets.
+func (c checkAll) start(targets []string) error {
+	if err := os.RemoveAll(c.dir); err != nil {
+		return err
+	}
+	return c.resume(targets)
+}
+
+// resume makes the targets that haven't passed yet, and prints the results of all.
+func (c checkAll) resume(targets []string) error {
+	results := map[string]result{}
+	saved, err := os.ReadFile(c.resultsFile())
+	if err == nil {
+		err = json.Unmarshal(saved, &results)
+	} else if errors.Is(err, fs.ErrNotExist) {
+		err = os.MkdirAll(c.dir, 0o750)
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", c.resultsFile(), err)
+	}
+	for i, target := range targets {
+		if results[target].Passed {
+			continue
+		}
+		fmt.Fprintf(c.out, "[%d/%d] %s: ", i+1, len(targets), target)
+		if results[target], err = c.run(target); err != nil {
+			return err
+		}
+		fmt.Fprintln(c.out, results[target].verdict())
+		if err := c.save(results); err != nil {
+			return err
+		}
+	}
+	return c.printTable(targets, results)
+}
+
+// run makes one target. The error is about its log: a target that fails is a result.
+func (c checkAll) run(target string) (result, error) {
+	log, err := os.Create(c.logFile(target))
+	if err != nil {
+		return result{}, err
+	}
+	began := time.Now()
+	if err = c.make(target, log); err != nil {
+		fmt.Fprintln(log, err)
+	}
+	return result{Passed: err == nil, Duration: time.Since(began).Round(time.Second)}, log.Close()
+}
+
+func (c checkAll) save(results map[string]result) error {
+	text, err := json.Marshal(results)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(c.resultsFile(), text, 0o600)
+}
+
+func (r result) verdict() string {
+	if r.Passed {
+		return "ok"
+	}
+	return "FAILED"
+}
+
+// printTable prints the results, and returns an error if a target failed.
+func (c checkAll) printTable(targets []string, results map[string]result) error {
+	const row = "%-22s %-7s %9v"
+	var total time.Duration
+	var failed []string
+	fmt.Fprintf(c.out, "\n"+row+"\n", "CHECK", "RESULT", "DURATION")
+	for _, target := range targets {
+		r := results[target]
+		total += r.Duration
+		fmt.Fprintf(c.out, row, target, r.verdict(), r.Duration)
+		if !r.Passed {
+			failed = append(failed, target)
+			fmt.Fprint(c.out, "  ", c.logFile(target))
+		}
+		fmt.Fprintln(c.out)
+	}
+	fmt.Fprintf(c.out, row+"\n", "total", "", total)
+	if len(failed) > 0 {
+		return fmt.Errorf("failed: %s. To repeat only these, run make check-all RESUME=1", strings.Join(failed, ", "))
+	}
+	return nil
+}
