@@ -13,11 +13,14 @@ ALERTS_VERSION   := v0.28.1
 ALERTMANAGER     := $(TOOLS)/alertmanager-$(ALERTS_VERSION)/alertmanager
 
 # Packages tested at the same time. With more, elections time out on two busy cores.
-PARALLEL ?= 3
+export PARALLEL ?= 3
 # Tests of a package that run at the same time: most wait for elections, timeouts or other processes.
-TESTS    ?= 6
+export TESTS ?= 6
 # Property tests try the same cases in every run; RAPID_SEED=0 tries new ones.
 export RAPID_SEED ?= 1
+
+# With -trimpath, all targets share one build of the dependencies, as do all clones on a machine.
+export GOFLAGS := $(filter-out -trimpath,$(shell go env GOFLAGS)) -trimpath
 
 # Builds the program as it is released. The profile is not named default.pgo: tests would compile all packages a second time.
 BUILD := CGO_ENABLED=0 go build -trimpath -pgo=cmd/parley/cpu.pgo
@@ -43,8 +46,13 @@ build: ## build the binary, ./parley
 	$(BUILD) -o parley ./cmd/parley
 
 .PHONY: test
-test: ## run the gate: all checks and tests
-	@.ci/test
+test: ## run the tests (RACE=1 with the race detector; TESTFLAGS=-v passes flags to go test)
+	@$(SUITE) install test
+	@.ci/in-memory .ci/test $(if $(RACE),--race) $(TESTFLAGS)
+
+.PHONY: gate
+gate: ## run what every change must pass: the stages below, and the tests with the race detector
+	@.ci/run
 
 .PHONY: fmt
 fmt: $(GOLANGCI) ## format the code and sort its imports
@@ -54,11 +62,11 @@ fmt: $(GOLANGCI) ## format the code and sort its imports
 proto: ## regenerate the protobuf code
 	.ci/proto
 
-##@ Stages of make test
+##@ Stages of the gate
 
 .PHONY: deps
-deps: ## install missing tools (as root on Debian), or list them
-	@.ci/deps
+deps: ## install the programs that the gate needs (as root on Debian), or list them
+	@$(SUITE) install gate
 
 .PHONY: tidy
 tidy: ## check that each package has a doc.go, and that no link is broken
@@ -73,7 +81,8 @@ proto-check: ## check that generated code is up to date
 JS_EXEMPT = $(shell git cat-file -e 824251b0 2>/dev/null && echo 824251b0 || echo HEAD)
 
 .PHONY: js
-js: deps ## lint and type-check new JavaScript files
+js: ## lint and type-check new JavaScript files
+	@$(SUITE) install js
 	node .ci/js/check.mjs $(JS_EXEMPT)
 	node --test --test-reporter=dot .ci/js/check.test.mjs
 
@@ -81,33 +90,10 @@ js: deps ## lint and type-check new JavaScript files
 vet: ## run go vet
 	go vet ./...
 
-# With -race it shares one build with the tests, and with -trimpath also with those of other clones on the machine.
+# With -race it shares one build with the gate's tests.
 .PHONY: lint
 lint: $(GOLANGCI) ## run golangci-lint (the first run builds it)
-	GOFLAGS="$$(go env GOFLAGS) -trimpath -race" $(GOLANGCI) run
-
-# These packages start no goroutines, and the race detector makes them ten times slower. make soak uses it for them, too.
-SEQUENTIAL := ./edge/client/e2e ./edge/wire ./region/commitlog/state
-# The same goes for these tests of large data, whose packages have other tests for their goroutines.
-BULK_TESTS    := TestFirstLeaderNotifiesOfLateMessagesBeforeManyRows|TestSearchFindsWhatReadingAllMessagesFinds|TestStatementsOfLargeRoomsStayBelow16MiB
-BULK_PACKAGES := ./region/notify ./region/search ./region/store
-# These simulate minutes of probes between regions.
-BULK_TESTS    := $(BULK_TESTS)|TestDetour
-BULK_PACKAGES += ./region/link
-
-.PHONY: race
-race: export TESTED_PARLEY := $(TOOLS)/tested/parley
-race: export GOFLAGS := $(shell go env GOFLAGS) -trimpath
-race: export GORACE := atexit_sleep_ms=0
-# A larger heap saves processor time, in the tests and in the Go programs that they run.
-race: export GOGC := 400
-race: ## run all tests, with the race detector where there are goroutines
-	go build -ldflags='-s -w' -o $(TESTED_PARLEY) ./cmd/parley # for tests that start nodes
-	.ci/in-memory go test -vet=off -count=1 -timeout 4m -p $(PARALLEL) $(SEQUENTIAL)
-	.ci/in-memory go test -vet=off -count=1 -timeout 4m -p $(PARALLEL) -run '$(BULK_TESTS)' $(BULK_PACKAGES)
-	.ci/in-memory go test -race -vet=off -count=1 -timeout 4m -run TestReadDuringRestore ./region/commitlog/state
-	.ci/in-memory go test -race -vet=off -count=1 -timeout 4m -p $(PARALLEL) -parallel $(TESTS) -skip '$(BULK_TESTS)' \
-	  $$(go list ./... | grep -vxF "$$(go list $(SEQUENTIAL))")
+	GOFLAGS="$(GOFLAGS) -race" $(GOLANGCI) run
 
 ##@ Slow tests and measurements
 
@@ -159,7 +145,7 @@ check-web: ## test the web client's accessibility, speed, offline use and three-
 
 .PHONY: pictures
 pictures: ## retake docs/chat.png, and write the other screenshots to .tools/pictures (needs pngquant and a color emoji font)
-	@.ci/deps
+	@$(SUITE) install test
 	go test -count=1 -run TestPictures ./edge/web/browser/regions -pictures $(TOOLS)/pictures
 	SLOW_TESTS=1 go test -count=1 ./edge/web/browser/layout -pictures $(TOOLS)/pictures
 	SLOW_TESTS=1 go test -count=1 -run TestScreens ./edge/web/browser/accounts -pictures $(TOOLS)/pictures
