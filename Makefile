@@ -126,10 +126,11 @@ check-reports: ## compare SLO reports with what clients see during each fault of
 	$(SLOW) check-reports -timeout 30m -faults '$(FAULTS)' $(if $(SAVE),-save testdata/reports)
 
 # The commits that count as released: everything written for them, and by them, keeps working.
-RELEASED := 4fd94ec 824251b0
+RELEASED := 4fd94ec 824251b0 9ac2b742
 # The version of the log's entries that each of them writes.
 ENTRIES_4fd94ec  := 2
 ENTRIES_824251b0 := 3
+ENTRIES_9ac2b742 := 4
 
 .PHONY: released
 released: $(RELEASED:%=$(TOOLS)/parley-%)
@@ -176,8 +177,9 @@ check-upgrade: $(RELEASED:%=check-upgrade-%) ## upgrade, roll back and upgrade e
 $(RELEASED:%=check-upgrade-%): check-upgrade-%: $(TOOLS)/parley-%
 	FORMER_PARLEY=$< FORMER_ENTRIES=$(ENTRIES_$*) $(SLOW) check-upgrade
 
+# It starts from the last release without placement.
 .PHONY: check-placement
-check-placement: $(TOOLS)/parley-$(lastword $(RELEASED)) ## grow and shrink a released region, and lose two of nine voters (7 minutes)
+check-placement: $(TOOLS)/parley-824251b0 ## grow and shrink a released region, and lose two of nine voters (7 minutes)
 	FORMER_PARLEY=$< $(SLOW) check-placement
 
 # INCIDENT=disk causes those alone whose names match.

@@ -72,10 +72,14 @@ func TestRollingUpgradeCanBeTakenBack(t *testing.T) {
 
 	c.talk(c.times(5))
 	restart(build(t), 0, 1)
-	refused := parley(t, "admin", "finalize-upgrade", "--admin", r.admin(0))
-	require.Equal(t, exitFailed, refused.code)
-	require.Contains(t, refused.errors, "us-east-3")
-	require.Contains(t, refused.errors, "runs an older version")
+	early := parley(t, "admin", "finalize-upgrade", "--admin", r.admin(0))
+	if held.InUse < state.Version {
+		require.Equal(t, exitFailed, early.code)
+		require.Contains(t, early.errors, "us-east-3")
+		require.Contains(t, early.errors, "runs an older version")
+	} else { // both binaries write the same entries, so there is nothing to finalize
+		require.Zero(t, early.code, early.errors)
+	}
 	requireCommandsOfHeldVersion := func() { // whichever program leads
 		t.Helper()
 		for _, name := range []string{"zoe", "zack", "zeno", "zita"} { // in both shards
@@ -88,8 +92,10 @@ func TestRollingUpgradeCanBeTakenBack(t *testing.T) {
 			}
 			p.Close()
 		}
-		refused := parley(t, "admin", "deactivate", "--user", "zack", "--admin", r.admin(0)) // of version 4
-		require.Contains(t, refused.errors, "see parley admin finalize-upgrade")
+		if held.InUse < 4 { // the version of this command
+			refused := parley(t, "admin", "deactivate", "--user", "zack", "--admin", r.admin(0))
+			require.Contains(t, refused.errors, "see parley admin finalize-upgrade")
+		}
 	}
 	requireCommandsOfHeldVersion()
 	restart(build(t), 2)
