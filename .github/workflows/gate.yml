@@ -1,0 +1,39 @@
+name: Gate
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: gate-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  gate:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    # As root on Debian, the gate installs what it needs. Tests keep their files in /dev/shm if it has 4 GiB free.
+    container:
+      image: golang:1.26-trixie
+      options: --init --shm-size 6g
+    env:
+      GOTOOLCHAIN: auto
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # make js compares with an old commit
+          persist-credentials: false
+      - run: git config --global --add safe.directory '*'
+      - uses: actions/cache@v4
+        with:
+          path: |
+            /go/pkg/mod
+            ~/.cache/go-build
+            ~/.cache/golangci-lint
+          key: gate-${{ hashFiles('go.sum', 'Makefile', '.golangci.yml') }}
+          restore-keys: gate-
+      - run: .ci/run

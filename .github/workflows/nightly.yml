@@ -1,0 +1,37 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  check-all:
+    runs-on: ubuntu-latest
+    timeout-minutes: 300
+    # The checks of disks, links and packages create namespaces, mounts and loop devices.
+    container:
+      image: golang:1.26-trixie
+      options: --init --privileged --shm-size 6g
+    env:
+      GOTOOLCHAIN: auto
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # the checks build the released commits
+          persist-credentials: false
+      - run: git config --global --add safe.directory '*'
+      - uses: mamba-org/setup-micromamba@v2 # for Kubernetes, Terraform and Mailpit
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: make check-all
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: check-all
+          path: .tools/check-all
+          include-hidden-files: true
