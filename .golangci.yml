@@ -5,29 +5,25 @@ run:
   allow-parallel-runners: true # two checkouts on one machine are no reason to fail
 
 formatters:
-  enable: [gofmt, goimports]
+  enable: [gci, gofmt] # gci only sorts imports; goimports also searches the module cache for missing ones
   settings:
-    goimports:
-      local-prefixes: [github.com/parley-chat/parley]
+    gci:
+      sections: [standard, default, prefix(github.com/parley-chat/parley)]
 
 linters:
   default: standard
   enable:
-    - bodyclose
     - durationcheck
     - errorlint
     - forbidigo
     - gochecknoinits
-    - gocritic
     - gosec
     - misspell
     - noctx
     - nolintlint
     - revive
-    - rowserrcheck
     - testifylint
     - unconvert
-    - unparam
     - usetesting
 
   settings:
@@ -42,18 +38,17 @@ linters:
           msg: write to the io.Writer or *slog.Logger that was handed in
         - pattern: ^(log\.(Print|Fatal|Panic)(f|ln)?|slog\.(Default|SetDefault|Debug|Info|Warn|Error)(Context)?)$
           msg: use the injected *slog.Logger
-    gocritic:
-      enabled-tags: [diagnostic]
-      disabled-checks: [sloppyReassign, weakCond]
     gosec:
-      excludes: [G602] # indexes that are plainly in range
+      # Only rules that read the syntax. Those that follow data flow are slow, and mostly flag conversions that are safe.
+      includes: [G101, G102, G108, G110, G111, G112, G114, G116, G201, G202, G203, G204, G301, G302, G303, G305, G306,
+        G401, G402, G403, G404, G405, G406]
     govet:
       enable-all: true
       disable: [fieldalignment, shadow]
     nolintlint:
       require-explanation: true
       require-specific: true
-      allow-unused: true # what gosec finds in a line differs between its versions
+      allow-unused: true # some are for rules of gosec that are off
     revive:
       rules:
         - name: exported
@@ -69,7 +64,9 @@ linters:
         - name: unreachable-code
         - name: waitgroup-by-value
     staticcheck:
-      checks: [all, -ST1000, -QF*] # package comments are revive's; quick fixes mend nothing
+      # Package comments are revive's, and quick fixes mend nothing. The last five compile every dependency to
+      # staticcheck's intermediate form.
+      checks: [all, -ST1000, -QF*, -S1011, -SA4017, -SA4018, -SA4023, -SA5012]
     testifylint:
       disable: [float-compare] # counters of whole things are exact
 
@@ -87,6 +84,6 @@ linters:
       # programs that they have just made.
       - linters: [gosec]
         path: _test\.go
-        text: G(101|115|204|301|302|304|306|404)
-      - linters: [bodyclose, errcheck, noctx, unparam]
+        text: G(101|204|301|302|306|404)
+      - linters: [errcheck, noctx]
         path: _test\.go

@@ -90,10 +90,11 @@ js: ## lint and type-check new JavaScript files
 vet: ## run go vet
 	go vet ./...
 
-# With -race it shares one build with the gate's tests.
+# With -race it shares one build with the gate's tests. It leaves out the protobuf packages, which are a third of all
+# lines and almost entirely generated.
 .PHONY: lint
 lint: $(GOLANGCI) ## run golangci-lint (the first run builds it)
-	GOFLAGS="$(GOFLAGS) -race" $(GOLANGCI) run
+	GOGC=400 GOFLAGS='$(GOFLAGS) -race' $(GOLANGCI) run $$(go list -f '{{.Dir}}' ./... | grep -v 'pb$$')
 
 ##@ Slow tests and measurements
 

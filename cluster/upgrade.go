@@ -8,15 +8,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/parley-chat/parley/region/clock"
-	"github.com/parley-chat/parley/region/retry"
-
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
+	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/retry"
 )
 
 // FinalizeUpgrade makes all shards use the newest version of entries. After that no node can return to an earlier
