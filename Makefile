@@ -22,6 +22,10 @@ export RAPID_SEED ?= 1
 # With -trimpath, all targets share one build of the dependencies, as do all clones on a machine.
 export GOFLAGS := $(filter-out -trimpath,$(shell go env GOFLAGS)) -trimpath
 
+# Building the tests takes longer than running them. Without inlining, our packages compile in 60% of the time. With the
+# tag, Pebble uses zstd in Go, as releases do, instead of compiling the C library.
+QUICK_BUILD := -tags=pebblegozstd -gcflags=github.com/parley-chat/parley/...=-l
+
 # Builds the program as it is released. The profile is not named default.pgo: tests would compile all packages a second time.
 BUILD := CGO_ENABLED=0 go build -trimpath -pgo=cmd/parley/cpu.pgo
 
@@ -48,7 +52,7 @@ build: ## build the binary, ./parley
 .PHONY: test
 test: ## run the tests (RACE=1 with the race detector; TESTFLAGS=-v passes flags to go test)
 	@$(SUITE) install test
-	@.ci/in-memory .ci/test $(if $(RACE),--race) $(TESTFLAGS)
+	@GOFLAGS='$(GOFLAGS) $(QUICK_BUILD)' .ci/in-memory .ci/test $(if $(RACE),--race) $(TESTFLAGS)
 
 .PHONY: gate
 gate: ## run what every change must pass: the stages below, and the tests with the race detector
@@ -94,7 +98,8 @@ vet: ## run go vet
 # lines and almost entirely generated.
 .PHONY: lint
 lint: $(GOLANGCI) ## run golangci-lint (the first run builds it)
-	GOGC=400 GOFLAGS='$(GOFLAGS) -race' $(GOLANGCI) run $$(go list -f '{{.Dir}}' ./... | grep -v 'pb$$')
+	GOGC=400 GOFLAGS='$(GOFLAGS) $(QUICK_BUILD) -race' $(GOLANGCI) run \
+	  $$(go list -f '{{.Dir}}' ./... | grep -v 'pb$$')
 
 ##@ Slow tests and measurements
 
