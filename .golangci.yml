@@ -39,7 +39,7 @@ linters:
         - pattern: ^(log\.(Print|Fatal|Panic)(f|ln)?|slog\.(Default|SetDefault|Debug|Info|Warn|Error)(Context)?)$
           msg: use the injected *slog.Logger
     gosec:
-      # Only rules that read the syntax. Those that follow data flow are slow, and mostly flag conversions that are safe.
+      # Only rules that read the syntax. Those that follow data flow are slow, and mostly flag safe conversions.
       includes: [G101, G102, G108, G110, G111, G112, G114, G116, G201, G202, G203, G204, G301, G302, G303, G305, G306,
         G401, G402, G403, G404, G405, G406]
     govet:

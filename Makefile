@@ -103,7 +103,7 @@ lint: $(GOLANGCI) ## run golangci-lint (the first run builds it)
 
 ##@ Slow tests and measurements
 
-# `$(SLOW) check-NAME FLAGS` installs what the check needs, and runs the tests that are marked for it: see config/slowtest.
+# `$(SLOW) check-NAME FLAGS` installs what the check needs, and runs the tests marked for it: see config/slowtest.
 SLOW := $(SUITE) slow
 
 check-%: export PATH := $(dir $(VERSITY)):$(TOOLS)/conda/bin:$(PATH):/usr/sbin

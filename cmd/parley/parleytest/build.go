@@ -7,8 +7,9 @@ import (
 	"path/filepath"
 )
 
-// Build returns the path of the program: that in $TESTED_PARLEY, which `make test` builds once for all packages, or one that it
-// builds in dir. The program has no race detector, unless GOFLAGS sets one: a dozen nodes with it are too much for a small machine.
+// Build returns the path of the program: that in $TESTED_PARLEY, which `make test` builds once for all packages, or one
+// that it builds in dir. The program has no race detector, unless GOFLAGS sets one: a dozen nodes with it are too much
+// for a small machine.
 func Build(dir string) (string, error) {
 	// `make test` sets GOGC for the tests. Nodes would inherit it, and not tune their garbage collector as they do in
 	// production.
