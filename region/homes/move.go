@@ -79,6 +79,33 @@ func (m *Moves) MoveUser(ctx context.Context, user, newHome string, report func(
 			return err
 		}
 	}
+	err = m.moveFrom(ctx, user, u, newHome, report)
+	if refusal := (*state.Refusal)(nil); !errors.As(err, &refusal) || refusal.Code != state.Conflict {
+		return err
+	}
+	latest, readErr := m.shards.OfUser(user).UserHome(ctx, user)
+	if readErr != nil || !mayMoveAfter(u, latest, newHome) {
+		return errors.Join(err, readErr)
+	}
+	return m.moveFrom(ctx, user, latest, newHome, report)
+}
+
+// mayMoveAfter reports whether a move to newHome continues although the user's record has changed from read to latest.
+//
+// Each step of a move is a compare-and-set, and the record also changes without an operator: Standby.Prepare adds the
+// standby, and a region that has learned a home by asking gets the count of moves only from the link. Both are a single
+// step, which a move that was not announced yet can follow. A cancellation takes two steps, and so it ends the move.
+func mayMoveAfter(read, latest *logpb.UserHome, newHome string) bool {
+	if latest.GetHome() == newHome {
+		return true // only the cleanup is left
+	}
+	return read.GetNextHome() != newHome && latest.GetHome() == read.GetHome() && latest.GetMoves() == read.GetMoves()+1
+}
+
+// moveFrom is MoveUser for a user whose record is u. It fails with a conflict if the record changes meanwhile.
+func (m *Moves) moveFrom(
+	ctx context.Context, user string, u *logpb.UserHome, newHome string, report func(Stage),
+) error {
 	if u.GetHome() != m.name && u.GetHome() != newHome {
 		return notAtHomeError(u, user)
 	}
