@@ -113,3 +113,21 @@ func TestCancellationEndsAMoveThatIsBeingPrepared(t *testing.T) {
 	require.Equal(t, state.Conflict, refusal.Code)
 	h.requireSettledIn("aa")
 }
+
+// A user who is not recorded as moving would get the standby back as their next home, and their move would fail.
+func TestMoveStaysRecordedIfTheStandbyIsPreparedMeanwhile(t *testing.T) {
+	t.Parallel()
+	h := newHomeOfAnn(t)
+	h.addStandby()
+	require.NoError(t, h.Moves.MoveUser(t.Context(), "ann", "bb", func(s homes.Stage) {
+		if s == homes.Copying {
+			h.addStandby() // Standby.Prepare takes the move for an interrupted attempt of its own, and repeats that
+		}
+		if s == homes.Moving {
+			isMoving, err := h.shard.IsMoving(t.Context(), "ann")
+			require.NoError(t, err)
+			require.True(t, isMoving)
+		}
+	}))
+	h.requireSettledIn("bb")
+}

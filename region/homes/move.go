@@ -131,6 +131,10 @@ func (m *Moves) moveFrom(
 		if err := m.announceHome(ctx, u); err != nil {
 			return err
 		}
+		// Until the announcement, Standby.Prepare may have taken the move for its own work, and recorded its end.
+		if err := m.recordMoveStart(ctx, user); err != nil {
+			return err
+		}
 		if err := m.waitProgress(ctx, newHome, u, report, MoveProgress.isComplete); err != nil {
 			return err
 		}
