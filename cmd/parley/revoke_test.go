@@ -65,6 +65,7 @@ func testRevokedTokenIsRefusedInAllRegions(t *testing.T, d *devProcess) {
 	ended = d.effects(map[string]*testUser{away: sid})
 	change(admin.WANChange{Reset: true})
 	ended()
+	d.awaitLinks(t)
 
 	// For unknown users and tokens the command succeeds, and says so.
 	for args, want := range map[string]string{
@@ -75,6 +76,24 @@ func testRevokedTokenIsRefusedInAllRegions(t *testing.T, d *devProcess) {
 		done = parley(t, append([]string{"admin", "--admin", d.Regions[0].Nodes[0].Admin}, strings.Fields(args)...)...)
 		require.Contains(t, done.errors, want)
 		require.Equal(t, strings.HasPrefix(want, "warning"), done.code == exitDone)
+	}
+}
+
+// awaitLinks waits until every node reaches all other regions. After a cut, each node reconnects to each region on its
+// own, so traffic in one direction says nothing about the other.
+func (d *devProcess) awaitLinks(t *testing.T) {
+	t.Helper()
+	for _, r := range d.Regions {
+		for _, n := range r.Nodes {
+			until(t, func() string { // a node calls a user unknown only if all regions have responded
+				_, err := adminAt(n.Admin).Locate(t.Context(), "nobody")
+				require.Error(t, err)
+				if strings.Contains(err.Error(), "user nobody is not registered") {
+					return ""
+				}
+				return n.Name + ": " + err.Error()
+			})
+		}
 	}
 }
 
