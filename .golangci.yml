@@ -1,7 +1,7 @@
 version: "2"
 
 run:
-  timeout: 10m
+  timeout: 0 # with empty caches, it first compiles every dependency
   allow-parallel-runners: true # two checkouts on one machine are no reason to fail
 
 formatters:
