@@ -52,20 +52,20 @@ func TestOperatorsManageTheAdministratorsOfANewInstallation(t *testing.T) {
 	admin := func(line string) result {
 		return parley(t, strings.Fields(fmt.Sprintf("admin --admin http://127.0.0.1:%d %s", b.port+1000, line))...)
 	}
-	require.Empty(t, admin("administrators").out)
+	require.Empty(t, admin("administrators").Out)
 	require.Equal(t, http.StatusOK, openLink(t, "register", setup, "alice"))
 	require.Equal(t, http.StatusNotFound, openLink(t, "register", setup, "mallory"))
-	require.Contains(t, admin("setup-link").errors, "there already is an administrator")
+	require.Contains(t, admin("setup-link").Errors, "there already is an administrator")
 
-	require.Contains(t, admin("promote --user bob").errors, "not registered")
+	require.Contains(t, admin("promote --user bob").Errors, "not registered")
 	b.connect("bob")
-	require.Equal(t, "promoted: bob\n", admin("promote --user bob").out)
-	require.Equal(t, "alice\nbob\n", admin("administrators").out)
-	require.Equal(t, "demoted: bob\n", admin("demote --user bob").out)
-	require.Contains(t, admin("demote --user bob").errors, "not an administrator")
+	require.Equal(t, "promoted: bob\n", admin("promote --user bob").Out)
+	require.Equal(t, "alice\nbob\n", admin("administrators").Out)
+	require.Equal(t, "demoted: bob\n", admin("demote --user bob").Out)
+	require.Contains(t, admin("demote --user bob").Errors, "not an administrator")
 
-	require.Contains(t, admin("reset-link --user bob").errors, "has no built-in account")
-	reset := admin("reset-link --user alice").out
+	require.Contains(t, admin("reset-link --user bob").Errors, "has no built-in account")
+	reset := admin("reset-link --user alice").Out
 	require.Equal(t, http.StatusOK, openLink(t, "reset", reset, ""))
 	require.Equal(t, http.StatusNotFound, openLink(t, "reset", reset, ""))
 

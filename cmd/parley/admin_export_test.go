@@ -39,11 +39,11 @@ func runExport(t *testing.T, adminURL string, wantCode int, args ...string) (pri
 	t.Helper()
 	out := filepath.Join(t.TempDir(), "export.zip")
 	done := parley(t, append([]string{"admin", "export", "--admin", adminURL, "--out", out}, args...)...)
-	require.Equal(t, wantCode, done.code, done.out+done.errors)
+	require.Equal(t, wantCode, done.Code, done.Out+done.Errors)
 	if archive, err := os.ReadFile(out); err == nil {
 		saved = unzipped(t, archive)
 	}
-	return done.out + done.errors, saved
+	return done.Out + done.Errors, saved
 }
 
 // requireOnly checks which of the words of testExports an archive has.

@@ -5,30 +5,18 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cmd/internal/admin"
+	"github.com/parley-chat/parley/cmd/parley/parleytest"
 )
-
-var adminSecret, readerSecret = strings.Repeat("a", 32), strings.Repeat("r", 32)
-
-// operatorFiles writes a credential for an operator named ann, and a read-only one.
-func operatorFiles(t *testing.T) (all, read string) {
-	t.Helper()
-	all, read = filepath.Join(t.TempDir(), "operators"), filepath.Join(t.TempDir(), "readers")
-	require.NoError(t, os.WriteFile(all, []byte("ann "+adminSecret+"\r\n\r\n"), 0o600))
-	require.NoError(t, os.WriteFile(read, []byte(readerSecret), 0o600))
-	return all, read
-}
 
 // Commands find their credential in the environment or in a file, including that of the node.
 func TestCommandsSendTheirCredential(t *testing.T) {
-	all, _ := operatorFiles(t)
+	all, _ := parleytest.OperatorFiles(t)
 	got := ""
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		got = r.Header.Get("Authorization")
@@ -37,12 +25,12 @@ func TestCommandsSendTheirCredential(t *testing.T) {
 	defer node.Close()
 	for _, c := range []struct{ variable, value, want string }{
 		{"PARLEY_CREDENTIAL_FILE", "", ""},
-		{"PARLEY_CREDENTIAL_FILE", all, "Bearer " + adminSecret},
-		{"PARLEY_CREDENTIAL", readerSecret, "Bearer " + readerSecret},
+		{"PARLEY_CREDENTIAL_FILE", all, "Bearer " + parleytest.AdminSecret},
+		{"PARLEY_CREDENTIAL", parleytest.ReaderSecret, "Bearer " + parleytest.ReaderSecret},
 	} {
 		t.Setenv(c.variable, c.value)
 		asked := parley(t, "admin", "voters", "--admin", node.URL)
-		require.Zero(t, asked.code, asked.errors)
+		require.Zero(t, asked.Code, asked.Errors)
 		require.Equal(t, c.want, got)
 	}
 }
@@ -68,7 +56,7 @@ auth: { keys: [ { alg: HS256, secret_file: %s } ] }
 		r, err := http.NewRequestWithContext(t.Context(), method, "http://127.0.0.1:"+port+path, strings.NewReader("{}"))
 		require.NoError(t, err)
 		r.Header.Set("Content-Type", "application/json")
-		r.Header.Set("Authorization", "Bearer "+readerSecret)
+		r.Header.Set("Authorization", "Bearer "+parleytest.ReaderSecret)
 		answer, err := http.DefaultClient.Do(r)
 		require.NoError(t, err)
 		require.NoError(t, answer.Body.Close())
@@ -80,7 +68,7 @@ auth: { keys: [ { alg: HS256, secret_file: %s } ] }
 	require.Equal(t, 200, ask(admin, http.MethodGet, "/metrics"))
 	require.Equal(t, 200, ask(admin, http.MethodPost, "/finalize-upgrade"), "on loopback, where the node knows no credentials")
 
-	_, read := operatorFiles(t)
+	_, read := parleytest.OperatorFiles(t)
 	said := n.change(fmt.Sprintf(form, ", read_credentials_file: "+read), "configuration reloaded")
 	require.Contains(t, said, "changed=[admin.read_credentials_file]")
 	require.Equal(t, 200, ask(admin, http.MethodPost, "/status"))

@@ -40,19 +40,19 @@ func TestVotersWaitsOnlyForARemovalInAPlacedRegion(t *testing.T) {
 	leaving := []report.PoolVoter{{Name: "b", Shards: 1, Leaving: true}}
 
 	got := parley(t, "admin", "voters", "--admin", servePool(t, active), "--add", "b")
-	require.Zero(t, got.code, got.errors)
-	require.Regexp(t, `\nb +- +2 +0 +active\n`, got.out)
+	require.Zero(t, got.Code, got.Errors)
+	require.Regexp(t, `\nb +- +2 +0 +active\n`, got.Out)
 
 	got = parley(t, "admin", "voters", "--admin", servePool(t, active, leaving), "--remove", "b", "--no-wait")
-	require.Zero(t, got.code, got.errors)
-	require.Contains(t, got.out, "leaving")
+	require.Zero(t, got.Code, got.Errors)
+	require.Contains(t, got.Out, "leaving")
 
 	got = parley(t, "admin", "voters", "--admin", servePool(t, active, leaving, nil), "--remove", "b")
-	require.Zero(t, got.code, got.errors)
-	require.Equal(t, "shards left on b: 1 (none can move right now: see parley status)\n", got.errors)
-	require.NotContains(t, got.out, "\nb ")
+	require.Zero(t, got.Code, got.Errors)
+	require.Equal(t, "shards left on b: 1 (none can move right now: see parley status)\n", got.Errors)
+	require.NotContains(t, got.Out, "\nb ")
 
 	got = parley(t, "admin", "voters", "--admin", servePool(t, active, leaving, active), "--remove", "b")
-	require.NotZero(t, got.code)
-	require.Contains(t, got.errors, "b is no longer leaving")
+	require.NotZero(t, got.Code)
+	require.Contains(t, got.Errors, "b is no longer leaving")
 }

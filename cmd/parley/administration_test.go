@@ -17,7 +17,7 @@ func (d *devProcess) adminPrints(t *testing.T, region int, pattern string, args 
 	t.Helper()
 	until(t, func() string {
 		done := parley(t, append([]string{"admin", "--admin", d.Regions[region].Nodes[0].Admin}, args...)...)
-		if text := done.out + done.errors; !regexp.MustCompile(pattern).MatchString(text) {
+		if text := done.Out + done.Errors; !regexp.MustCompile(pattern).MatchString(text) {
 			return "want " + pattern + " in: " + text
 		}
 		return ""

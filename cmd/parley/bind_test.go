@@ -43,7 +43,7 @@ auth: { keys: [ { secret_file: %s } ], oidc: { issuer: "%s", client_id: %s } }
 	}
 	admin := func(args string) string {
 		done := parley(t, append([]string{"admin", "--admin", "http://" + address[0]}, strings.Fields(args)...)...)
-		return done.out + done.errors
+		return done.Out + done.Errors
 	}
 	require.Equal(t, "ann", signIn("1", "ann"))
 	require.Empty(t, signIn("2", "ann"))

@@ -59,7 +59,7 @@ func TestBotKeepsItsTokenAfterAMoveAndALostLog(t *testing.T) {
 	require.Equal(t, http.StatusNoContent, status)
 
 	moved := parley(t, "admin", "rehome", "--admin", d.Regions[0].Nodes[0].Admin, "--user", "ada", "--to", "eu-west")
-	require.Equal(t, "moved to eu-west: 3 of 3\n", moved.out, "with both bots: %s", moved.errors)
+	require.Equal(t, "moved to eu-west: 3 of 3\n", moved.Out, "with both bots: %s", moved.Errors)
 	check := func() {
 		t.Helper()
 		for region := range d.Regions {

@@ -18,8 +18,8 @@ import (
 func TestConfigCheckAcceptsThreeNodes(t *testing.T) {
 	dir := t.TempDir()
 	got := parley(t, "certs", "--out", filepath.Join(dir, "certs"), "--node", "n1", "--node", "n2")
-	require.Zero(t, got.code, got.errors)
-	require.Contains(t, got.out, filepath.Join("certs", "n2.pem"))
+	require.Zero(t, got.Code, got.Errors)
+	require.Contains(t, got.Out, filepath.Join("certs", "n2.pem"))
 
 	write := func(name, text string) string {
 		file := filepath.Join(dir, name)
@@ -40,38 +40,38 @@ auth: { keys: [ { id: k1, secret_file: secret } ] }
 `)
 	t.Setenv("PARLEY_LIMITS_SENDS_PER_SECOND", "1000")
 	got = parley(t, "config", "check", file)
-	require.Zero(t, got.code, got.errors)
-	require.Contains(t, got.out, "sends_per_second: 1000\n")
-	require.NotContains(t, got.out, "ssss")
-	again := parley(t, "config", "check", write("again.yaml", got.out))
+	require.Zero(t, got.Code, got.Errors)
+	require.Contains(t, got.Out, "sends_per_second: 1000\n")
+	require.NotContains(t, got.Out, "ssss")
+	again := parley(t, "config", "check", write("again.yaml", got.Out))
 	require.Equal(t, got, again, "what it prints is a configuration")
 
 	write("secret", "short")
 	write("gossip.key", "short")
 	t.Setenv("PARLEY_NODE", "n2")
 	got = parley(t, "config", "check", file)
-	require.Equal(t, exitFailed, got.code)
+	require.Equal(t, exitFailed, got.Code)
 	for _, want := range []string{
 		"parley: auth.keys[0].secret_file: read secret: ",
 		"\npeer.tls: cert_file: " + filepath.Join(dir, "certs", "n1.pem") + ": certificate rejected: it identifies node n1",
 		"\ngossip.key_file: " + filepath.Join(dir, "gossip.key") + `: want 32 bytes in base64; generate a key with "openssl rand -base64 32"` + "\n",
 	} {
-		require.Contains(t, got.errors, want)
+		require.Contains(t, got.Errors, want)
 	}
 	got = parley(t, "config", "check", "--skip-files", file)
-	require.Zero(t, got.code, got.errors)
-	require.NotEmpty(t, got.out)
+	require.Zero(t, got.Code, got.Errors)
+	require.NotEmpty(t, got.Out)
 	require.Equal(t, result{}, parley(t, "config", "check", "--skip-files", "--quiet", file))
 
 	got = parley(t, "config", "check", write("n1.yaml", "regoin: us-east\n"))
-	require.Equal(t, exitFailed, got.code)
-	require.Contains(t, got.errors, file+":1: regoin: unknown key: ")
+	require.Equal(t, exitFailed, got.Code)
+	require.Contains(t, got.Errors, file+":1: regoin: unknown key: ")
 }
 
 // Certificates, keys and secrets can be read as Notepad and PowerShell save them.
 func TestFilesOfWindowsAreRead(t *testing.T) {
 	dir := t.TempDir()
-	require.Zero(t, parley(t, "certs", "--out", dir, "--node", "n1").code)
+	require.Zero(t, parley(t, "certs", "--out", dir, "--node", "n1").Code)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "secret"), []byte(strings.Repeat("s", 32)), 0o600))
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "gossip.key"), []byte(base64.StdEncoding.EncodeToString(make([]byte, 32))), 0o600))
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "n1.yaml"), []byte(`
@@ -101,7 +101,7 @@ auth: { keys: [ { id: k1, secret_file: secret } ] }
 		got := parley(t, "config", "check", "--quiet", filepath.Join(dir, "n1.yaml"))
 		require.Equal(t, result{}, got, encoding)
 		got = parley(t, "certs", "--out", dir, "--node", "n2") // with the existing authority
-		require.Zero(t, got.code, got.errors)
+		require.Zero(t, got.Code, got.Errors)
 	}
 }
 
@@ -109,8 +109,8 @@ func TestCertsRejectsInvalidNames(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "certs")
 	for _, node := range []string{"ca", "N1", "../n1"} {
 		got := parley(t, "certs", "--out", dir, "--node", node)
-		require.Equal(t, exitUsage, got.code)
-		require.Contains(t, got.errors, `parley: --node: "`+node+`": want `)
+		require.Equal(t, exitUsage, got.Code)
+		require.Contains(t, got.Errors, `parley: --node: "`+node+`": want `)
 	}
 	require.NoDirExists(t, dir)
 }

@@ -15,7 +15,7 @@ import (
 func testDeactivatedUserIsRefusedInAllRegions(t *testing.T, d *devProcess) {
 	admin := func(action, user string) (out, errors string) {
 		done := parley(t, "admin", action, "--admin", d.Regions[0].Nodes[0].Admin, "--user", user)
-		return done.out, done.errors
+		return done.Out, done.Errors
 	}
 	newToken := func() string {
 		token, err := auth.Issue(auth.Key{Secret: d.secret}, "dan", "", time.Now().Add(time.Hour))
@@ -70,14 +70,14 @@ func testDeactivatedUserIsRefusedInAllRegions(t *testing.T, d *devProcess) {
 	require.Equal(t, http.StatusOK, status, bot)
 	atHome := []string{"--admin", d.Regions[1].Nodes[0].Admin, "--user", "dan"}
 	until(t, func() string { // the note is left out if the other regions were slow to answer
-		note := parley(t, append([]string{"admin", "revoke"}, atHome...)...).errors
+		note := parley(t, append([]string{"admin", "revoke"}, atHome...)...).Errors
 		if !strings.Contains(note, "keep their access: dan:alerts.") {
 			return "the note does not name the bot: " + note
 		}
 		return ""
 	})
 	erased := parley(t, append([]string{"admin", "erase"}, atHome...)...)
-	require.Equal(t, exitDone, erased.code, erased.errors)
+	require.Equal(t, exitDone, erased.Code, erased.Errors)
 	expect(bot["token"].(string), http.StatusUnauthorized)
 	guest, err := auth.Issue(auth.Key{Secret: d.secret}, "dans-guest", d.Regions[1].Name, time.Now().Add(time.Hour))
 	require.NoError(t, err)

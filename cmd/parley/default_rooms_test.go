@@ -23,16 +23,16 @@ func TestNewUserJoinsADefaultRoomWhoseDeletionRemovesItsFiles(t *testing.T) {
 	ann := d.connect(0, "ann")
 	room, err := ann.Create(t.Context(), wire.Create{Kind: event.ConvRoom, Name: "General", Public: true})
 	require.NoError(t, err)
-	until(t, func() string { return defaultRooms("--add", "General").errors }) // the link may not be up yet
-	require.Contains(t, defaultRooms("--add", "Gen").errors, `no public room is named "Gen"`)
-	require.Contains(t, defaultRooms().out, room.ID.String())
+	until(t, func() string { return defaultRooms("--add", "General").Errors }) // the link may not be up yet
+	require.Contains(t, defaultRooms("--add", "Gen").Errors, `no public room is named "Gen"`)
+	require.Contains(t, defaultRooms().Out, room.ID.String())
 
 	eve := d.connect(1, "eve")
 	eve.waitFor(room.ID, 1)
 	file, _ := eve.sendFile(room.ID, "hello")
 	waitMatches(t, 2, dir, "*", "files", "*", file+".json")
-	require.Zero(t, defaultRooms("--remove", room.ID.String()).code)
-	require.Equal(t, "there are no default rooms\n", defaultRooms().out)
+	require.Zero(t, defaultRooms("--remove", room.ID.String()).Code)
+	require.Equal(t, "there are no default rooms\n", defaultRooms().Out)
 
 	token, err := auth.Issue(auth.Key{Secret: d.secret}, "ann", "", time.Now().Add(time.Hour))
 	require.NoError(t, err)

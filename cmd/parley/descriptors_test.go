@@ -92,8 +92,8 @@ auth: { keys: [{ secret_file: %s }] }
 	}
 	until(t, func() string {
 		status := parley(t, "status", "--admin", admin)
-		if !strings.Contains(status.out, "not ready: too many clients") {
-			return status.out + status.errors
+		if !strings.Contains(status.Out, "not ready: too many clients") {
+			return status.Out + status.Errors
 		}
 		return ""
 	})

@@ -29,7 +29,7 @@ func TestUsersHearEachOtherInAPartialPartition(t *testing.T) {
 	europe := d.Regions[1].Nodes[0]
 
 	cut := parley(t, "admin", "wan", "--admin", europe.Admin, "--from", "us-east", "--to", "eu-west", "--cut")
-	require.Equal(t, "us-east and eu-west: cut\n", cut.out, cut.errors)
+	require.Equal(t, "us-east and eu-west: cut\n", cut.Out, cut.Errors)
 	file := ada.upload("plan.txt", "the long way round")
 	_, err = ada.Send(t.Context(), wire.Send{Conv: room.ID, Kind: event.KindMessage, Files: []string{file}})
 	require.NoError(t, err)
@@ -65,11 +65,11 @@ func TestUsersHearEachOtherInAPartialPartition(t *testing.T) {
 			return string(body)
 		}
 	}
-	table := func() string { return parley(t, "status", "--admin", europe.Admin).out }
+	table := func() string { return parley(t, "status", "--admin", europe.Admin).Out }
 	shows("ms via ap-south 0 rows ready", table)
 	shows("ATTENTION us-east the direct link is down or slow, so traffic takes a detour via ap-south", table)
 	var s admin.Status
-	require.NoError(t, json.Unmarshal([]byte(parley(t, "status", "--admin", europe.Admin, "--json").out), &s))
+	require.NoError(t, json.Unmarshal([]byte(parley(t, "status", "--admin", europe.Admin, "--json").Out), &s))
 	require.Equal(t, []string{"", "ap-south"}, []string{s.Links[0].Via, s.Links[1].Via})
 	shows(`"via":"ap-south"`, get(europe.URL+"/v1/locate"))
 	shows(`parley_link_detour{node="eu-west-1",region="eu-west",to="us-east",via="ap-south"} 1`, get(europe.Admin+"/metrics"))
@@ -87,7 +87,7 @@ func TestWanNamesTheFlagsThatItNeeds(t *testing.T) {
 		"--from a --to b --reset --one-way": "--one-way requires --cut",
 	} {
 		r := parley(t, append([]string{"admin", "wan", "--admin", "http://127.0.0.1:0"}, strings.Fields(args)...)...)
-		require.Equal(t, exitUsage, r.code, args)
-		require.Contains(t, r.errors, want, args)
+		require.Equal(t, exitUsage, r.Code, args)
+		require.Contains(t, r.Errors, want, args)
 	}
 }

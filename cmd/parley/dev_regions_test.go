@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -26,56 +25,6 @@ import (
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/transport"
 )
-
-// taken has the ports of tests, which may not use them yet.
-var taken = struct {
-	sync.Mutex
-	next int
-}{next: 20_000}
-
-// freePort returns a port for --port that is free again after a restart: below the range that the system assigns,
-// with the next nine ports free, and the same 1000, 2000 and 3000 above. The tenth port of each range is held until
-// the test ends, so that no other test process gets the same ones.
-func freePort(t testing.TB) string {
-	t.Helper()
-	taken.Lock()
-	defer taken.Unlock()
-	for ; taken.next < 28_000; taken.next += 10 {
-		if port := taken.next; claimPorts(t, port) {
-			taken.next += 10
-			return strconv.Itoa(port)
-		}
-	}
-	t.Fatal("no free port")
-	return ""
-}
-
-// claimPorts reports whether all ports that freePort needs are free.
-func claimPorts(t testing.TB, port int) bool {
-	t.Helper()
-	var held []net.Listener
-	release := func() {
-		for _, l := range held {
-			_ = l.Close()
-		}
-	}
-	for above := 0; above <= 3000; above += 1000 {
-		for i := 9; i >= 0; i-- {
-			l, err := transport.TCP().Listen(t.Context(), net.JoinHostPort("127.0.0.1", strconv.Itoa(port+above+i)))
-			switch {
-			case err != nil:
-				release()
-				return false
-			case i == 9:
-				held = append(held, l)
-			default:
-				_ = l.Close() // another process may take the port; its user notices that
-			}
-		}
-	}
-	t.Cleanup(release)
-	return true
-}
 
 // devProcess is a parley dev in a separate process.
 type devProcess struct {
@@ -293,9 +242,9 @@ func TestDevNamesThePortThatIsInUse(t *testing.T) {
 		require.NoError(t, err)
 		got := parley(t, "dev", "--port", strconv.Itoa(first))
 		require.NoError(t, l.Close())
-		require.Equal(t, exitFailed, got.code)
+		require.Equal(t, exitFailed, got.Code)
 		require.Equal(t, fmt.Sprintf("parley: port %d (%s) is already in use: "+
-			"choose another --port, or use --port 0 to pick free ports\n", first+offset, want), got.errors)
+			"choose another --port, or use --port 0 to pick free ports\n", first+offset, want), got.Errors)
 	}
 }
 
@@ -306,7 +255,7 @@ func TestDevHelpListsItsPorts(t *testing.T) {
 	nodes, nodesErr := flags.GetInt("nodes")
 	regions, regionsErr := flags.GetStringSlice("regions")
 	require.NoError(t, errors.Join(portErr, nodesErr, regionsErr))
-	help := parley(t, "dev", "--help").out
+	help := parley(t, "dev", "--help").Out
 	for purpose, port := range map[string]int{"client": first, "admin": first + 1000, "peer": first + 2000} {
 		require.Regexp(t, fmt.Sprintf(`%s ports +%d-%d `, purpose, port, port+nodes*len(regions)-1), help)
 	}

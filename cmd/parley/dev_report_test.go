@@ -11,10 +11,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cmd/internal/dev"
+	"github.com/parley-chat/parley/cmd/internal/dev/devtest"
 )
 
 func TestDevPrintsALinkToTheLiveReport(t *testing.T) {
-	d, _ := startMeasured(t, 0, dev.Config{Regions: []string{"us-east"}, Nodes: 1})
+	d, _ := devtest.StartMeasured(t, 0, dev.Config{Regions: []string{"us-east"}, Nodes: 1})
 	var out strings.Builder
 	cmd := &cobra.Command{}
 	cmd.SetOut(&out)

@@ -56,8 +56,8 @@ auth: { keys: [ { secret_file: %s } ] }
 	require.NoError(t, os.WriteFile(filepath.Join(filepath.Dir(n.file), "webhook.key"), []byte(base64.StdEncoding.EncodeToString(make([]byte, 32))), 0o600))
 	require.Contains(t, n.change(base+strings.Replace(settings[1], "9000", port, 1), "configuration reloaded"), "changed=[export]")
 	until(t, func() string {
-		if status := parley(t, "status", "--admin", "http://127.0.0.1:"+admin); !regexp.MustCompile(`\ntrial +0 rows +ready\n`).MatchString(status.out) {
-			return "the target does not appear: " + status.out + status.errors
+		if status := parley(t, "status", "--admin", "http://127.0.0.1:"+admin); !regexp.MustCompile(`\ntrial +0 rows +ready\n`).MatchString(status.Out) {
+			return "the target does not appear: " + status.Out + status.Errors
 		}
 		return ""
 	})

@@ -80,7 +80,7 @@ func TestStandbyServesTheUsersOfACutOffRegion(t *testing.T) {
 	}
 
 	held := parley(t, "admin", "failover", "--admin", d.Regions[1].Nodes[0].Admin, "--region", "us-east")
-	require.Zero(t, held.code, held.errors)
+	require.Zero(t, held.Code, held.Errors)
 	until(t, func() string {
 		if s := status(0); s.ServedBy != "eu-west" {
 			return fmt.Sprintf("the home region says that its users are served by %q", s.ServedBy)

@@ -68,7 +68,7 @@ func TestFileFollowsItsUserToTheStandbyAndTheNextHome(t *testing.T) {
 	waitKept(id, "us-east", "eu-west")
 
 	moved := parley(t, "admin", "rehome", "--admin", d.Regions[0].Nodes[0].Admin, "--user", "ann", "--to", "eu-west")
-	require.Zero(t, moved.code, moved.errors)
+	require.Zero(t, moved.Code, moved.Errors)
 	waitKept(id, "eu-west")
 	cem.requireFile(room.ID, id, "hello")
 	_, err = cem.Send(t.Context(), wire.Send{Conv: room.ID, Key: "d", Kind: event.KindDelete, Ref: message})
@@ -118,7 +118,7 @@ auth: { keys: [ { alg: HS256, secret_file: %s } ] }
 	id, _ := ann.sendFile(room.ID, content)
 	once := filepath.Join(dir, "once")
 	made := parley(t, "admin", "backup", "--admin", fmt.Sprint("http://127.0.0.1:", port+1000), "--out", once)
-	require.Zero(t, made.code, made.errors)
+	require.Zero(t, made.Code, made.Errors)
 	lose()
 
 	ann, lose = start("backup: { to: "+scheduled+" }", "--recover", "--backup", once)

@@ -68,7 +68,7 @@ auth: { keys: [ { secret_file: %s } ] }
 	require.NoError(t, err)
 	require.NoError(t, file.Close())
 	written := parley(t, args...)
-	require.Zero(t, written.code, written.errors)
+	require.Zero(t, written.Code, written.Errors)
 	// Debian installs this file too.
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "bind.conf"), []byte("launch+=bind\nbind-config=/dev/null"), 0o600))
 	ask := powerDNS(t, dir)

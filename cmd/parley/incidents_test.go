@@ -48,7 +48,7 @@ func TestIncidents(t *testing.T) {
 	database := storetest.New(t)
 	url := database.Database(t)
 	migrated := parley(t, "store", "migrate", "--store", url, "--region", "us-east")
-	require.Zero(t, migrated.code, migrated.errors)
+	require.Zero(t, migrated.Code, migrated.Errors)
 	s := startStage(t, url)
 	p := runPrometheus(t, s.rules(t), s.targets()...)
 	said := s.chat()
@@ -100,10 +100,10 @@ func TestIncidents(t *testing.T) {
 // rules returns the shortened rules. Those that wait for an hour or a day are shortened further.
 func (s *stage) rules(t *testing.T) string {
 	written := parley(t, "slo", "rules", "--shorten", fmt.Sprint(shortened), "--objectives", s.objectives())
-	require.Zero(t, written.code, written.errors)
+	require.Zero(t, written.Code, written.Errors)
 	objectives, err := config.LoadObjectives(s.objectives())
 	require.NoError(t, err)
-	all := written.out
+	all := written.Out
 	for alert, shorten := range map[string]int{"ParleyDiskFilling": 240, "ParleyVersionsDiffer": 8640} { // more than --shorten allows
 		var faster strings.Builder
 		require.NoError(t, slorules.Write(&faster, slorules.Config{Objectives: objectives, Shorten: shorten}))

@@ -91,7 +91,7 @@ func TestInitPrintsStepsThatWork(t *testing.T) {
 func TestInitPrintsStepsForOtherMachines(t *testing.T) {
 	t.Chdir(t.TempDir())
 	got := parley(t, "init", "--packaged", "--url", "https://chat.example.net", "us-east=one.example.net,fd00::2")
-	require.Zero(t, got.code, got.errors)
+	require.Zero(t, got.Code, got.Errors)
 	require.Equal(t, `Created nodes/us-east-1 for one.example.net
 Created nodes/us-east-2 for fd00::2
 
@@ -128,20 +128,20 @@ us-east-2 starts as a non-voter. To change the voters, see parley admin voters -
 6. Print a link that creates the first administrator, on its machine, and open it:
 
    parley admin setup-link
-`, strings.ReplaceAll(got.out, invocation(), "parley"))
+`, strings.ReplaceAll(got.Out, invocation(), "parley"))
 
 	got = parley(t, "init", "--out", "alone", "--url", "https://one.example.net", "a=one.example.net,fd00::2")
-	require.Contains(t, got.out, "To listen on port 443, parley needs root")
-	require.NotContains(t, got.out, "load balancer")
+	require.Contains(t, got.Out, "To listen on port 443, parley needs root")
+	require.NotContains(t, got.Out, "load balancer")
 
 	got = parley(t, "init", "--out", "proxied", "--url", "https://chat.example.net")
-	require.Contains(t, got.out, "Use a reverse proxy to point https://chat.example.net at:\n\n   127.0.0.1:8080\n")
+	require.Contains(t, got.Out, "Use a reverse proxy to point https://chat.example.net at:\n\n   127.0.0.1:8080\n")
 
 	got = parley(t, "init", "--out", "plain", "--url", "http://10.1.0.1", "us-east=10.1.0.1")
-	require.Contains(t, got.out, "Built-in accounts require TLS")
-	require.Contains(t, got.out, `echo "http://10.1.0.1/#token=$(`)
+	require.Contains(t, got.Out, "Built-in accounts require TLS")
+	require.Contains(t, got.Out, `echo "http://10.1.0.1/#token=$(`)
 
 	got = parley(t, "init", "us-east=0.0.0.0")
-	require.Equal(t, exitUsage, got.code)
-	require.Contains(t, got.errors, `us-east: address "0.0.0.0": want`)
+	require.Equal(t, exitUsage, got.Code)
+	require.Contains(t, got.Errors, `us-east: address "0.0.0.0": want`)
 }

@@ -22,8 +22,8 @@ func TestKeyringCommandsNeverLoseAKey(t *testing.T) {
 	succeed := func(command string, args ...string) []string {
 		t.Helper()
 		r := parley(t, append([]string{"keyring", command, file}, args...)...)
-		require.Zero(t, r.code, r.errors)
-		return strings.Fields(parley(t, "keyring", "list", file).out)
+		require.Zero(t, r.Code, r.Errors)
+		return strings.Fields(parley(t, "keyring", "list", file).Out)
 	}
 	first := succeed("create")[0]
 	second := succeed("add")[1]
@@ -35,10 +35,10 @@ func TestKeyringCommandsNeverLoseAKey(t *testing.T) {
 		"want a key ID":             {"retire", file, "old"},
 		"no such file":              {"add", file + "-typo"},
 	} {
-		require.Contains(t, parley(t, append([]string{"keyring"}, args...)...).errors, want)
+		require.Contains(t, parley(t, append([]string{"keyring"}, args...)...).Errors, want)
 	}
 	require.Equal(t, []string{second}, succeed("retire", first))
-	require.Contains(t, parley(t, "keyring", "list", file+".before-"+first).out, first)
+	require.Contains(t, parley(t, "keyring", "list", file+".before-"+first).Out, first)
 	require.Equal(t, []string{"plaintext", second}, succeed("promote", "plaintext"))
 }
 

@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"runtime"
 	"strconv"
 	"strings"
@@ -23,6 +22,17 @@ import (
 	"github.com/parley-chat/parley/cmd/parley/parleytest"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/region/store/storetest"
+)
+
+// Short names for the helpers that nearly every test uses.
+const patience = parleytest.Patience
+
+type result = parleytest.Result
+
+var (
+	freePort   = parleytest.FreePort
+	secretFile = parleytest.SecretFile
+	until      = parleytest.Until
 )
 
 // built is the program, after a test has needed it.
@@ -72,12 +82,6 @@ func run(t testing.TB, program string, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// result is the result of a run of the program.
-type result struct {
-	code        int
-	out, errors string
-}
-
 // parley runs the program within this process.
 func parley(t *testing.T, args ...string) result {
 	t.Helper()
@@ -89,17 +93,10 @@ func parley(t *testing.T, args ...string) result {
 	ctx, cancel := context.WithTimeoutCause(t.Context(), patience, fmt.Errorf("parley %q has not ended within %v", args, patience))
 	defer cancel()
 	code := execute(ctx, root)
-	return result{code, out.String(), errs.String()}
+	return result{Code: code, Out: out.String(), Errors: errs.String()}
 }
 
 func adminAt(url string) *admin.Client { return &admin.Client{URL: url} }
-
-func secretFile(t *testing.T) string {
-	t.Helper()
-	file := filepath.Join(t.TempDir(), "secret")
-	require.NoError(t, os.WriteFile(file, []byte(strings.Repeat("s", 32)+"\n"), 0o600))
-	return file
-}
 
 func TestExitCodes(t *testing.T) {
 	token := "token --secret-file " + secretFile(t) + " --user alice "
@@ -132,16 +129,16 @@ func TestExitCodes(t *testing.T) {
 	} {
 		t.Run(c.args, func(t *testing.T) {
 			got := parley(t, strings.Fields(c.args)...)
-			require.Equal(t, c.code, got.code, got.errors)
+			require.Equal(t, c.code, got.Code, got.Errors)
 			if c.code == exitDone {
-				require.Contains(t, got.out, c.text)
-				require.Empty(t, got.errors)
+				require.Contains(t, got.Out, c.text)
+				require.Empty(t, got.Errors)
 				return
 			}
-			require.Empty(t, got.out)
-			require.True(t, strings.HasPrefix(got.errors, "parley: "), got.errors)
-			require.Contains(t, got.errors, c.text)
-			require.Equal(t, c.code == exitUsage, strings.Contains(got.errors, "--help' for usage."))
+			require.Empty(t, got.Out)
+			require.True(t, strings.HasPrefix(got.Errors, "parley: "), got.Errors)
+			require.Contains(t, got.Errors, c.text)
+			require.Equal(t, c.code == exitUsage, strings.Contains(got.Errors, "--help' for usage."))
 		})
 	}
 }
@@ -196,8 +193,8 @@ func TestEveryCommandHasAnExample(t *testing.T) {
 func TestPrintedTokenIsAccepted(t *testing.T) {
 	file := secretFile(t)
 	got := parley(t, "token", "--secret-file", file, "--user", "alice", "--home", "eu-west", "--ttl", "1h")
-	require.Zero(t, got.code, got.errors)
-	token, ended := strings.CutSuffix(got.out, "\n")
+	require.Zero(t, got.Code, got.Errors)
+	token, ended := strings.CutSuffix(got.Out, "\n")
 	require.True(t, ended)
 	secret, err := auth.ReadSecret(file)
 	require.NoError(t, err)

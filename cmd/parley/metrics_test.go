@@ -71,7 +71,7 @@ func TestNodeReportsItselfAndItsPeersToPrometheus(t *testing.T) {
 	}
 	// The rules and the dashboard use existing metrics only.
 	rules, dashboard := parley(t, "slo", "rules"), parley(t, "slo", "dashboard")
-	for _, name := range regexp.MustCompile(`\b(?:parley|process)_[a-z_]+`).FindAllString(rules.out+dashboard.out, -1) {
+	for _, name := range regexp.MustCompile(`\b(?:parley|process)_[a-z_]+`).FindAllString(rules.Out+dashboard.Out, -1) {
 		if !regexp.MustCompile("^parley_(store|backup|certificate|export)_").MatchString(name) { // metrics of nodes with a database, backups, TLS or an export
 			require.Contains(t, string(text), "\n"+name)
 		}
@@ -87,6 +87,6 @@ func TestCommandNamesTheAdminPort(t *testing.T) {
 		clients := start(web.New(web.Config{}))
 		command := parley(t, "status", "--admin", "http://"+clients.Listener.Addr().String())
 		clients.Close()
-		require.Equal(t, "parley: this is the edge.listen port: use the admin.listen port, 9080 by default\n", command.errors)
+		require.Equal(t, "parley: this is the edge.listen port: use the admin.listen port, 9080 by default\n", command.Errors)
 	}
 }

@@ -75,14 +75,14 @@ func TestMisroutedClientsMoveToTheNearestRegion(t *testing.T) {
 
 	for _, r := range d.Regions {
 		asked := parley(t, "status", "--json", "--admin", r.Nodes[0].Admin)
-		require.Zero(t, asked.code, asked.errors)
+		require.Zero(t, asked.Code, asked.Errors)
 		var s admin.Status
-		require.NoError(t, json.Unmarshal([]byte(asked.out), &s))
+		require.NoError(t, json.Unmarshal([]byte(asked.Out), &s))
 		if r.Name != "us-east" {
 			require.Nil(t, s.Misrouted)
 			continue
 		}
 		require.Equal(t, &report.Misrouted{Clients: 4, Networks: []report.MisroutedNetwork{{Network: "127.0.0.0/16", Nearest: "eu-west", Clients: 4}}}, s.Misrouted)
-		require.Regexp(t, `(?m)^127\.0\.0\.0/16 +eu-west +4$`, parley(t, "status", "--admin", r.Nodes[0].Admin).out)
+		require.Regexp(t, `(?m)^127\.0\.0\.0/16 +eu-west +4$`, parley(t, "status", "--admin", r.Nodes[0].Admin).Out)
 	}
 }

@@ -26,10 +26,10 @@ func TestPushKeyIsNotReplaced(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "push.key")
 	made := parley(t, "push-key", "--out", file)
-	require.Zero(t, made.code, made.errors)
+	require.Zero(t, made.Code, made.Errors)
 	key, err := os.ReadFile(file) //nolint:gosec // of this test
 	require.NoError(t, err)
-	require.NotZero(t, parley(t, "push-key", "--out", file).code)
+	require.NotZero(t, parley(t, "push-key", "--out", file).Code)
 	again, err := os.ReadFile(file) //nolint:gosec // of this test
 	require.NoError(t, err)
 	require.Equal(t, key, again)
@@ -40,7 +40,7 @@ func TestPushKeyIsNotReplaced(t *testing.T) {
 func TestPushArrivesOnceAlthoughItsSenderIsKilled(t *testing.T) {
 	slowtest.Mark(t, "check-notifications")
 	service, file := pushtest.New(t), filepath.Join(t.TempDir(), "push.key")
-	require.Zero(t, parley(t, "push-key", "--out", file).code)
+	require.Zero(t, parley(t, "push-key", "--out", file).Code)
 	t.Setenv("PARLEY_NOTIFICATIONS_PUSH_KEY_FILE", file)
 	t.Setenv("PARLEY_NOTIFICATIONS_CONTACT", "ops@example.net")
 	t.Setenv("PARLEY_NOTIFICATIONS_PUSH_HOSTS", service.Host())
@@ -109,7 +109,7 @@ func (r *serveProcesses) leader(shard int) int {
 		for i := range 3 {
 			asked := parley(r.t, "status", "--json", "--admin", r.admin(i))
 			var s admin.Status
-			if asked.code == 0 && json.Unmarshal([]byte(asked.out), &s) == nil && s.Shards[shard].Leader != "" {
+			if asked.Code == 0 && json.Unmarshal([]byte(asked.Out), &s) == nil && s.Shards[shard].Leader != "" {
 				number, err := strconv.Atoi(strings.TrimPrefix(s.Shards[shard].Leader, "us-east-"))
 				require.NoError(r.t, err)
 				leader = number - 1

@@ -24,14 +24,14 @@ func testRoamingUserIsFoundFromAThirdRegion(t *testing.T, d *devProcess) {
 
 	admin := []string{"--admin", d.Regions[2].Nodes[0].Admin, "--user"}
 	found := parley(t, append([]string{"admin", "locate"}, append(admin, "pim")...)...)
-	require.Regexp(t, `^pim: home region eu-west, online since \d.* UTC, with sessions on eu-west-\d\n$`, found.out, found.errors)
+	require.Regexp(t, `^pim: home region eu-west, online since \d.* UTC, with sessions on eu-west-\d\n$`, found.Out, found.Errors)
 	closed := parley(t, append([]string{"admin", "disconnect"}, append(admin, "pim")...)...)
-	require.Equal(t, "sessions closed: 1\n", closed.out, closed.errors)
+	require.Equal(t, "sessions closed: 1\n", closed.Out, closed.Errors)
 	awaitClosed(t, pim.Done(), "pim is disconnected")
 	require.ErrorContains(t, pim.Err(), "4005")
 	nobody := parley(t, append([]string{"admin", "locate"}, append(admin, "nobody")...)...)
-	require.Equal(t, exitFailed, nobody.code)
-	require.Contains(t, nobody.errors, "user nobody is not registered")
+	require.Equal(t, exitFailed, nobody.Code)
+	require.Contains(t, nobody.Errors, "user nobody is not registered")
 }
 
 // A user whose node dies continues on another one, and watchers do not notice.
@@ -49,10 +49,10 @@ func TestUsersOfADeadNodeAreOffline(t *testing.T) {
 	r.kill(1)
 	until(t, func() string {
 		found := parley(t, "admin", "locate", "--admin", r.admin(0), "--user", "ben")
-		if strings.HasSuffix(found.out, "sessions on us-east-3\n") {
+		if strings.HasSuffix(found.Out, "sessions on us-east-3\n") {
 			return ""
 		}
-		return found.out + found.errors
+		return found.Out + found.Errors
 	})
 	for _, f := range ben.typesTo(direct.ID, ada) {
 		if is, ok := f.(*wire.Presence); ok {

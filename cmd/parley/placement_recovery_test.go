@@ -28,7 +28,7 @@ func TestPlacementRecoversFromSurvivorsAndFromABackup(t *testing.T) {
 	c := r.gather(r.connect("ann", "", 0), r.connect("ben", "", 1), r.connect("cem", "", 2))
 	c.postHeirlooms()
 	manual := filepath.Join(r.dir, "manual")
-	require.Empty(t, parley(t, "admin", "backup", "--admin", r.admin(4), "--out", manual).failure())
+	require.Empty(t, parley(t, "admin", "backup", "--admin", r.admin(4), "--out", manual).Failure())
 	for _, room := range c.rooms {
 		c.people[0].say(room, "after the backup")
 	}

@@ -122,7 +122,7 @@ func (r *placedRegion) changeVoters(flags string, nodes ...int) {
 	r.t.Helper()
 	for _, i := range nodes {
 		done := parley(r.t, strings.Fields(fmt.Sprintf("admin voters --admin %s %s %s", r.admin(i), flags, placedName(i)))...)
-		require.Zero(r.t, done.code, done.errors)
+		require.Zero(r.t, done.Code, done.Errors)
 	}
 }
 
@@ -259,12 +259,4 @@ func findDirs(root, name string) (dirs []string) {
 		return nil
 	})
 	return dirs
-}
-
-// failure returns the error output of a command that has failed, or "".
-func (r result) failure() string {
-	if r.code == exitDone {
-		return ""
-	}
-	return r.errors
 }

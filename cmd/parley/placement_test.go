@@ -57,7 +57,7 @@ func TestPlacementGrowsAndShrinksAReleasedRegion(t *testing.T) {
 
 	step("upgrade", func() {
 		restartWith(0)
-		until(t, func() string { return parley(t, "admin", "finalize-upgrade", "--admin", r.admin(0)).failure() })
+		until(t, func() string { return parley(t, "admin", "finalize-upgrade", "--admin", r.admin(0)).Failure() })
 	})
 	step("set log.replicas", func() {
 		restartWith(placedReplicas)

@@ -22,15 +22,15 @@ func TestProbeNamesWhatDoesNotArrive(t *testing.T) {
 	}
 	for range 2 {
 		r := probe()
-		require.Equal(t, exitDone, r.code, r.errors)
-		require.Regexp(t, `^FROM +TO +AFTER +STATE\neu-west +us-east +\d+ ms +arrived\nus-east +eu-west +\d+ ms +arrived\n$`, r.out)
+		require.Equal(t, exitDone, r.Code, r.Errors)
+		require.Regexp(t, `^FROM +TO +AFTER +STATE\neu-west +us-east +\d+ ms +arrived\nus-east +eu-west +\d+ ms +arrived\n$`, r.Out)
 	}
 	d.admin(admin.WANChange{From: "us-east", To: "eu-west", Cut: true})
 	r := probe("--within", "1s")
-	require.Equal(t, exitFailed, r.code)
-	require.Regexp(t, `(?m)^us-east +eu-west +- +`, r.out)
-	require.Equal(t, exitUsage, probe("--every", "1ms").code)
-	require.Equal(t, exitUsage, parley(t, "probe").code)
+	require.Equal(t, exitFailed, r.Code)
+	require.Regexp(t, `(?m)^us-east +eu-west +- +`, r.Out)
+	require.Equal(t, exitUsage, probe("--every", "1ms").Code)
+	require.Equal(t, exitUsage, parley(t, "probe").Code)
 }
 
 // A probe takes its key from the configuration of a node. It continues with the next key when the first one is removed.
@@ -53,8 +53,8 @@ auth: { keys: [ %s ] }
 	expect := func() {
 		t.Helper()
 		r := parley(t, "probe", "--config", n.file)
-		require.Equal(t, exitDone, r.code, r.out+r.errors)
-		require.Contains(t, r.out, "arrived")
+		require.Equal(t, exitDone, r.Code, r.Out+r.Errors)
+		require.Contains(t, r.Out, "arrived")
 	}
 	expect()
 	n.change(fmt.Sprintf(form, key("k2", next)), "configuration reloaded")

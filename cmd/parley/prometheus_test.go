@@ -64,10 +64,10 @@ func TestAlertsFireOnASlowLinkAlone(t *testing.T) {
 	require.Zero(t, p.query(slow))
 
 	link := []string{"admin", "wan", "--admin", d.Regions[0].Nodes[0].Admin, "--from", "us-east", "--to", "eu-west"}
-	require.Zero(t, parley(t, append(link, "--delay", "300ms")...).code)
+	require.Zero(t, parley(t, append(link, "--delay", "300ms")...).Code)
 	talk(func() bool { return p.query(slow) > 0 })
 	require.Zero(t, p.query(`ALERTS{alertname="ParleyBudgetBurnsFast", slo="between-regions", from="eu-west"}`), "the way back is as fast as ever")
-	require.Zero(t, parley(t, append(link, "--reset")...).code)
+	require.Zero(t, parley(t, append(link, "--reset")...).Code)
 	talk(func() bool { return p.query(slow) == 0 })
 }
 
@@ -80,14 +80,14 @@ type monitor struct {
 
 func startPrometheus(t *testing.T, d *devProcess, promised string) *monitor {
 	rules := parley(t, "slo", "rules", "--shorten", "60", "--objectives", promised)
-	require.Zero(t, rules.code, rules.errors)
+	require.Zero(t, rules.Code, rules.Errors)
 	var targets []string
 	for _, r := range d.Regions {
 		for _, n := range r.Nodes {
 			targets = append(targets, strings.TrimPrefix(n.Admin, "http://"))
 		}
 	}
-	return runPrometheus(t, rules.out, targets...)
+	return runPrometheus(t, rules.Out, targets...)
 }
 
 // runPrometheus starts a server with a file of rules, which scrapes some nodes.
@@ -197,11 +197,11 @@ func (p *monitor) query(expr string) int {
 // dashboardQueries returns the queries of the dashboard's charts.
 func dashboardQueries(t *testing.T) []string {
 	got := parley(t, "slo", "dashboard")
-	require.Zero(t, got.code, got.errors)
+	require.Zero(t, got.Code, got.Errors)
 	var dashboard struct {
 		Panels []struct{ Targets []struct{ Expr string } }
 	}
-	require.NoError(t, json.Unmarshal([]byte(got.out), &dashboard))
+	require.NoError(t, json.Unmarshal([]byte(got.Out), &dashboard))
 	var all []string
 	for _, panel := range dashboard.Panels {
 		for _, target := range panel.Targets {

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,13 +13,11 @@ import (
 
 	"github.com/parley-chat/parley/cluster/latency/latencypb"
 	"github.com/parley-chat/parley/cmd/internal/dev"
+	"github.com/parley-chat/parley/cmd/internal/dev/devtest"
 	"github.com/parley-chat/parley/config/slowtest"
-	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/slo"
-	"github.com/parley-chat/parley/region/transport/wan"
 )
 
 // missingRegion is a region whose measurements are incomplete.
@@ -58,52 +55,10 @@ func fetchMeasurements(
 	return r, missing, err
 }
 
-// measures reports whether every shard of a region is measured, whichever node leads it.
-func measures(t *testing.T, r *dev.Region) bool {
-	t.Helper()
-	counted := 0
-	for _, n := range r.Nodes {
-		if n.Running.Cluster().SharedVersion() < state.Version {
-			return false
-		}
-		for _, shard := range n.Running.Cluster().LocalShards() {
-			if leader, err := shard.Leader(); err == nil {
-				meta, err := leader.Meta()
-				require.NoError(t, err)
-				if meta.GetMeasured() > 0 {
-					counted++
-				}
-			}
-		}
-	}
-	return counted == len(r.Nodes[0].Running.Region().Shards())
-}
-
-// startMeasured starts regions that write their measurements after a short time.
-func startMeasured(t *testing.T, way time.Duration, cfg dev.Config) (*dev.Deployment, []byte) {
-	t.Helper()
-	cfg.Shards, cfg.MeasureInterval, cfg.Logger = 2, 50*time.Millisecond, slog.New(slog.DiscardHandler)
-	var err error
-	cfg.Delays, err = wan.Load(way.String(), cfg.Regions)
-	require.NoError(t, err)
-	d, err := dev.Start(t.Context(), cfg)
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, d.Close()) })
-	secret, err := auth.ReadSecret(d.SecretFile)
-	require.NoError(t, err)
-	until(t, func() string {
-		if slices.ContainsFunc(d.Regions, func(r *dev.Region) bool { return !measures(t, r) }) {
-			return "a region is not measuring its messages yet"
-		}
-		return ""
-	})
-	return d, secret
-}
-
 // With clocks that differ by ten seconds, the measured latency is right within its recorded uncertainty.
 func TestLatencyIsWithinItsUncertaintyWithSkewedClocks(t *testing.T) {
 	const way, skew, said = 40 * time.Millisecond, 5 * time.Second, 10
-	d, secret := startMeasured(t, way, dev.Config{
+	d, secret := devtest.StartMeasured(t, way, dev.Config{
 		Regions: []string{"us-east", "eu-west"}, Nodes: 1,
 		Clocks: map[string]func() time.Time{
 			"us-east": func() time.Time { return time.Now().Add(-skew) },
@@ -156,7 +111,7 @@ func TestLatencyIsWithinItsUncertaintyWithSkewedClocks(t *testing.T) {
 // Each event counts once when the leadership changes: the next leader continues where the last one has stopped.
 func TestEachEventCountsOnceAcrossLeaders(t *testing.T) {
 	slowtest.Mark(t, "check-slo")
-	d, secret := startMeasured(t, 0, dev.Config{Regions: []string{"us-east"}, Nodes: 3})
+	d, secret := devtest.StartMeasured(t, 0, dev.Config{Regions: []string{"us-east"}, Nodes: 3})
 	nodes := d.Regions[0].Nodes
 	urls := []string{nodes[0].URL, nodes[1].URL, nodes[2].URL}
 	alice, bob := connect(t, secret, "alice", "", urls...), connect(t, secret, "bob", "", urls[1], urls[2])

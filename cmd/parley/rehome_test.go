@@ -29,7 +29,7 @@ func TestRehomedUserMissesNothing(t *testing.T) {
 	eu := []string{"admin", "rehome", "--admin", d.Regions[1].Nodes[0].Admin, "--to", "us-east"}
 
 	dry := parley(t, append(eu, "--user", "ben", "--dry-run")...)
-	require.Equal(t, "ben would move to us-east, with 2 conversations\n", dry.out, dry.errors)
+	require.Equal(t, "ben would move to us-east, with 2 conversations\n", dry.Out, dry.Errors)
 	moved := make(chan result, 1)
 	go func() { moved <- parley(t, append(eu, "--from", "eu-west")...) }()
 	said := 0
@@ -37,16 +37,16 @@ func TestRehomedUserMissesNothing(t *testing.T) {
 		ada.say(direct.ID, fmt.Sprint("still there? ", said))
 		select {
 		case r := <-moved:
-			require.Equal(t, "moved to us-east: 2 of 2\n", r.out, "ben, and bob of dev: %s", r.errors)
+			require.Equal(t, "moved to us-east: 2 of 2\n", r.Out, "ben, and bob of dev: %s", r.Errors)
 			done = true
 		default:
 		}
 	}
 	again := parley(t, append(eu, "--from", "eu-west")...)
-	require.Equal(t, "moved to us-east: 0 of 0\n", again.out, again.errors)
+	require.Equal(t, "moved to us-east: 0 of 0\n", again.Out, again.Errors)
 	d.connect(1, "eve")
 	found := parley(t, "admin", "locate", "--admin", d.Regions[0].Nodes[0].Admin, "--user", "eve")
-	require.Contains(t, found.out, "eve: home region us-east, online", "a new user of the region that is to be removed: %s", found.errors)
+	require.Contains(t, found.Out, "eve: home region us-east, online", "a new user of the region that is to be removed: %s", found.Errors)
 	heard := ben.waitFor(direct.ID, 1+said)
 	require.Len(t, heard, 1+said)
 	for i, e := range heard {
@@ -56,23 +56,23 @@ func TestRehomedUserMissesNothing(t *testing.T) {
 	ben.waitFor(notes.ID, 3)
 
 	found = parley(t, "admin", "locate", "--admin", d.Regions[0].Nodes[0].Admin, "--user", "ben")
-	require.Contains(t, found.out, "ben: home region us-east, online", found.errors)
+	require.Contains(t, found.Out, "ben: home region us-east, online", found.Errors)
 	want := fmt.Sprintf("REGION    EVENTS   CONVERSATIONS\nus-east   %d        2\n", 3) // the notes, with the join
 	until(t, func() string {
-		if found := parley(t, "admin", "where", "--admin", d.Regions[0].Nodes[0].Admin, "--user", "ben"); found.out != want {
-			return found.out + found.errors
+		if found := parley(t, "admin", "where", "--admin", d.Regions[0].Nodes[0].Admin, "--user", "ben"); found.Out != want {
+			return found.Out + found.Errors
 		}
 		return ""
 	})
 	erase := []string{"admin", "erase", "--admin", d.Regions[1].Nodes[0].Admin, "--user", "ben"}
 	dry = parley(t, append(erase, "--dry-run")...)
-	require.Equal(t, "messages that would be deleted: 2\n", dry.out, dry.errors)
+	require.Equal(t, "messages that would be deleted: 2\n", dry.Out, dry.Errors)
 	done := parley(t, erase...)
-	require.Equal(t, "messages deleted: 2\n", done.out, done.errors)
-	require.Equal(t, "messages deleted: 0\n", parley(t, erase...).out)
+	require.Equal(t, "messages deleted: 2\n", done.Out, done.Errors)
+	require.Equal(t, "messages deleted: 0\n", parley(t, erase...).Out)
 	awaitClosed(t, ben.Done(), "erasure ends the user's sessions")
 	found = parley(t, "admin", "locate", "--admin", d.Regions[1].Nodes[0].Admin, "--user", "ben")
-	require.Contains(t, found.out, ", deactivated", found.errors)
+	require.Contains(t, found.Out, ", deactivated", found.Errors)
 	until(t, func() string {
 		return strings.Join(history(t, url, "SELECT text FROM events WHERE author = 'ben' AND kind = 'message' AND text <> ''"), "\n")
 	})
@@ -94,8 +94,8 @@ func TestRehomeDescribesEachStage(t *testing.T) {
 	server := httptest.NewServer(mux)
 	defer server.Close()
 	r := parley(t, "admin", "rehome", "--admin", server.URL, "--user", "ben", "--to", "us-east")
-	require.Equal(t, "moved to us-east: 1 of 1\n", r.out, r.errors)
-	require.Contains(t, r.errors, `ben: copying conversations
+	require.Equal(t, "moved to us-east: 1 of 1\n", r.Out, r.Errors)
+	require.Contains(t, r.Errors, `ben: copying conversations
 ben: waiting: no leader
 ben: switching the home region
 ben: notifying the other regions

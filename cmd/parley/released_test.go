@@ -106,7 +106,7 @@ func requireReleasedDataServed(t *testing.T, name string, args ...string) {
 	compare("before the upgrade is finalized")
 	for _, r := range d.Regions {
 		done := parley(t, "admin", "finalize-upgrade", "--admin", r.Nodes[0].Admin)
-		require.Zero(t, done.code, done.errors)
+		require.Zero(t, done.Code, done.Errors)
 	}
 	compare("after the upgrade is finalized")
 	if hasFeatures {

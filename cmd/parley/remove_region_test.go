@@ -29,20 +29,20 @@ func TestRemoveRegionMovesEverything(t *testing.T) {
 	}
 
 	dry := remove(2, "ap-south", "--dry-run")
-	require.Equal(t, "ap-south can be removed. Users who would move to us-east: 2\n", dry.out, dry.errors)
+	require.Equal(t, "ap-south can be removed. Users who would move to us-east: 2\n", dry.Out, dry.Errors)
 	refused := remove(0, "ap-south", "--lost")
-	require.NotZero(t, refused.code)
-	require.Contains(t, refused.errors, "ap-south is not lost")
+	require.NotZero(t, refused.Code)
+	require.Contains(t, refused.Errors, "ap-south is not lost")
 	done := remove(2, "ap-south")
-	require.Contains(t, done.out, "users moved to us-east: 2\nNothing depends on ap-south anymore.", done.errors)
-	require.Contains(t, done.errors, "] moving users\n")
+	require.Contains(t, done.Out, "users moved to us-east: 2\nNothing depends on ap-south anymore.", done.Errors)
+	require.Contains(t, done.Errors, "] moving users\n")
 
 	for _, other := range []string{"us-east", "eu-west"} {
 		d.admin(admin.WANChange{From: "ap-south", To: other, Cut: true})
 	}
 	lost := remove(0, "ap-south", "--lost")
-	require.Contains(t, lost.out, "users moved to us-east: 0\nconversations with lost events: 0\nlost files: 0\n", lost.errors)
-	require.Contains(t, lost.out, "No user's home was ap-south.")
+	require.Contains(t, lost.Out, "users moved to us-east: 0\nconversations with lost events: 0\nlost files: 0\n", lost.Errors)
+	require.Contains(t, lost.Out, "No user's home was ap-south.")
 	_, err = ada.Join(t.Context(), link.Token)
 	require.NoError(t, err)
 	ada.finds("before", "before")

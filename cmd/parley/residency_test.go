@@ -97,7 +97,7 @@ func migratedDatabase(t *testing.T) string {
 	t.Helper()
 	url := storetest.Database(t)
 	migrated := parley(t, "store", "migrate", "--store", url)
-	require.Zero(t, migrated.code, migrated.errors)
+	require.Zero(t, migrated.Code, migrated.Errors)
 	return url
 }
 
@@ -320,7 +320,7 @@ func TestPinnedRoomStaysInItsZone(t *testing.T) {
 		_, err := ann.Send(ctx, wire.Send{Conv: open.Conv, Kind: event.KindMessage, Text: "zqpinnedtext", Forward: original})
 		require.ErrorContains(t, err, "eu")
 		moved := parley(t, "admin", "rehome", "--admin", w.west.admin, "--user", "ann", "--to", "us-east")
-		require.NotZero(t, moved.code, moved.out)
+		require.NotZero(t, moved.Code, moved.Out)
 		require.NoError(t, ann.Add(ctx, open.Conv, "uma"))
 		open.read(uma)
 		open.post(uma)
@@ -339,8 +339,8 @@ func TestPinnedRoomStaysInItsZone(t *testing.T) {
 		pinned.post(ann)
 		pinned.post(cem)
 		incomplete := parley(t, "admin", "where", "--admin", w.us.admin, "--room", pinned.String())
-		require.Equal(t, exitFailed, incomplete.code)
-		require.Regexp(t, `(?m)^eu-central +log .*\n(.*\n)+ATTENTION\neu-west +no response`, incomplete.out)
+		require.Equal(t, exitFailed, incomplete.Code)
+		require.Regexp(t, `(?m)^eu-central +log .*\n(.*\n)+ATTENTION\neu-west +no response`, incomplete.Out)
 		w.west.cable.setCut(false)
 	})
 	step("eu-central is cut off, and eu-west is killed", func() {
@@ -355,9 +355,9 @@ func TestPinnedRoomStaysInItsZone(t *testing.T) {
 	})
 	step("a member moves within the zone", func() {
 		moved := parley(t, "admin", "rehome", "--admin", w.central.admin, "--user", "cem", "--to", "eu-west")
-		require.Zero(t, moved.code, moved.errors)
+		require.Zero(t, moved.Code, moved.Errors)
 		moved = parley(t, "admin", "rehome", "--admin", w.west.admin, "--user", "cem", "--to", "eu-central")
-		require.Zero(t, moved.code, moved.errors)
+		require.Zero(t, moved.Code, moved.Errors)
 		pinned.read(cem)
 		pinned.read(roaming)
 	})
@@ -370,7 +370,7 @@ func TestPinnedRoomStaysInItsZone(t *testing.T) {
 		}
 		require.Error(t, ann.Add(ctx, pinned.Conv, "uma"))
 		moved := parley(t, "admin", "rehome", "--admin", w.west.admin, "--user", "ann", "--to", "us-east")
-		require.NotZero(t, moved.code, moved.out)
+		require.NotZero(t, moved.Code, moved.Out)
 		pinned.post(roaming)
 		pinned.read(roaming)
 	})
@@ -418,9 +418,9 @@ func everyPlaceOf(region string) (all []string) {
 func where(t *testing.T, admin string, args ...string) (places []string) {
 	t.Helper()
 	got := parley(t, append([]string{"admin", "where", "--json", "--admin", admin}, args...)...)
-	require.Zero(t, got.code, got.out+got.errors)
+	require.Zero(t, got.Code, got.Out+got.Errors)
 	var result inventory.Result
-	require.NoError(t, json.Unmarshal([]byte(got.out), &result))
+	require.NoError(t, json.Unmarshal([]byte(got.Out), &result))
 	for _, p := range result.Places {
 		places = append(places, p.Region+" "+p.Kind)
 	}

@@ -29,23 +29,23 @@ func testRetentionPeriodsReachAllRegions(t *testing.T, d *devProcess) {
 		"doesn't exist":   {"--room", event.NewRoom().String(), "--forever"},
 	} {
 		done := run(0, append([]string{"set-retention"}, args...)...)
-		require.NotZero(t, done.code, want)
-		require.Contains(t, done.errors, want)
+		require.NotZero(t, done.Code, want)
+		require.Contains(t, done.Errors, want)
 	}
 	_, err = adminAt(d.Regions[0].Nodes[0].Admin).SetRetention(t.Context(), admin.SetRetentionRequest{Days: 1})
 	require.ErrorContains(t, err, "Confirm to continue")
-	require.Regexp(t, `^ROOM +NAME +KEPT\n\(default\) +- +forever\n$`, run(0, "retention").out)
+	require.Regexp(t, `^ROOM +NAME +KEPT\n\(default\) +- +forever\n$`, run(0, "retention").Out)
 
 	done := run(0, "set-retention", "--room", id, "--days", "30", "--yes")
-	require.Regexp(t, `^applies to: Legal\nkept: 30 days, starting .* UTC\n`, done.out, done.errors)
-	require.Zero(t, run(2, "set-retention", "--days", "365", "--yes").code)
+	require.Regexp(t, `^applies to: Legal\nkept: 30 days, starting .* UTC\n`, done.Out, done.Errors)
+	require.Zero(t, run(2, "set-retention", "--days", "365", "--yes").Code)
 	await := func(rooms string) {
 		t.Helper()
 		list := regexp.MustCompile(`\(default\) +- +365 days, starting .*\n` + rooms + `$`)
 		for region := range d.Regions {
 			until(t, func() string {
-				if done := run(region, "retention"); !list.MatchString(done.out) {
-					return done.out + done.errors + "."
+				if done := run(region, "retention"); !list.MatchString(done.Out) {
+					return done.Out + done.Errors + "."
 				}
 				return ""
 			})
@@ -56,10 +56,10 @@ func testRetentionPeriodsReachAllRegions(t *testing.T, d *devProcess) {
 	require.NoError(t, err)
 	require.Equal(t, 30, about.RetentionDays)
 	done = run(2, "set-retention", "--room", id, "--inherit", "--yes")
-	require.Contains(t, done.out, "kept: 365 days, starting", done.errors)
+	require.Contains(t, done.Out, "kept: 365 days, starting", done.Errors)
 	await("")
 
-	require.Zero(t, run(1, "set-retention", "--room", id, "--forever").code)
+	require.Zero(t, run(1, "set-retention", "--room", id, "--forever").Code)
 	require.NoError(t, rita.DeleteRoom(t.Context(), room.ID))
-	require.NotContains(t, run(1, "retention").out, id)
+	require.NotContains(t, run(1, "retention").Out, id)
 }

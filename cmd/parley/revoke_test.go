@@ -25,8 +25,8 @@ func testRevokedTokenIsRefusedInAllRegions(t *testing.T, d *devProcess) {
 
 	ended := d.effects(sessions)
 	done := parley(t, "admin", "revoke", "--admin", d.Regions[0].Nodes[0].Admin, "--user", "rob")
-	require.Regexp(t, `^revoked: all tokens of rob issued up to \d.* UTC\n$`, done.out, done.errors)
-	require.Empty(t, done.errors)
+	require.Regexp(t, `^revoked: all tokens of rob issued up to \d.* UTC\n$`, done.Out, done.Errors)
+	require.Empty(t, done.Errors)
 	ended()
 	for _, r := range d.Regions {
 		c, err := client.New(client.Config{URLs: []string{r.Nodes[0].URL}, Token: client.StaticToken(old)})
@@ -41,7 +41,7 @@ func testRevokedTokenIsRefusedInAllRegions(t *testing.T, d *devProcess) {
 	named, err := auth.IssueWithID(auth.Key{Secret: d.secret}, "t1", "rob", "", time.Now().Add(time.Hour))
 	require.NoError(t, err)
 	done = parley(t, "admin", "revoke", "--admin", d.Regions[0].Nodes[0].Admin, "--token-id", "t1")
-	require.Equal(t, "revoked: the token t1\n", done.out, done.errors)
+	require.Equal(t, "revoked: the token t1\n", done.Out, done.Errors)
 	c, err := client.New(client.Config{URLs: []string{d.Regions[0].Nodes[0].URL}, Token: client.StaticToken(named)})
 	require.NoError(t, err)
 	defer c.Close()
@@ -59,9 +59,9 @@ func testRevokedTokenIsRefusedInAllRegions(t *testing.T, d *devProcess) {
 	sid := d.connect(2, "sid")
 	change(admin.WANChange{Cut: true})
 	done = parley(t, "admin", "locate", "--admin", d.Regions[0].Nodes[0].Admin, "--user", "sid")
-	require.Equal(t, exitFailed, done.code, "once the connection has been given up")
+	require.Equal(t, exitFailed, done.Code, "once the connection has been given up")
 	done = parley(t, "admin", "revoke", "--admin", d.Regions[0].Nodes[0].Admin, "--user", "sid")
-	require.Contains(t, done.out, "pending in "+away, done.errors)
+	require.Contains(t, done.Out, "pending in "+away, done.Errors)
 	ended = d.effects(map[string]*testUser{away: sid})
 	change(admin.WANChange{Reset: true})
 	ended()
@@ -74,8 +74,8 @@ func testRevokedTokenIsRefusedInAllRegions(t *testing.T, d *devProcess) {
 		"rehome --user bob --to eu-wets": "want one of",
 	} {
 		done = parley(t, append([]string{"admin", "--admin", d.Regions[0].Nodes[0].Admin}, strings.Fields(args)...)...)
-		require.Contains(t, done.errors, want)
-		require.Equal(t, strings.HasPrefix(want, "warning"), done.code == exitDone)
+		require.Contains(t, done.Errors, want)
+		require.Equal(t, strings.HasPrefix(want, "warning"), done.Code == exitDone)
 	}
 }
 

@@ -30,7 +30,7 @@ func TestRunbookRestoresTheDatabase(t *testing.T) {
 	b.run("create-database")
 	database := as("parley", "parley")
 	migrated := parley(t, "store", "migrate", "--store", database, "--region", "us-east,sa-east")
-	require.Zero(t, migrated.code, migrated.errors)
+	require.Zero(t, migrated.Code, migrated.Errors)
 	history(t, as("postgres", "postgres"), "CREATE ROLE reporting LOGIN")
 	history(t, database, "GRANT SELECT ON users TO reporting")
 	history(t, database, "INSERT INTO users (region, name) VALUES ('us-east', 'ann'), ('sa-east', 'ben')")
@@ -63,5 +63,5 @@ func TestRunbookRestoresTheDatabase(t *testing.T) {
 	b.run("drop-region-rows")
 	require.Equal(t, []string{"ann"}, history(t, database, "SELECT name FROM users WHERE name IN ('ann', 'ben')"))
 	migrated = parley(t, "store", "migrate", "--store", database)
-	require.Equal(t, "nothing to do\n", migrated.out, migrated.errors)
+	require.Equal(t, "nothing to do\n", migrated.Out, migrated.Errors)
 }

@@ -222,9 +222,9 @@ func (r *serveProcesses) missed(i int) {
 	r.t.Helper()
 	require.EventuallyWithT(r.t, func(t *assert.CollectT) {
 		asked := parley(r.t, "status", "--json", "--admin", r.admin(1))
-		require.Zero(t, asked.code, asked.errors)
+		require.Zero(t, asked.Code, asked.Errors)
 		var s admin.Status
-		require.NoError(t, json.Unmarshal([]byte(asked.out), &s))
+		require.NoError(t, json.Unmarshal([]byte(asked.Out), &s))
 		require.Len(t, s.Nodes, 3)
 		for k, n := range s.Nodes {
 			require.Equal(t, k != i, n.Ready, n.Why)
@@ -288,7 +288,7 @@ func TestClientsLoseNothingWhileNodesRestart(t *testing.T) {
 			r.missed(0)
 			r.start(0)
 			moved := parley(t, "admin", "rehome", "--admin", r.admin(2), "--user", mover, "--to", "eu-west")
-			require.Equal(t, "moved to eu-west: 1 of 1\n", moved.out, moved.errors)
+			require.Equal(t, "moved to eu-west: 1 of 1\n", moved.Out, moved.Errors)
 		},
 		func() { r.signal(1, syscall.SIGSTOP) }, // a node stops responding
 		func() { // it resumes, and another one is stopped

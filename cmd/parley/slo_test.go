@@ -52,29 +52,29 @@ func adminWithRecord(t *testing.T, missing string) string {
 func TestSLOReportFailsTheGateOnMissedObjectives(t *testing.T) {
 	dir, admin := t.TempDir(), adminWithRecord(t, "")
 	got := parley(t, "slo", "report", "--admin", admin, "--since", "1h", "--gate")
-	require.Zero(t, got.code, got.errors)
-	require.Regexp(t, `4 of \d+ objectives are met, and \d+ have too few events to judge`, got.out)
+	require.Zero(t, got.Code, got.Errors)
+	require.Regexp(t, `4 of \d+ objectives are met, and \d+ have too few events to judge`, got.Out)
 
 	// A stricter objective fails the gate, and the report is written anyway.
 	tight, page := filepath.Join(dir, "slo.yaml"), filepath.Join(dir, "report.html")
 	require.NoError(t, os.WriteFile(tight, bytes.ReplaceAll(config.SLO(), []byte("within: one_way + 35ms"), []byte("within: one_way + 5ms")), 0o600))
 	got = parley(t, "slo", "report", "--admin", admin, "--objectives", tight, "--out", page, "--gate")
-	require.Equal(t, []any{exitFailed, ""}, []any{got.code, got.out})
-	require.Regexp(t, `^parley: 2 of \d+ objectives are not met\n$`, got.errors)
+	require.Equal(t, []any{exitFailed, ""}, []any{got.Code, got.Out})
+	require.Regexp(t, `^parley: 2 of \d+ objectives are not met\n$`, got.Errors)
 	text, err := os.ReadFile(page)
 	require.NoError(t, err)
 	require.Regexp(t, `<h1>2 of \d+ objectives are not met`, string(text))
 
 	got = parley(t, "slo", "report", "--admin", adminWithRecord(t, "ap-south"), "--format", "json", "--gate")
-	require.Equal(t, exitFailed, got.code, "a region is missing")
+	require.Equal(t, exitFailed, got.Code, "a region is missing")
 	var r sloreport.Report
-	require.NoError(t, json.Unmarshal([]byte(got.out), &r))
+	require.NoError(t, json.Unmarshal([]byte(got.Out), &r))
 	require.Equal(t, []sloreport.Missing{{Region: "ap-south", Why: "no node answers"}}, r.Missing)
 
 	for _, wrong := range [][]string{{"--since", "yesterday"}, {"--since", "400d"}, {"--format", "pdf"}, {"--out", "report.pdf"}} {
 		got := parley(t, append([]string{"slo", "report", "--admin", admin}, wrong...)...)
-		require.Equal(t, exitUsage, got.code, wrong)
-		require.Contains(t, got.errors, ": want ")
+		require.Equal(t, exitUsage, got.Code, wrong)
+		require.Contains(t, got.Errors, ": want ")
 	}
 	files, err := os.ReadDir(dir)
 	require.NoError(t, err)
@@ -84,24 +84,24 @@ func TestSLOReportFailsTheGateOnMissedObjectives(t *testing.T) {
 func TestTheGateSaysThatThereAreTooFewMessagesToJudgeBy(t *testing.T) {
 	admin := adminWithRecord(t, "") // 400 messages
 	got := parley(t, "slo", "report", "--admin", admin, "--since", "1h", "--gate", "--min-messages", "401")
-	require.Equal(t, exitFailed, got.code)
-	require.Equal(t, "parley: too few messages for a result: 400 measured, want at least 401 (--min-messages)\n", got.errors)
-	require.Contains(t, got.out, "objectives are met", "the report is written all the same")
-	require.Zero(t, parley(t, "slo", "report", "--admin", admin, "--since", "1h", "--gate", "--min-messages", "400").code)
+	require.Equal(t, exitFailed, got.Code)
+	require.Equal(t, "parley: too few messages for a result: 400 measured, want at least 401 (--min-messages)\n", got.Errors)
+	require.Contains(t, got.Out, "objectives are met", "the report is written all the same")
+	require.Zero(t, parley(t, "slo", "report", "--admin", admin, "--since", "1h", "--gate", "--min-messages", "400").Code)
 }
 
 func TestSLOCheckPrintsObjectives(t *testing.T) {
 	got := parley(t, "slo", "check")
-	require.Zero(t, got.code, got.errors)
-	require.Contains(t, strings.Join(strings.Fields(got.out), " "), "between-regions us-east eu-west 99% 70ms 30 days")
-	require.Equal(t, exitFailed, parley(t, "slo", "check", "slo.go").code)
+	require.Zero(t, got.Code, got.Errors)
+	require.Contains(t, strings.Join(strings.Fields(got.Out), " "), "between-regions us-east eu-west 99% 70ms 30 days")
+	require.Equal(t, exitFailed, parley(t, "slo", "check", "slo.go").Code)
 }
 
 // The built-in objectives can be copied without other files, and the copy has the same meaning.
 func TestObjectivesCanBeCopied(t *testing.T) {
 	got := parley(t, "slo", "objectives")
-	require.Zero(t, got.code, got.errors)
+	require.Zero(t, got.Code, got.Errors)
 	file := filepath.Join(t.TempDir(), "slo.yaml")
-	require.NoError(t, os.WriteFile(file, []byte(got.out), 0o600))
-	require.Equal(t, parley(t, "slo", "check").out, parley(t, "slo", "check", file).out)
+	require.NoError(t, os.WriteFile(file, []byte(got.Out), 0o600))
+	require.Equal(t, parley(t, "slo", "check").Out, parley(t, "slo", "check", file).Out)
 }

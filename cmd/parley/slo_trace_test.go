@@ -18,6 +18,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster/latency/latencypb"
 	"github.com/parley-chat/parley/cmd/internal/dev"
+	"github.com/parley-chat/parley/cmd/internal/dev/devtest"
 	"github.com/parley-chat/parley/cmd/internal/sloreport"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge/wire"
@@ -60,7 +61,7 @@ func TestSLOTraceListsAndDrawsSlowDeliveries(t *testing.T) {
 	list := func(args ...string) []sloreport.Trace {
 		got := trace(append(args, "--since", "2026-03-14T22:00:00Z", "--json")...)
 		var found sloreport.TraceList
-		require.NoError(t, json.Unmarshal([]byte(got.out), &found), got.errors)
+		require.NoError(t, json.Unmarshal([]byte(got.Out), &found), got.Errors)
 		return found.Traces
 	}
 	all := list()
@@ -71,11 +72,11 @@ func TestSLOTraceListsAndDrawsSlowDeliveries(t *testing.T) {
 	require.Empty(t, list("--to", "us-east"))
 
 	got := trace("--since", "2026-03-14T22:00:30Z")
-	require.Contains(t, got.out, "2026-03-14 22:00:40   eu-west   eu-west   over 12 s   delivery (eu-west-2)\n")
-	require.NotContains(t, got.out, "us-east")
-	require.Contains(t, got.errors, "warning: traces of deliveries in ap-south are missing: no node responds\n")
+	require.Contains(t, got.Out, "2026-03-14 22:00:40   eu-west   eu-west   over 12 s   delivery (eu-west-2)\n")
+	require.NotContains(t, got.Out, "us-east")
+	require.Contains(t, got.Errors, "warning: traces of deliveries in ap-south are missing: no node responds\n")
 
-	require.Equal(t, result{out: `Trace 69b5da6c9a8ef475: us-east to eu-west in 300 ms (clock uncertainty: 0.4 ms)
+	require.Equal(t, result{Out: `Trace 69b5da6c9a8ef475: us-east to eu-west in 300 ms (clock uncertainty: 0.4 ms)
 Accepted at 2026-03-14 22:00:12.000 UTC by us-east-3
 
 STAGE           NODE                                  START    DURATION   TIMELINE
@@ -87,15 +88,15 @@ delivery        eu-west-3                             182 ms   118 ms     ···
 `}, trace("69b5da6c9a8ef475"))
 
 	got = trace("69b5da6c00000000")
-	require.Equal(t, exitFailed, got.code)
-	require.Contains(t, got.errors, "not found")
+	require.Equal(t, exitFailed, got.Code)
+	require.Contains(t, got.Errors, "not found")
 	for _, wrong := range [][]string{
 		{"69b5"}, {all[0].ID, "--to", "eu-west"}, {"--since", "yesterday"}, {"--until", "2d"}, {"--limit", "0"},
 		{"--from", "mars"},
 	} {
 		got := trace(wrong...)
-		require.Equal(t, exitUsage, got.code, wrong)
-		require.Contains(t, got.errors, ": want ", wrong)
+		require.Equal(t, exitUsage, got.Code, wrong)
+		require.Contains(t, got.Errors, ": want ", wrong)
 	}
 }
 
@@ -104,12 +105,12 @@ func TestSLOCheckExplainsPrices(t *testing.T) {
 	prices := "    price_per_gb: { from: { ap-south: 0.086 }, pairs: { us-east: { eu-west: 0.01 } } }\n    one_way:\n"
 	content := bytes.Replace(config.SLO(), []byte("    one_way:\n"), []byte(prices), 1)
 	require.NoError(t, os.WriteFile(file, content, 0o600))
-	require.Contains(t, strings.Join(strings.Fields(parley(t, "slo", "check", file).out), " "),
+	require.Contains(t, strings.Join(strings.Fields(parley(t, "slo", "check", file).Out), " "),
 		"us-east eu-west 0.01 USD ap-south any region 0.086 USD any region any region none")
 }
 
 func TestTracesAndTrafficComeFromRunningRegions(t *testing.T) {
-	d, secret := startMeasured(t, 5*time.Millisecond, dev.Config{Regions: []string{"us-east", "eu-west"}, Nodes: 1})
+	d, secret := devtest.StartMeasured(t, 5*time.Millisecond, dev.Config{Regions: []string{"us-east", "eu-west"}, Nodes: 1})
 	here, there := d.Regions[0].Nodes[0], d.Regions[1].Nodes[0]
 	alice, bob := connect(t, secret, "alice", "", here.URL), connect(t, secret, "bob", "", there.URL)
 	room, err := alice.Create(t.Context(), wire.Create{Kind: event.ConvRoom, Members: []string{"bob"}})
@@ -122,7 +123,7 @@ func TestTracesAndTrafficComeFromRunningRegions(t *testing.T) {
 	until(t, func() string {
 		var found sloreport.TraceList
 		list := parley(t, "slo", "trace", "--admin", here.Admin, "--json")
-		require.NoError(t, json.Unmarshal([]byte(list.out), &found))
+		require.NoError(t, json.Unmarshal([]byte(list.Out), &found))
 		ways := ""
 		for _, trace := range found.Traces {
 			ways += "\n" + trace.AcceptedBy + ":"
@@ -135,7 +136,7 @@ func TestTracesAndTrafficComeFromRunningRegions(t *testing.T) {
 		}
 		var r sloreport.Report
 		report := parley(t, "slo", "report", "--admin", here.Admin, "--since", "1h", "--format", "json")
-		require.NoError(t, json.Unmarshal([]byte(report.out), &r))
+		require.NoError(t, json.Unmarshal([]byte(report.Out), &r))
 		isIncomplete := func(x sloreport.Traffic) bool { return x.Partial || x.Bytes == 0 }
 		if len(r.Traffic) != 2 || slices.ContainsFunc(r.Traffic, isIncomplete) {
 			return fmt.Sprintf("the traffic is incomplete: %+v", r.Traffic)

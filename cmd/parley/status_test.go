@@ -20,9 +20,9 @@ func TestStatusAnswersWhileANodeHangs(t *testing.T) {
 	r.signal(2, syscall.SIGSTOP)
 	require.EventuallyWithT(t, func(t *assert.CollectT) {
 		asked := parley(r.t, "status", "--json", "--admin", r.admin(0))
-		require.Zero(t, asked.code, asked.errors)
+		require.Zero(t, asked.Code, asked.Errors)
 		var s admin.Status
-		require.NoError(t, json.Unmarshal([]byte(asked.out), &s))
+		require.NoError(t, json.Unmarshal([]byte(asked.Out), &s))
 		require.Len(t, s.Nodes, 3)
 		require.False(t, s.Nodes[2].Ready)
 		require.NotEmpty(t, s.Nodes[2].Why)
@@ -35,6 +35,6 @@ func TestStatusAnswersWhileANodeHangs(t *testing.T) {
 	}, time.Minute, 50*time.Millisecond)
 
 	asked := parley(t, "status", "--admin", r.admin(2))
-	require.Equal(t, exitFailed, asked.code)
-	require.Contains(t, asked.errors, "did not respond within 2s")
+	require.Equal(t, exitFailed, asked.Code)
+	require.Contains(t, asked.Errors, "did not respond within 2s")
 }

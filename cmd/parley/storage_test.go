@@ -54,7 +54,7 @@ export: [ { name: archive, url: %[5]q, secret_file: %[1]s/webhook.key, zone: %[6
 	statusShows := func(want ...string) {
 		t.Helper()
 		until(t, func() string {
-			got := strings.Join(strings.Fields(parley(t, "status", "--admin", admin).out), " ")
+			got := strings.Join(strings.Fields(parley(t, "status", "--admin", admin).Out), " ")
 			for _, text := range want {
 				if !strings.Contains(got, text) {
 					return "no " + text + " in " + got
@@ -96,11 +96,11 @@ export: [ { name: archive, url: %[5]q, secret_file: %[1]s/webhook.key, zone: %[6
 	backUp := func(args ...string) result {
 		return parley(t, append([]string{"admin", "backup", "--admin", admin, "--out", filepath.Join(dir, "once")}, args...)...)
 	}
-	require.Contains(t, backUp().errors, "--zone is not set: rooms pinned to eu need the backup")
-	require.Contains(t, backUp("--zone", "us").errors, "--zone is us (us-east)")
-	require.Contains(t, backUp("--zone", "mars").errors, `--zone "mars": want one of`)
+	require.Contains(t, backUp().Errors, "--zone is not set: rooms pinned to eu need the backup")
+	require.Contains(t, backUp("--zone", "us").Errors, "--zone is us (us-east)")
+	require.Contains(t, backUp("--zone", "mars").Errors, `--zone "mars": want one of`)
 	require.NoDirExists(t, filepath.Join(dir, "once"))
-	require.Zero(t, backUp("--zone", "eu-west").code)
+	require.Zero(t, backUp("--zone", "eu-west").Code)
 
 	require.NoError(t, n.signal(syscall.SIGTERM))
 	require.NoError(t, n.cmd.Wait())
@@ -193,8 +193,8 @@ func TestWhereListsPlacesWithoutADatabase(t *testing.T) {
 		until(t, func() string {
 			got := parley(t, "admin", "where", "--admin", admin, flag, value)
 			for _, line := range want {
-				if !strings.Contains(strings.Join(strings.Fields(got.out), " "), line) {
-					return "no " + line + " in\n" + got.out + got.errors
+				if !strings.Contains(strings.Join(strings.Fields(got.Out), " "), line) {
+					return "no " + line + " in\n" + got.Out + got.Errors
 				}
 			}
 			return ""
@@ -213,8 +213,8 @@ func TestWhereListsPlacesWithoutADatabase(t *testing.T) {
 
 	for args, want := range map[string]string{"": "want either --user or --room", "--room tea": "room: want the room ID", "--user a/b": "user: invalid"} {
 		got := parley(t, append([]string{"admin", "where", "--admin", admin}, strings.Fields(args)...)...)
-		require.NotZero(t, got.code)
-		require.Contains(t, got.errors, want)
+		require.NotZero(t, got.Code)
+		require.Contains(t, got.Errors, want)
 	}
 }
 
@@ -224,15 +224,15 @@ func TestStoreMigrateWarnsIfTheDatabaseContradictsAZone(t *testing.T) {
 	migrate := func(args ...string) result {
 		return parley(t, append([]string{"store", "migrate", "--store", url, "--region", "eu-west,us-east"}, args...)...)
 	}
-	require.Equal(t, result{out: "nothing to do\n"}, migrate("--zone", "eu=eu-west,eu-central"))
+	require.Equal(t, result{Out: "nothing to do\n"}, migrate("--zone", "eu=eu-west,eu-central"))
 	got := migrate("--zone", "eu=eu-west,eu-central", "--zone", "us=us-east")
-	require.Zero(t, got.code)
-	require.Contains(t, got.errors, "warning: this database has partitions for both zone eu (eu-west, eu-central) and zone us (us-east)")
-	require.Contains(t, migrate("--zone", "eu").errors, `--zone "eu": want a name and its regions`)
+	require.Zero(t, got.Code)
+	require.Contains(t, got.Errors, "warning: this database has partitions for both zone eu (eu-west, eu-central) and zone us (us-east)")
+	require.Contains(t, migrate("--zone", "eu").Errors, `--zone "eu": want a name and its regions`)
 
 	file := filepath.Join(t.TempDir(), "node.yaml")
 	require.NoError(t, os.WriteFile(file, fmt.Appendf(nil,
 		"{ region: eu-west, node: a, data_dir: d, auth: { keys: [ { secret_file: s } ] }, zones: { eu: [eu-west] }, store: { url: %q } }", url), 0o600))
-	require.Contains(t, migrate("--config", file).errors, "warning: store.zone is not set: rooms pinned to eu need the database")
-	require.Equal(t, "nothing to do\n", parley(t, "store", "migrate", "--config", file).out, "without --store")
+	require.Contains(t, migrate("--config", file).Errors, "warning: store.zone is not set: rooms pinned to eu need the database")
+	require.Equal(t, "nothing to do\n", parley(t, "store", "migrate", "--config", file).Out, "without --store")
 }

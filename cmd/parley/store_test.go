@@ -44,11 +44,11 @@ func TestEachRegionHasItsUsersWholeHistory(t *testing.T) {
 	require.Equal(t, history("us-east"), history("eu-west"))
 
 	where := parley(t, "admin", "where", "--admin", d.Regions[0].Nodes[0].Admin, "--user", "ada")
-	require.Regexp(t, `(?m)^eu-west +23 +1\nus-east +23 +1$`, where.out, where.errors)
+	require.Regexp(t, `(?m)^eu-west +23 +1\nus-east +23 +1$`, where.Out, where.Errors)
 
 	d.connect(1, "cem").Close() // in no conversation, but each region has his profile
 	until(t, func() string {
-		out := parley(t, "admin", "where", "--admin", d.Regions[0].Nodes[0].Admin, "--user", "cem", "--all").out
+		out := parley(t, "admin", "where", "--admin", d.Regions[0].Nodes[0].Admin, "--user", "cem", "--all").Out
 		if !strings.Contains(out, "partition us-east: 0 events, account records") {
 			return "the places of cem: " + out
 		}
@@ -92,11 +92,11 @@ func TestStoreMigrateNeedsNoPasswordInItsArguments(t *testing.T) {
 	const withPassword = "mysql://parley:hunter2@db/one" // refused before any connection
 	t.Setenv("PARLEY_STORE_URL", withPassword)
 	got := parley(t, "store", "migrate")
-	require.Contains(t, got.errors, "store: want a URL such as")
-	require.NotContains(t, got.errors, "warning")
+	require.Contains(t, got.Errors, "store: want a URL such as")
+	require.NotContains(t, got.Errors, "warning")
 	got = parley(t, "store", "migrate", "--store", withPassword)
-	require.Contains(t, got.errors, "warning: --store exposes the password")
-	require.NotContains(t, got.errors, "hunter2")
+	require.Contains(t, got.Errors, "warning: --store exposes the password")
+	require.NotContains(t, got.Errors, "hunter2")
 }
 
 func TestStoreMigrateRejectsInvalidFlags(t *testing.T) {
@@ -106,7 +106,7 @@ func TestStoreMigrateRejectsInvalidFlags(t *testing.T) {
 		"--store mysql://db/one": "store: want a URL such as postgres://parley@db.example.net/parley",
 	} {
 		got := parley(t, append([]string{"store", "migrate"}, strings.Fields(args)...)...)
-		require.NotZero(t, got.code)
-		require.Contains(t, got.errors, want)
+		require.NotZero(t, got.Code)
+		require.Contains(t, got.Errors, want)
 	}
 }

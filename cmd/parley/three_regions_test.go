@@ -93,10 +93,10 @@ func testUserSwitchingNodes(t *testing.T, d *devProcess) {
 	one := regexp.MustCompile(`, online since .*, with sessions on eu-west-\d\n$`) // at his home region, through any entry point
 	until(t, func() string {
 		found := parley(t, "admin", "locate", "--admin", d.Regions[0].Nodes[0].Admin, "--user", "bob")
-		if one.MatchString(found.out) {
+		if one.MatchString(found.Out) {
 			return ""
 		}
-		return found.out + found.errors
+		return found.Out + found.Errors
 	})
 	ann.sees("bob", wire.Online)
 }

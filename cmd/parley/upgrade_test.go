@@ -74,11 +74,11 @@ func TestRollingUpgradeCanBeTakenBack(t *testing.T) {
 	restart(build(t), 0, 1)
 	early := parley(t, "admin", "finalize-upgrade", "--admin", r.admin(0))
 	if held.InUse < state.Version {
-		require.Equal(t, exitFailed, early.code)
-		require.Contains(t, early.errors, "us-east-3")
-		require.Contains(t, early.errors, "runs an older version")
+		require.Equal(t, exitFailed, early.Code)
+		require.Contains(t, early.Errors, "us-east-3")
+		require.Contains(t, early.Errors, "runs an older version")
 	} else { // both binaries write the same entries, so there is nothing to finalize
-		require.Zero(t, early.code, early.errors)
+		require.Zero(t, early.Code, early.Errors)
 	}
 	requireCommandsOfHeldVersion := func() { // whichever program leads
 		t.Helper()
@@ -94,7 +94,7 @@ func TestRollingUpgradeCanBeTakenBack(t *testing.T) {
 		}
 		if held.InUse < 4 { // the version of this command
 			refused := parley(t, "admin", "deactivate", "--user", "zack", "--admin", r.admin(0))
-			require.Contains(t, refused.errors, "see parley admin finalize-upgrade")
+			require.Contains(t, refused.Errors, "see parley admin finalize-upgrade")
 		}
 	}
 	requireCommandsOfHeldVersion()
@@ -105,13 +105,13 @@ func TestRollingUpgradeCanBeTakenBack(t *testing.T) {
 	restart(build(t), 0, 1, 2)
 	format(1, held)
 	done := parley(t, "admin", "finalize-upgrade", "--admin", r.admin(2))
-	require.Zero(t, done.code, done.errors)
+	require.Zero(t, done.Code, done.Errors)
 	format(0, commitlog.Format{InUse: state.Version, Possible: state.Version})
 	revoked := parley(t, "admin", "revoke", "--user", "zoe", "--admin", r.admin(0))
-	require.Equal(t, held.InUse >= state.VersionRevocations, revoked.code == 0, "eu-west runs the former program: %s", revoked.errors)
+	require.Equal(t, held.InUse >= state.VersionRevocations, revoked.Code == 0, "eu-west runs the former program: %s", revoked.Errors)
 	c.talk(c.times(10))
 	restart(build(t), 3, 4, 5)
 	done = parley(t, "admin", "deactivate", "--user", "zack", "--admin", r.admin(0))
-	require.Zero(t, done.code, done.errors)
+	require.Zero(t, done.Code, done.Errors)
 	c.agree(t)
 }

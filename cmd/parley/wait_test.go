@@ -15,24 +15,6 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// patience is how long tests wait for a single event. After that the test fails.
-const patience = time.Minute
-
-// until calls ask until it returns "". After patience the test fails with the last result of ask, which describes the
-// present state. ask may use require.
-func until(t testing.TB, ask func() (instead string)) {
-	t.Helper()
-	for start := time.Now(); ; <-time.After(50 * time.Millisecond) {
-		instead := ask()
-		if instead == "" {
-			return
-		}
-		if time.Since(start) > patience {
-			t.Fatalf("it is still like this after %v: %s", patience, instead)
-		}
-	}
-}
-
 // awaitClosed waits until c is closed.
 func awaitClosed(t testing.TB, c <-chan struct{}, what string) {
 	t.Helper()

@@ -1,2 +1,3 @@
-// Package parleytest builds and starts the program for tests that run it as a process.
+// Package parleytest has the helpers that tests of the program share: it builds and starts the program, and provides
+// ports, secrets and waits.
 package parleytest

@@ -1,0 +1,2 @@
+// Package devtest starts regions within the process of a test.
+package devtest
