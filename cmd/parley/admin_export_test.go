@@ -5,7 +5,6 @@ import (
 	"bytes"
 	"io/fs"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -130,21 +129,6 @@ func testExports(t *testing.T, d *devProcess) {
 	require.Equal(t, http.StatusForbidden, status)
 	d.adminPrints(t, 0, `zip-boss +administrator +/export +{"user":"zip-eve"} +ok\n`, "audit", "--search", "zip-boss")
 	d.adminPrints(t, 0, `zip-boss`, "demote", "--user", boss.name)
-}
-
-func TestInterruptedExportLeavesNoFile(t *testing.T) {
-	t.Parallel()
-	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		_, _ = w.Write(make([]byte, 64<<10))
-		panic(http.ErrAbortHandler)
-	}))
-	defer node.Close()
-	dir := t.TempDir()
-	_, err := saveExport(t.Context(), adminAt(node.URL), admin.ExportRequest{User: "bob"}, filepath.Join(dir, "a.zip"))
-	require.ErrorContains(t, err, "nothing was saved")
-	left, err := os.ReadDir(dir)
-	require.NoError(t, err)
-	require.Empty(t, left)
 }
 
 func TestExportReportsAnUnreachableRegion(t *testing.T) {

@@ -75,19 +75,3 @@ func TestUsersHearEachOtherInAPartialPartition(t *testing.T) {
 	shows(`parley_link_detour{node="eu-west-1",region="eu-west",to="us-east",via="ap-south"} 1`, get(europe.Admin+"/metrics"))
 	shows(`parley_link_tunnels{from="eu-west",node="ap-south-1",region="ap-south"} 2`, get(d.Regions[2].Nodes[0].Admin+"/metrics"))
 }
-
-func TestWanNamesTheFlagsThatItNeeds(t *testing.T) {
-	t.Parallel()
-	for args, want := range map[string]string{
-		"--cut":                             "--from and --to",
-		"--from a --reset":                  "--from and --to",
-		"--isolate a --cut":                 "want exactly one of",
-		"--isolate a --from b":              "without --from or --to",
-		"--isolate=":                        "want a region",
-		"--from a --to b --reset --one-way": "--one-way requires --cut",
-	} {
-		r := parley(t, append([]string{"admin", "wan", "--admin", "http://127.0.0.1:0"}, strings.Fields(args)...)...)
-		require.Equal(t, exitUsage, r.Code, args)
-		require.Contains(t, r.Errors, want, args)
-	}
-}

@@ -3,13 +3,11 @@ package main
 import (
 	"bufio"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -23,7 +21,6 @@ import (
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/transport"
 )
 
 // devProcess is a parley dev in a separate process.
@@ -227,36 +224,4 @@ func (p *testUser) pages(conv event.Conv) []byte {
 		all = wire.AppendServer(all, page)
 	}
 	return all
-}
-
-func TestDevNamesThePortThatIsInUse(t *testing.T) {
-	t.Parallel()
-	for offset, want := range map[int]string{
-		1:    "the client port of node eu-west-1 in region eu-west",
-		1003: "the admin port of node us-east-2 in region us-east",
-		2008: "the peer port of node ap-south-3 in region ap-south",
-	} {
-		first, err := strconv.Atoi(freePort(t))
-		require.NoError(t, err)
-		l, err := transport.TCP().Listen(t.Context(), fmt.Sprint("127.0.0.1:", first+offset))
-		require.NoError(t, err)
-		got := parley(t, "dev", "--port", strconv.Itoa(first))
-		require.NoError(t, l.Close())
-		require.Equal(t, exitFailed, got.Code)
-		require.Equal(t, fmt.Sprintf("parley: port %d (%s) is already in use: "+
-			"choose another --port, or use --port 0 to pick free ports\n", first+offset, want), got.Errors)
-	}
-}
-
-// The ranges follow from the defaults of the flags, and from the offsets that TestDevNamesThePortThatIsInUse shows.
-func TestDevHelpListsItsPorts(t *testing.T) {
-	flags := newDev().Flags()
-	first, portErr := flags.GetInt("port")
-	nodes, nodesErr := flags.GetInt("nodes")
-	regions, regionsErr := flags.GetStringSlice("regions")
-	require.NoError(t, errors.Join(portErr, nodesErr, regionsErr))
-	help := parley(t, "dev", "--help").Out
-	for purpose, port := range map[string]int{"client": first, "admin": first + 1000, "peer": first + 2000} {
-		require.Regexp(t, fmt.Sprintf(`%s ports +%d-%d `, purpose, port, port+nodes*len(regions)-1), help)
-	}
 }

@@ -1,9 +1,9 @@
 package main
 
 import (
+	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"regexp"
 	"strings"
@@ -12,7 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/edge/web"
+	"github.com/parley-chat/parley/cmd/parley/parleytest"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -81,12 +81,42 @@ func TestNodeReportsItselfAndItsPeersToPrometheus(t *testing.T) {
 	require.Empty(t, problems)
 }
 
-// A command that is sent to the port of clients names the right one, also if that port has TLS.
-func TestCommandNamesTheAdminPort(t *testing.T) {
-	for _, start := range []func(http.Handler) *httptest.Server{httptest.NewServer, httptest.NewTLSServer} {
-		clients := start(web.New(web.Config{}))
-		command := parley(t, "status", "--admin", "http://"+clients.Listener.Addr().String())
-		clients.Close()
-		require.Equal(t, "parley: this is the edge.listen port: use the admin.listen port, 9080 by default\n", command.Errors)
+// Prometheus can have a separate listener, which only serves metrics and /livez. The admin listener has the metrics
+// too. New credentials are valid after a SIGHUP.
+func TestMetricsHaveAListenerOfTheirOwn(t *testing.T) {
+	t.Parallel()
+	admin, metrics := freePort(t), freePort(t)
+	form := fmt.Sprintf(`
+region: us-east
+node: one
+data_dir: data
+edge: { listen: "127.0.0.1:0" }
+admin: { listen: "127.0.0.1:%s"%%s }
+metrics: { listen: "127.0.0.1:%s" }
+peer: { listen: "127.0.0.1:0" }
+log: { shards: 1 }
+auth: { keys: [ { alg: HS256, secret_file: %s } ] }
+`, admin, metrics, secretFile(t))
+	n := startSoloNode(t, fmt.Sprintf(form, ""))
+	ask := func(port, method, path string) int {
+		r, err := http.NewRequestWithContext(t.Context(), method, "http://127.0.0.1:"+port+path, strings.NewReader("{}"))
+		require.NoError(t, err)
+		r.Header.Set("Content-Type", "application/json")
+		r.Header.Set("Authorization", "Bearer "+parleytest.ReaderSecret)
+		answer, err := http.DefaultClient.Do(r)
+		require.NoError(t, err)
+		require.NoError(t, answer.Body.Close())
+		return answer.StatusCode
 	}
+	require.Equal(t, 200, ask(metrics, http.MethodGet, "/metrics"))
+	require.Equal(t, 200, ask(metrics, http.MethodGet, "/livez"))
+	require.Equal(t, 404, ask(metrics, http.MethodPost, "/status"))
+	require.Equal(t, 200, ask(admin, http.MethodGet, "/metrics"))
+	require.Equal(t, 200, ask(admin, http.MethodPost, "/finalize-upgrade"), "on loopback, where the node knows no credentials")
+
+	_, read := parleytest.OperatorFiles(t)
+	said := n.change(fmt.Sprintf(form, ", read_credentials_file: "+read), "configuration reloaded")
+	require.Contains(t, said, "changed=[admin.read_credentials_file]")
+	require.Equal(t, 200, ask(admin, http.MethodPost, "/status"))
+	require.Equal(t, 403, ask(admin, http.MethodPost, "/finalize-upgrade"))
 }

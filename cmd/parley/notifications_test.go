@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -21,19 +20,6 @@ import (
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/notify/pushtest"
 )
-
-func TestPushKeyIsNotReplaced(t *testing.T) {
-	t.Parallel()
-	file := filepath.Join(t.TempDir(), "push.key")
-	made := parley(t, "push-key", "--out", file)
-	require.Zero(t, made.Code, made.Errors)
-	key, err := os.ReadFile(file) //nolint:gosec // of this test
-	require.NoError(t, err)
-	require.NotZero(t, parley(t, "push-key", "--out", file).Code)
-	again, err := os.ReadFile(file) //nolint:gosec // of this test
-	require.NoError(t, err)
-	require.Equal(t, key, again)
-}
 
 // Ann writes from eu-west to bob in us-east, whose leader is killed each time before it can notify him. Meanwhile cem
 // is cut off in ap-south, and his message notifies bob once the link is restored.

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strconv"
@@ -14,6 +15,7 @@ import (
 	"github.com/parley-chat/parley/cluster/latency/latencypb"
 	"github.com/parley-chat/parley/cmd/internal/dev"
 	"github.com/parley-chat/parley/cmd/internal/dev/devtest"
+	"github.com/parley-chat/parley/cmd/internal/sloreport"
 	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
@@ -149,6 +151,42 @@ func TestEachEventCountsOnceAcrossLeaders(t *testing.T) {
 		require.LessOrEqual(t, counted, 1+said)
 		if counted < 1+said {
 			return fmt.Sprintf("%d of %d are counted", counted, 1+said)
+		}
+		return ""
+	})
+}
+
+func TestTracesAndTrafficComeFromRunningRegions(t *testing.T) {
+	d, secret := devtest.StartMeasured(t, 5*time.Millisecond, dev.Config{Regions: []string{"us-east", "eu-west"}, Nodes: 1})
+	here, there := d.Regions[0].Nodes[0], d.Regions[1].Nodes[0]
+	alice, bob := connect(t, secret, "alice", "", here.URL), connect(t, secret, "bob", "", there.URL)
+	room, err := alice.Create(t.Context(), wire.Create{Kind: event.ConvRoom, Members: []string{"bob"}})
+	require.NoError(t, err)
+	bob.waitFor(room.ID, 1)
+	alice.say(room.ID, "hello")
+	bob.waitFor(room.ID, 2)
+
+	want := "us-east-1: commit us-east-1, link us-east-1 to eu-west-1, remote commit eu-west-1, delivery eu-west-1,"
+	until(t, func() string {
+		var found sloreport.TraceList
+		list := parley(t, "slo", "trace", "--admin", here.Admin, "--json")
+		require.NoError(t, json.Unmarshal([]byte(list.Out), &found))
+		ways := ""
+		for _, trace := range found.Traces {
+			ways += "\n" + trace.AcceptedBy + ":"
+			for _, s := range trace.Stages {
+				ways += " " + s.Name() + " " + s.Where() + ","
+			}
+		}
+		if !strings.Contains(ways, want) {
+			return "no trace has all stages:" + ways
+		}
+		var r sloreport.Report
+		report := parley(t, "slo", "report", "--admin", here.Admin, "--since", "1h", "--format", "json")
+		require.NoError(t, json.Unmarshal([]byte(report.Out), &r))
+		isIncomplete := func(x sloreport.Traffic) bool { return x.Partial || x.Bytes == 0 }
+		if len(r.Traffic) != 2 || slices.ContainsFunc(r.Traffic, isIncomplete) {
+			return fmt.Sprintf("the traffic is incomplete: %+v", r.Traffic)
 		}
 		return ""
 	})

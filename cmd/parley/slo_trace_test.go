@@ -3,12 +3,10 @@ package main
 import (
 	"bytes"
 	"encoding/json"
-	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -17,13 +15,9 @@ import (
 	"google.golang.org/protobuf/encoding/protodelim"
 
 	"github.com/parley-chat/parley/cluster/latency/latencypb"
-	"github.com/parley-chat/parley/cmd/internal/dev"
-	"github.com/parley-chat/parley/cmd/internal/dev/devtest"
 	"github.com/parley-chat/parley/cmd/internal/sloreport"
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/event"
 )
 
 // adminWithTraces returns the URL of an admin listener with two traces in eu-west. ap-south does not respond.
@@ -107,40 +101,4 @@ func TestSLOCheckExplainsPrices(t *testing.T) {
 	require.NoError(t, os.WriteFile(file, content, 0o600))
 	require.Contains(t, strings.Join(strings.Fields(parley(t, "slo", "check", file).Out), " "),
 		"us-east eu-west 0.01 USD ap-south any region 0.086 USD any region any region none")
-}
-
-func TestTracesAndTrafficComeFromRunningRegions(t *testing.T) {
-	d, secret := devtest.StartMeasured(t, 5*time.Millisecond, dev.Config{Regions: []string{"us-east", "eu-west"}, Nodes: 1})
-	here, there := d.Regions[0].Nodes[0], d.Regions[1].Nodes[0]
-	alice, bob := connect(t, secret, "alice", "", here.URL), connect(t, secret, "bob", "", there.URL)
-	room, err := alice.Create(t.Context(), wire.Create{Kind: event.ConvRoom, Members: []string{"bob"}})
-	require.NoError(t, err)
-	bob.waitFor(room.ID, 1)
-	alice.say(room.ID, "hello")
-	bob.waitFor(room.ID, 2)
-
-	want := "us-east-1: commit us-east-1, link us-east-1 to eu-west-1, remote commit eu-west-1, delivery eu-west-1,"
-	until(t, func() string {
-		var found sloreport.TraceList
-		list := parley(t, "slo", "trace", "--admin", here.Admin, "--json")
-		require.NoError(t, json.Unmarshal([]byte(list.Out), &found))
-		ways := ""
-		for _, trace := range found.Traces {
-			ways += "\n" + trace.AcceptedBy + ":"
-			for _, s := range trace.Stages {
-				ways += " " + s.Name() + " " + s.Where() + ","
-			}
-		}
-		if !strings.Contains(ways, want) {
-			return "no trace has all stages:" + ways
-		}
-		var r sloreport.Report
-		report := parley(t, "slo", "report", "--admin", here.Admin, "--since", "1h", "--format", "json")
-		require.NoError(t, json.Unmarshal([]byte(report.Out), &r))
-		isIncomplete := func(x sloreport.Traffic) bool { return x.Partial || x.Bytes == 0 }
-		if len(r.Traffic) != 2 || slices.ContainsFunc(r.Traffic, isIncomplete) {
-			return fmt.Sprintf("the traffic is incomplete: %+v", r.Traffic)
-		}
-		return ""
-	})
 }

@@ -1,0 +1,28 @@
+package main
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/cmd/internal/admin"
+)
+
+func TestInterruptedExportLeavesNoFile(t *testing.T) {
+	t.Parallel()
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = w.Write(make([]byte, 64<<10))
+		panic(http.ErrAbortHandler)
+	}))
+	defer node.Close()
+	dir := t.TempDir()
+	_, err := saveExport(t.Context(), adminAt(node.URL), admin.ExportRequest{User: "bob"}, filepath.Join(dir, "a.zip"))
+	require.ErrorContains(t, err, "nothing was saved")
+	left, err := os.ReadDir(dir)
+	require.NoError(t, err)
+	require.Empty(t, left)
+}
