@@ -20,7 +20,8 @@ func TestInterruptedExportLeavesNoFile(t *testing.T) {
 	}))
 	defer node.Close()
 	dir := t.TempDir()
-	_, err := saveExport(t.Context(), adminAt(node.URL), admin.ExportRequest{User: "bob"}, filepath.Join(dir, "a.zip"))
+	api := &admin.Client{URL: node.URL}
+	_, err := saveExport(t.Context(), api, admin.ExportRequest{User: "bob"}, filepath.Join(dir, "a.zip"))
 	require.ErrorContains(t, err, "nothing was saved")
 	left, err := os.ReadDir(dir)
 	require.NoError(t, err)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/cmd/parley/parleytest"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge"
 )
@@ -61,7 +62,7 @@ auth: { keys: [ { id: k1, secret_file: secret } ] }
 	got = parley(t, "config", "check", "--skip-files", file)
 	require.Zero(t, got.Code, got.Errors)
 	require.NotEmpty(t, got.Out)
-	require.Equal(t, result{}, parley(t, "config", "check", "--skip-files", "--quiet", file))
+	require.Equal(t, parleytest.Result{}, parley(t, "config", "check", "--skip-files", "--quiet", file))
 
 	got = parley(t, "config", "check", write("n1.yaml", "regoin: us-east\n"))
 	require.Equal(t, exitFailed, got.Code)
@@ -99,7 +100,7 @@ auth: { keys: [ { id: k1, secret_file: secret } ] }
 			require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(encode(plain[name])), 0o600))
 		}
 		got := parley(t, "config", "check", "--quiet", filepath.Join(dir, "n1.yaml"))
-		require.Equal(t, result{}, got, encoding)
+		require.Equal(t, parleytest.Result{}, got, encoding)
 		got = parley(t, "certs", "--out", dir, "--node", "n2") // with the existing authority
 		require.Zero(t, got.Code, got.Errors)
 	}

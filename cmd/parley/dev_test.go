@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/cmd/parley/parleytest"
 	"github.com/parley-chat/parley/region/transport"
 )
 
@@ -18,7 +19,7 @@ func TestDevNamesThePortThatIsInUse(t *testing.T) {
 		1003: "the admin port of node us-east-2 in region us-east",
 		2008: "the peer port of node ap-south-3 in region ap-south",
 	} {
-		first, err := strconv.Atoi(freePort(t))
+		first, err := strconv.Atoi(parleytest.FreePort(t))
 		require.NoError(t, err)
 		l, err := transport.TCP().Listen(t.Context(), fmt.Sprint("127.0.0.1:", first+offset))
 		require.NoError(t, err)

@@ -10,25 +10,27 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/cmd/parley/parleytest"
 	"github.com/parley-chat/parley/edge/auth"
 )
 
 // parley runs the program within this process.
-func parley(t *testing.T, args ...string) result {
+func parley(t *testing.T, args ...string) parleytest.Result {
 	t.Helper()
 	var out, errs bytes.Buffer
 	root := newRoot()
 	root.SetArgs(args)
 	root.SetOut(&out)
 	root.SetErr(&errs)
-	ctx, cancel := context.WithTimeoutCause(t.Context(), patience, fmt.Errorf("parley %q has not ended within %v", args, patience))
+	late := fmt.Errorf("parley %q has not ended within %v", args, parleytest.Patience)
+	ctx, cancel := context.WithTimeoutCause(t.Context(), parleytest.Patience, late)
 	defer cancel()
 	code := execute(ctx, root)
-	return result{Code: code, Out: out.String(), Errors: errs.String()}
+	return parleytest.Result{Code: code, Out: out.String(), Errors: errs.String()}
 }
 
 func TestExitCodes(t *testing.T) {
-	token := "token --secret-file " + secretFile(t) + " --user alice "
+	token := "token --secret-file " + parleytest.SecretFile(t) + " --user alice "
 	certs := "certs --out " + t.TempDir() + " --node us-east-1 "
 	for _, c := range []struct {
 		args string
@@ -100,7 +102,7 @@ func TestEveryCommandHasAnExample(t *testing.T) {
 }
 
 func TestPrintedTokenIsAccepted(t *testing.T) {
-	file := secretFile(t)
+	file := parleytest.SecretFile(t)
 	got := parley(t, "token", "--secret-file", file, "--user", "alice", "--home", "eu-west", "--ttl", "1h")
 	require.Zero(t, got.Code, got.Errors)
 	token, ended := strings.CutSuffix(got.Out, "\n")

@@ -16,6 +16,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster/latency/latencypb"
 	"github.com/parley-chat/parley/cmd/internal/sloreport"
+	"github.com/parley-chat/parley/cmd/parley/parleytest"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
@@ -49,7 +50,7 @@ func adminWithTraces(t *testing.T) string {
 
 func TestSLOTraceListsAndDrawsSlowDeliveries(t *testing.T) {
 	admin := adminWithTraces(t)
-	trace := func(args ...string) result {
+	trace := func(args ...string) parleytest.Result {
 		return parley(t, append([]string{"slo", "trace", "--admin", admin}, args...)...)
 	}
 	list := func(args ...string) []sloreport.Trace {
@@ -70,7 +71,7 @@ func TestSLOTraceListsAndDrawsSlowDeliveries(t *testing.T) {
 	require.NotContains(t, got.Out, "us-east")
 	require.Contains(t, got.Errors, "warning: traces of deliveries in ap-south are missing: no node responds\n")
 
-	require.Equal(t, result{Out: `Trace 69b5da6c9a8ef475: us-east to eu-west in 300 ms (clock uncertainty: 0.4 ms)
+	require.Equal(t, parleytest.Result{Out: `Trace 69b5da6c9a8ef475: us-east to eu-west in 300 ms (clock uncertainty: 0.4 ms)
 Accepted at 2026-03-14 22:00:12.000 UTC by us-east-3
 
 STAGE           NODE                                  START    DURATION   TIMELINE

@@ -1,0 +1,131 @@
+package processtest
+
+import (
+	"bufio"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/edge/auth"
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// sendFile uploads a file and sends it.
+func (p *testUser) sendFile(conv event.Conv, content string) (file string, message event.ID) {
+	p.t.Helper()
+	file = p.upload("a.txt", content)
+	sent, err := p.Send(p.t.Context(), wire.Send{Conv: conv, Key: file, Kind: event.KindMessage, Files: []string{file}})
+	require.NoError(p.t, err)
+	return file, sent.ID
+}
+
+func (p *testUser) requireFile(conv event.Conv, id, want string) {
+	p.t.Helper()
+	content, status := p.open(conv, id)
+	require.Equal(p.t, http.StatusOK, status, content)
+	require.Equal(p.t, want, content)
+}
+
+// waitMatches waits until a pattern has a number of matches.
+func waitMatches(t *testing.T, want int, pattern ...string) {
+	t.Helper()
+	until(t, func() string {
+		if found, err := filepath.Glob(filepath.Join(pattern...)); err != nil || len(found) != want {
+			return fmt.Sprintf("%q, %v: want %d of %q", found, err, want, pattern)
+		}
+		return ""
+	})
+}
+
+// Ann has left the room, so neither her standby nor her next home needs it.
+func TestFileFollowsItsUserToTheStandbyAndTheNextHome(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	d := startDev(t, "--nodes", "1", "--wan", "2ms", "--shards", "1", "--data", dir, "--standby", "us-east=eu-west")
+	waitKept := func(id string, regions ...string) {
+		for _, r := range d.Regions {
+			want := 0
+			if slices.Contains(regions, r.Name) {
+				want = 1
+			}
+			waitMatches(t, want, dir, r.Name+"*", "files", "files", id+".json")
+		}
+	}
+	ann, cem := d.connect(0, "ann"), d.connect(2, "cem")
+	room, err := cem.Create(t.Context(), wire.Create{Kind: event.ConvRoom, Name: "files", Members: []string{"ann"}})
+	require.NoError(t, err)
+	ann.waitFor(room.ID, 1)
+	id, message := ann.sendFile(room.ID, "hello")
+	require.NoError(t, ann.Remove(t.Context(), room.ID, "ann"))
+	waitKept(id, "us-east", "eu-west")
+
+	moved := parley(t, "admin", "rehome", "--admin", d.Regions[0].Nodes[0].Admin, "--user", "ann", "--to", "eu-west")
+	require.Zero(t, moved.Code, moved.Errors)
+	waitKept(id, "eu-west")
+	cem.requireFile(room.ID, id, "hello")
+	_, err = cem.Send(t.Context(), wire.Send{Conv: room.ID, Key: "d", Kind: event.KindDelete, Ref: message})
+	require.NoError(t, err)
+	waitMatches(t, 0, dir, "*", "files", "*", id+".json")
+}
+
+// A region of one node loses its disk, first with a backup by command, and then with a scheduled one.
+func TestRecoveryRestoresFiles(t *testing.T) {
+	t.Parallel()
+	port, err := strconv.Atoi(freePort(t))
+	require.NoError(t, err)
+	dir, scheduled, keys := t.TempDir(), t.TempDir(), secretFile(t)
+	secret, err := auth.ReadSecret(keys)
+	require.NoError(t, err)
+	start := func(settings string, args ...string) (ann *testUser, lose func()) {
+		config := filepath.Join(dir, "node.yaml")
+		require.NoError(t, os.WriteFile(config, fmt.Appendf(nil, `
+region: us-east
+node: us-east-1
+data_dir: data
+edge: { listen: "127.0.0.1:%d" }
+admin: { listen: "127.0.0.1:%d" }
+peer: { listen: "127.0.0.1:%d" }
+log: { shards: 1 }
+auth: { keys: [ { alg: HS256, secret_file: %s } ] }
+%s`, port, port+1000, port+2000, keys, settings), 0o600))
+		node, said := program(t, append([]string{"serve", "--config", config}, args...)...), &nodeLog{}
+		out, err := node.StdoutPipe()
+		require.NoError(t, err)
+		node.Stderr = said
+		require.NoError(t, node.Start())
+		lose = func() {
+			_, _ = node.Process.Kill(), node.Wait() // it may have ended
+			require.NoError(t, os.RemoveAll(filepath.Join(dir, "data")))
+		}
+		t.Cleanup(lose)
+		defer endAfter(node)()
+		_, err = bufio.NewReader(out).ReadString('\n')
+		require.NoError(t, err, "%s", said)
+		return connect(t, secret, "ann", "us-east", fmt.Sprint("http://127.0.0.1:", port)), lose
+	}
+	ann, lose := start("")
+	room, err := ann.Create(t.Context(), wire.Create{Kind: event.ConvRoom, Name: "files"})
+	require.NoError(t, err)
+	content := strings.Repeat("hello ", 100_000)
+	id, _ := ann.sendFile(room.ID, content)
+	once := filepath.Join(dir, "once")
+	made := parley(t, "admin", "backup", "--admin", fmt.Sprint("http://127.0.0.1:", port+1000), "--out", once)
+	require.Zero(t, made.Code, made.Errors)
+	lose()
+
+	ann, lose = start("backup: { to: "+scheduled+" }", "--recover", "--backup", once)
+	ann.requireFile(room.ID, id, content)
+	waitMatches(t, 1, scheduled, "us-east.files", "lists", "*")
+	lose()
+
+	ann, _ = start("", "--recover", "--backup", scheduled)
+	ann.requireFile(room.ID, id, content)
+}
