@@ -14,6 +14,7 @@ import (
 type memory struct {
 	mu        sync.Mutex
 	listeners map[string]*listener
+	dials     int
 }
 
 // NewMemory returns the network of a machine without delays. It works in virtual time.
@@ -33,11 +34,13 @@ func (m *memory) Listen(_ context.Context, addr string) (net.Listener, error) {
 func (m *memory) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	m.mu.Lock()
 	l := m.listeners[addr]
+	m.dials++
+	from := address(fmt.Sprintf("127.0.0.1:%d", 1+m.dials%65535))
 	m.mu.Unlock()
 	if l == nil {
 		return nil, syscall.ECONNREFUSED
 	}
-	here, there := net.Pipe()
+	here, there := newConns(from, l.addr)
 	select {
 	case l.conns <- there:
 		return here, nil
