@@ -49,6 +49,9 @@ type Config struct {
 	// FinalizeAfter is how long all voters must support a newer version of the log's entries before the leader starts
 	// to write it. 0 means at once.
 	FinalizeAfter time.Duration
+	// MaxEntryVersion limits the version of the entries that this node writes, as a voter with an earlier binary does.
+	// It is for tests; 0 means no limit.
+	MaxEntryVersion uint32
 	// ManageInterval is how often the node checks its clock and its role as a voter; 0 means a second.
 	ManageInterval time.Duration
 	// OnStarting is called before the cluster waits for a leader of each shard. LocalShards and Conn can be used from
@@ -136,7 +139,7 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 }
 
 func (c *Cluster) open(ctx context.Context) error {
-	c.cfg.Log.Node, c.cfg.Log.SharedVersion = c.cfg.Node, c.sharedVersion.Load
+	c.cfg.Log.Node, c.cfg.Log.SharedVersion = c.cfg.Node, c.SharedVersion
 	if c.cfg.Members.IsFixed() {
 		c.sharedVersion.Store(state.Version)
 	} else {

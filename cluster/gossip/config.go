@@ -67,6 +67,8 @@ type Config struct {
 	// Keys encrypt gossip. Each has 16, 24 or 32 bytes. The first one encrypts, and all other nodes must have it in
 	// their list. Without keys, anyone on the network can read and forge gossip.
 	Keys [][]byte
+	// Transport replaces the sockets at Listen, for tests. It may be nil.
+	Transport memberlist.Transport
 
 	Logger *slog.Logger
 }
@@ -86,7 +88,7 @@ func memberlistConfig(cfg Config, r *roster) (*memberlist.Config, error) {
 	if err := setAddresses(c, cfg); err != nil {
 		return nil, err
 	}
-	c.Name = cfg.Node.Name
+	c.Name, c.Transport = cfg.Node.Name, cfg.Transport
 	c.Label = "parley:" + cfg.Region // packets with another label are discarded
 	c.ProbeInterval, c.ProbeTimeout, c.AwarenessMaxMultiplier = probeInterval, probeTimeout, maxSlowdown
 	c.SuspicionMult, c.SuspicionMaxTimeoutMult = suspicionProbes, unconfirmedFactor

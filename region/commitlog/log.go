@@ -48,6 +48,9 @@ type Config struct {
 	Logger     *slog.Logger
 	// ObserveCommit receives the time from proposing an entry until it was applied. It must not block. It may be nil.
 	ObserveCommit func(time.Duration)
+	// ObserveCommand receives each command that this voter has applied as the leader, unless it was refused. It must
+	// not block or change the command. It may be nil.
+	ObserveCommand func(*logpb.Command)
 	// ObserveTick is called whenever a busy node proposes the commands that it has held for a batch. It must not block.
 	// It may be nil.
 	ObserveTick func()

@@ -141,6 +141,10 @@ func (l *Leader) answerApplied(entries []*raft.Log, results [][]state.Result) {
 		}
 		l.shard.observeCommit(time.Since(e.proposedAt))
 		for j := range e.requests {
+			if observe, r := l.shard.observeCommand, &e.requests[j]; observe != nil && r.command != nil &&
+				results[i][j].Refusal == nil {
+				observe(r.command)
+			}
 			l.shard.finish(&e.requests[j], results[i][j], nil)
 		}
 	}

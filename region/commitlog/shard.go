@@ -56,6 +56,7 @@ type Shard struct {
 	now               func() time.Time
 	stamps            *clock.Steady
 	observeCommit     func(time.Duration)
+	observeCommand    func(*logpb.Command)                  // may be nil
 	observeLeaderless func(shard int, lasted time.Duration) // see Config
 	isBacklogFull     func(shard int) bool                  // see Config
 	checkFitness      func() error                          // see Config
@@ -125,7 +126,8 @@ func openShard(ctx context.Context, cfg Config, number, shards int) (*Shard, err
 	s := &Shard{
 		region: cfg.Region, number: number, shards: shards, name: cfg.Node, dir: dir, mustRebootstrap: cfg.rebootstrap, sharedVersion: cfg.SharedVersion, state: st, wal: wal,
 		log: cfg.Logger, now: cfg.Now, stamps: cfg.StampClock, checkFitness: cfg.CheckFitness, observeCommit: cfg.ObserveCommit, observeLeaderless: cfg.ObserveLeaderless, isBacklogFull: cfg.IsBacklogFull, disk: cfg.disk, isSolo: cfg.Peers == nil, leadershipChanged: make(chan struct{}),
-		recheck: make(chan struct{}, 1), pendingSpace: semaphore.NewWeighted(maxPendingBytes),
+		observeCommand: cfg.ObserveCommand,
+		recheck:        make(chan struct{}, 1), pendingSpace: semaphore.NewWeighted(maxPendingBytes),
 	}
 	s.behind = newWriteBehindLog(wal, s.leadsOthers, s.stepDownAfterFailedWrite)
 	s.store = &lazyLog{logStore: s.behind, maxWritten: cfg.TruncateBytes, large: make(chan struct{}, 1)}

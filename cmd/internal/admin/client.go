@@ -2,6 +2,7 @@ package admin
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -16,7 +17,8 @@ import (
 
 // Client calls the admin API of a node. It sends the credential in the environment, if there is one.
 type Client struct {
-	URL string // of the node's admin listener
+	URL  string       // of the node's admin listener
+	HTTP *http.Client // nil for http.DefaultClient
 }
 
 // DefaultURL is the admin listener of a local node with the default settings.
@@ -83,7 +85,7 @@ func (c *Client) post(ctx context.Context, r route, req any) (io.ReadCloser, err
 	if secret != "" {
 		request.Header.Set("Authorization", "Bearer "+secret)
 	}
-	response, err := http.DefaultClient.Do(request)
+	response, err := cmp.Or(c.HTTP, http.DefaultClient).Do(request)
 	if err != nil {
 		return nil, fmt.Errorf("cannot reach the node in --admin (any node in the region will do): %w", err)
 	}

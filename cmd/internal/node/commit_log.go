@@ -42,19 +42,20 @@ func commitLogPart(n *Node) part {
 			listener := n.listeners.Peer
 			n.listeners.Peer = nil // the cluster closes it, even if it fails to start
 			n.cluster, err = cluster.Start(ctx, cluster.Config{
-				Node:          n.cfg.Node,
-				Members:       n.members,
-				Network:       n.loaded.peerNetwork,
-				Listener:      listener,
-				Server:        n.peerServer,
-				Voters:        n.cfg.Log.Voters,
-				Replicas:      n.cfg.Log.Replicas,
-				ReplaceAfter:  n.cfg.Log.ReplaceAfter,
-				Log:           n.commitLog,
-				FinalizeAfter: n.cfg.Log.FinalizeAfter,
-				IndexProgress: n.indexProgress,
-				OnStarting:    n.publishStartingStatus,
-				Logger:        n.log,
+				Node:            n.cfg.Node,
+				Members:         n.members,
+				Network:         n.loaded.peerNetwork,
+				Listener:        listener,
+				Server:          n.peerServer,
+				Voters:          n.cfg.Log.Voters,
+				Replicas:        n.cfg.Log.Replicas,
+				ReplaceAfter:    n.cfg.Log.ReplaceAfter,
+				Log:             n.commitLog,
+				FinalizeAfter:   n.cfg.Log.FinalizeAfter,
+				MaxEntryVersion: n.dev.MaxEntryVersion,
+				IndexProgress:   n.indexProgress,
+				OnStarting:      n.publishStartingStatus,
+				Logger:          n.log,
 			})
 			if err == nil {
 				n.metrics.register(n.commitLogGauges())
@@ -81,6 +82,7 @@ func (n *Node) commitLogConfig() commitlog.Config {
 		ElectionTimeout: n.cfg.Log.ElectionTimeout,
 		ReserveBytes:    uint64(n.cfg.Log.ReserveBytes), //nolint:gosec // not negative
 		SegmentBytes:    n.dev.SegmentBytes,
+		ObserveCommand:  n.dev.ObserveCommand,
 		Now:             n.now,
 		StampClock:      n.steady,
 		Logger:          n.log,

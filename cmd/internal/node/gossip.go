@@ -46,6 +46,7 @@ func (n *Node) startGossip() (*gossip.Members, error) {
 		Join:        c.Gossip.Join,
 		Keys:        n.loaded.gossipKeys,
 		AddressFile: addressFile,
+		Transport:   n.dev.Gossip,
 		Logger:      n.log,
 	})
 }

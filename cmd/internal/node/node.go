@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hashicorp/memberlist"
 	"google.golang.org/grpc"
 
 	"github.com/parley-chat/parley/cluster"
@@ -27,6 +28,7 @@ import (
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/link"
@@ -41,7 +43,9 @@ import (
 type Options struct {
 	Logger *slog.Logger
 	Now    func() time.Time // nil means time.Now
-	Dev    DevOptions
+	// Recovery makes Start recover the region, as parley serve --recover does.
+	Recovery Recovery
+	Dev      DevOptions
 }
 
 // DevOptions adapt a node to sharing a process with other nodes. Each zero value means the behavior of parley serve.
@@ -50,6 +54,10 @@ type DevOptions struct {
 	Listeners *Listeners
 	// WAN is the emulated network to other nodes. The admin API can change it.
 	WAN *wan.WAN
+	// Network replaces the network of WAN or the operating system, for peers and for probes.
+	Network transport.Network
+	// Gossip replaces the sockets at gossip.listen.
+	Gossip memberlist.Transport
 	// RegionURL is the region's URL for clients, if it differs from the node's.
 	RegionURL string
 	// FileStorage replaces files.to.
@@ -62,6 +70,21 @@ type DevOptions struct {
 	StoreNotificationSettings bool
 	// ForgetGossipAddresses keeps the node from saving the addresses of other nodes for its next start.
 	ForgetGossipAddresses bool
+	// MaxEntryVersion keeps the region at an earlier version of the commit log's entries.
+	MaxEntryVersion uint32
+	// ObserveCommand is as in commitlog.Config.
+	ObserveCommand func(*logpb.Command)
+}
+
+// network returns the network between the nodes of a region and their peers.
+func (d DevOptions) network(region string) transport.Network {
+	switch {
+	case d.Network != nil:
+		return d.Network
+	case d.WAN != nil:
+		return d.WAN.Region(region)
+	}
+	return transport.TCP()
 }
 
 // Node serves the users of a region.
@@ -113,7 +136,7 @@ type Node struct {
 // New reads the files that a configuration names, opens the listeners, and starts gossip. The caller must close the
 // node, and must not change cfg.
 func New(ctx context.Context, cfg *config.Config, opts Options) (_ *Node, err error) {
-	n := &Node{cfg: cfg, dev: opts.Dev, log: opts.Logger, now: opts.Now}
+	n := &Node{cfg: cfg, dev: opts.Dev, log: opts.Logger, now: opts.Now, recovery: recovery{Recovery: opts.Recovery}}
 	if n.now == nil {
 		n.now = time.Now
 	}
@@ -126,11 +149,7 @@ func New(ctx context.Context, cfg *config.Config, opts Options) (_ *Node, err er
 			err = errors.Join(err, n.listeners.Close())
 		}
 	}()
-	network := transport.TCP()
-	if n.dev.WAN != nil {
-		network = n.dev.WAN.Region(cfg.Region)
-	}
-	if n.loaded, err = readConfigFiles(cfg, network, n.log); err != nil {
+	if n.loaded, err = readConfigFiles(cfg, n.dev.network(cfg.Region), n.log); err != nil {
 		return nil, err
 	}
 	n.keyring = keyring.New(n.loaded.encryptionKeys, n.loaded.lostKeys...)

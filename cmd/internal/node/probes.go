@@ -25,14 +25,14 @@ func probesPart(n *Node) part {
 				Metrics: n.metrics.labeled,
 				Logger:  n.log,
 			})
-			monitor.SetSettings(probeSettings(n.cfg, n.loaded))
+			monitor.SetSettings(n.probeSettings(n.cfg, n.loaded))
 			return nil
 		},
 		run: func(ctx context.Context) {
 			shard.LeadershipFunc(n.cluster.WaitLeadership).RunWhileLeader(ctx, 0, monitor.Run)
 		},
 		reload: func(r *reload) {
-			monitor.SetSettings(probeSettings(r.next, r.loaded))
+			monitor.SetSettings(n.probeSettings(r.next, r.loaded))
 			r.inUse.Probes = r.next.Probes
 			r.claim("probes.")
 		},
@@ -40,8 +40,13 @@ func probesPart(n *Node) part {
 }
 
 // probeSettings uses the first of auth.keys, which all nodes accept during a rotation.
-func probeSettings(c *config.Config, f *configFiles) probe.Settings {
-	return probe.Settings{Every: c.Probes.Every, Token: edge.ProbeToken(f.keys[0].Secret), Roots: f.probeRoots}
+func (n *Node) probeSettings(c *config.Config, f *configFiles) probe.Settings {
+	return probe.Settings{
+		Every:   c.Probes.Every,
+		Token:   edge.ProbeToken(f.keys[0].Secret),
+		Roots:   f.probeRoots,
+		Network: n.dev.Network,
+	}
 }
 
 func (n *Node) probeTargets() map[string]probe.Target {

@@ -46,11 +46,11 @@ func Serve(ctx context.Context, cfg *config.Config, opts ServeOptions) (err erro
 	signal.Notify(hangups, syscall.SIGHUP)
 	defer signal.Stop(hangups)
 
-	n, err := New(ctx, cfg, Options{Logger: log.Logger, Now: now})
+	n, err := New(ctx, cfg, Options{Logger: log.Logger, Now: now, Recovery: recovery.Recovery})
 	if err != nil {
 		return err
 	}
-	n.recovery = recovery
+	n.recovery.doneFile = recovery.doneFile
 	r := &reloader{node: n, load: opts.Load, log: log, inUse: *cfg}
 	stopReloading := r.reloadWhileStarting(hangups)
 	err = n.Start(ctx)

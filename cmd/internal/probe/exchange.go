@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -15,6 +16,7 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/slo"
+	"github.com/parley-chat/parley/region/transport"
 )
 
 // Errors of exchange for an unexpected welcome.
@@ -29,9 +31,11 @@ func exchange(ctx context.Context, s *Settings, region, url string, conv event.C
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	dialer := websocket.Dialer{
-		NetDialContext:  dialUntilDone,
-		Proxy:           http.ProxyFromEnvironment,
+		NetDialContext:  s.dialUntilDone,
 		TLSClientConfig: &tls.Config{RootCAs: s.Roots, MinVersion: tls.VersionTLS12},
+	}
+	if s.Network == nil {
+		dialer.Proxy = http.ProxyFromEnvironment
 	}
 	socketURL := "ws" + strings.TrimPrefix(strings.TrimSuffix(url, "/"), "http") + "/v1/ws"
 	socket, response, err := dialer.DialContext(ctx, socketURL, nil)
@@ -63,8 +67,8 @@ func exchange(ctx context.Context, s *Settings, region, url string, conv event.C
 
 // dialUntilDone opens a connection that closes when ctx ends. The WebSocket library doesn't notice a cancellation
 // during its handshake, so a hung region would delay this node's shutdown.
-func dialUntilDone(ctx context.Context, network, address string) (net.Conn, error) {
-	conn, err := new(net.Dialer).DialContext(ctx, network, address)
+func (s *Settings) dialUntilDone(ctx context.Context, _, address string) (net.Conn, error) {
+	conn, err := cmp.Or(s.Network, transport.TCP()).Dial(ctx, address)
 	if err == nil {
 		context.AfterFunc(ctx, func() { _ = conn.Close() })
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/slo"
+	"github.com/parley-chat/parley/region/transport"
 )
 
 const (
@@ -34,6 +35,8 @@ type Settings struct {
 	Every time.Duration // 0 turns probes off
 	Token string
 	Roots *x509.CertPool // nil for the system's
+	// Network replaces the operating system's network and the proxy in the environment. It may be nil.
+	Network transport.Network
 }
 
 // Target is what a node knows about another region.
