@@ -1,0 +1,25 @@
+// Package worldtest runs several regions inside one test. Their nodes are those of parley serve, with all their
+// background work. Users reach them with the Go client, and operators with the client of the admin API.
+//
+// The network is in memory, so Run can use virtual time: a test that waits a minute for a failover takes a fraction of
+// a second. A test that needs a real server, such as PostgreSQL, calls New and runs in real time.
+//
+//	worldtest.Run(t, worldtest.Config{}, func(t *testing.T, w *worldtest.World) {
+//		ann, ben := w.Region("aa").SignIn("ann"), w.Region("bb").SignIn("ben")
+//		room := ann.CreateRoom("tea", ben)
+//		w.Isolate("aa")
+//		ann.Say(room, "hello")
+//		w.Heal()
+//		ben.WaitFor(room, "hello")
+//	})
+//
+// # Left to others
+//
+// Node.Crash ends a node's connections without notice, but then closes its files in order. Kills, full disks and
+// released binaries need real processes.
+//
+// # Ownership
+//
+// A World owns its nodes, its clients and a temporary directory, until the test ends. Its methods fail the test instead
+// of returning errors, so only the test's goroutine may call them. The locks in this package are leaves.
+package worldtest

@@ -1,0 +1,232 @@
+package worldtest
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/edge/auth"
+	"github.com/parley-chat/parley/region/clock/clocktest"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/region/store"
+	"github.com/parley-chat/parley/region/transport"
+	"github.com/parley-chat/parley/region/transport/transporttest"
+	"github.com/parley-chat/parley/region/transport/wan"
+)
+
+// Patience is how long a World waits for anything before it fails the test.
+const Patience = 3 * time.Minute
+
+// Config describes a World. The zero value is three regions of one node each.
+type Config struct {
+	Regions []string      // the default is aa, bb and cc
+	Voters  int           // nodes in each region; the default is 1
+	Shards  int           // the default is 2
+	Delay   time.Duration // between two regions, one way
+	// Standbys has the standby of each region that has one.
+	Standbys map[string]string
+	// Zones has the regions of each zone.
+	Zones map[string][]string
+	// Database is the URL of an empty database that all regions share. It needs real time.
+	Database string
+	// EntryVersions has the initial Region.EntryVersion of some regions.
+	EntryVersions map[string]uint32
+	// Configure changes the configuration of each node before each of its starts. It may be nil.
+	Configure func(*config.Config)
+	// ObserveCommand receives the commands that a region has accepted. Several goroutines call it. It may be nil.
+	ObserveCommand func(region string, command *logpb.Command)
+	// Logger receives the logging of all nodes. By default, that is printed if WORLD_LOG has a level such as "info".
+	Logger *slog.Logger
+}
+
+// World is a set of linked regions.
+type World struct {
+	Regions []*Region
+	// WAN is the network between the regions. Clients and operators bypass it.
+	WAN *wan.WAN
+	// HTTP reaches the client and admin listeners of all nodes.
+	HTTP *http.Client
+	// Key signs tokens.
+	Key auth.Key
+
+	t       testing.TB
+	cfg     Config
+	dir     string
+	network transport.Network // below the WAN
+	packets *packets
+	users   []*User
+}
+
+// start is when virtual time begins. A bubble's own clock begins before some dates that the product treats as long ago.
+var start = time.Date(2027, time.January, 4, 9, 0, 0, 0, time.UTC)
+
+// Run runs a test with a new World in virtual time. The test must not be parallel: see clocktest.Bubble.
+func Run(t *testing.T, cfg Config, test func(*testing.T, *World)) {
+	t.Helper()
+	InVirtualTime(t, func(t *testing.T) { test(t, New(t, cfg)) })
+}
+
+// InVirtualTime is Run for a test that calls New itself.
+func InVirtualTime(t *testing.T, test func(*testing.T)) {
+	t.Helper()
+	clocktest.Bubble(t, func(t *testing.T) {
+		time.Sleep(time.Until(start)) // virtual time
+		// Time stops when the test ends, and goroutines that nobody waits for may still wait for a timeout.
+		t.Cleanup(func() { time.Sleep(time.Hour) }) // virtual time
+		test(t)
+	})
+}
+
+// New starts a World, and returns when all its regions read each other's commit logs.
+func New(t testing.TB, cfg Config) *World {
+	t.Helper()
+	if cfg.Regions == nil {
+		cfg.Regions = []string{"aa", "bb", "cc"}
+	}
+	cfg.Voters, cfg.Shards = cmp.Or(cfg.Voters, 1), cmp.Or(cfg.Shards, 2)
+	cfg.Logger = cmp.Or(cfg.Logger, loggerFromEnvironment(t))
+	delays, err := wan.Load(cfg.Delay.String(), cfg.Regions)
+	require.NoError(t, err)
+	w := &World{
+		Key:     auth.Key{Secret: bytes.Repeat([]byte("s"), 32)},
+		t:       t,
+		cfg:     cfg,
+		dir:     t.TempDir(),
+		network: transporttest.NewMemory(),
+		packets: newPackets(),
+	}
+	w.WAN = wan.New(w.network, delays, wan.Config{Logger: cfg.Logger})
+	w.HTTP = &http.Client{Transport: &http.Transport{DialContext: w.Dial, DisableKeepAlives: true}}
+	require.NoError(t, os.WriteFile(w.secretFile(), w.Key.Secret, 0o600))
+	if cfg.Database != "" {
+		_, err := store.Migrate(t.Context(), cfg.Database, store.Regions{Names: cfg.Regions})
+		require.NoError(t, err)
+	}
+	for i, name := range cfg.Regions {
+		w.Regions = append(w.Regions, newRegion(w, name, i))
+	}
+	t.Cleanup(w.close)
+	w.startNodes(w.nodes())
+	w.WaitLinked()
+	return w
+}
+
+func loggerFromEnvironment(t testing.TB) *slog.Logger {
+	name := os.Getenv("WORLD_LOG")
+	if name == "" {
+		return slog.New(slog.DiscardHandler)
+	}
+	var level slog.Level
+	require.NoError(t, level.UnmarshalText([]byte(name)), "WORLD_LOG: want debug, info, warn or error")
+	return slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: level}))
+}
+
+func (w *World) secretFile() string { return filepath.Join(w.dir, "secret") }
+
+func (w *World) nodes() (all []*Node) {
+	for _, r := range w.Regions {
+		all = append(all, r.Nodes...)
+	}
+	return all
+}
+
+func (w *World) close() {
+	for _, u := range w.users {
+		u.Close()
+	}
+	err := closeNodes(w.nodes(), true)
+	require.NoError(w.t, w.WAN.Close())
+	require.NoError(w.t, err)
+}
+
+// Region returns the region with a name.
+func (w *World) Region(name string) *Region {
+	w.t.Helper()
+	i := slices.Index(w.cfg.Regions, name)
+	require.NotEqual(w.t, -1, i, "region %q: want one of %v", name, w.cfg.Regions)
+	return w.Regions[i]
+}
+
+// Dial connects to a listener of any node, as a client or an operator next to it does.
+func (w *World) Dial(ctx context.Context, _, address string) (net.Conn, error) {
+	return w.network.Dial(ctx, address)
+}
+
+// Cut holds back all traffic between two regions. Unless detours are off, they find a way through a third one.
+func (w *World) Cut(a, b string) { require.NoError(w.t, w.WAN.Cut(a, b)) }
+
+// Isolate cuts a region off from all others.
+func (w *World) Isolate(region string) { require.NoError(w.t, w.WAN.Isolate(region)) }
+
+// Heal ends all cuts.
+func (w *World) Heal() { w.WAN.ResetAll() }
+
+// WaitLinked waits until every running region has read the commit logs of all other running regions to their ends.
+func (w *World) WaitLinked() {
+	w.t.Helper()
+	w.WaitUntil("all links have caught up", w.CheckLinks)
+}
+
+// CheckLinks returns an error unless every running region has read all other running regions' commit logs.
+func (w *World) CheckLinks(ctx context.Context) error {
+	for _, r := range w.Regions {
+		if !r.IsRunning() {
+			continue
+		}
+		for _, link := range r.Node().Links().Statuses(ctx) {
+			if !w.Region(link.Region).IsRunning() {
+				continue
+			}
+			if link.Err != nil {
+				return fmt.Errorf("%s reads %s: %w", r.Name, link.Region, link.Err)
+			}
+			if link.Node == "" || link.Lag > 0 {
+				return fmt.Errorf("%s is %d rows behind %s, or has no response from it", r.Name, link.Lag, link.Region)
+			}
+		}
+	}
+	return nil
+}
+
+// WaitUntil repeats a check until it passes. After Patience, it fails the test with the last error.
+func (w *World) WaitUntil(what string, check func(context.Context) error) {
+	w.t.Helper()
+	require.NoError(w.t, Poll(w.t.Context(), check), "waiting until %s", what)
+}
+
+// Eventually is WaitUntil for a condition without an explanation.
+func (w *World) Eventually(what string, holds func() bool) {
+	w.t.Helper()
+	w.WaitUntil(what, func(context.Context) error {
+		if holds() {
+			return nil
+		}
+		return context.DeadlineExceeded
+	})
+}
+
+// Poll repeats a check until it passes, or returns its last error after Patience.
+func Poll(ctx context.Context, check func(context.Context) error) error {
+	deadline := time.Now().Add(Patience)
+	for delays := retry.New(10*time.Millisecond, time.Second); ; {
+		attempt, cancel := context.WithTimeout(ctx, Patience)
+		err := check(attempt)
+		cancel()
+		if err == nil || time.Now().After(deadline) || !delays.Wait(ctx) {
+			return err
+		}
+	}
+}
