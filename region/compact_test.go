@@ -13,7 +13,7 @@ import (
 	"github.com/parley-chat/parley/region/clock/clocktest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/internal/regiontest"
+	"github.com/parley-chat/parley/region/regiontest"
 )
 
 // The leader has indexed all earlier data long before the upgrade is finalized.

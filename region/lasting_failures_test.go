@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/region/clock/clocktest"
-	"github.com/parley-chat/parley/region/internal/regiontest"
+	"github.com/parley-chat/parley/region/regiontest"
 	"github.com/parley-chat/parley/region/shard"
 )
 

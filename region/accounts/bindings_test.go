@@ -10,8 +10,8 @@ import (
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/internal/regiontest"
 	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/regiontest"
 	"github.com/parley-chat/parley/region/shard"
 )
 

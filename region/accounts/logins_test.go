@@ -14,8 +14,8 @@ import (
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/internal/regiontest"
 	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/regiontest"
 )
 
 // withAnn is a region with the account ann, whose password has the hash "old".
