@@ -22,6 +22,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/querypb"
+	"github.com/parley-chat/parley/region/regiontest"
 	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/transport"
@@ -251,14 +252,11 @@ func TestRefusedRequestKeepsAppendStream(t *testing.T) {
 
 // A leader that cannot write one of several commands refuses it in order, and writes the others.
 func TestLeaderRefusesOneCommandOfMany(t *testing.T) {
-	log, err := commitlog.Open(t.Context(), commitlog.Config{
-		Region: "us-east", Dir: t.TempDir(), Shards: 1, SegmentBytes: 1 << 20, Logger: slog.New(slog.DiscardHandler),
+	log := regiontest.OpenLog(t, commitlog.Config{
+		Region:        "us-east",
 		SharedVersion: func() uint32 { return 1 }, // another voter does not support measurements
 	})
-	require.NoError(t, err)
-	defer func() { require.NoError(t, log.Close()) }()
-	require.NoError(t, log.WaitLeadership(t.Context()))
-	s := shardBesideVoter(t, &service{cluster: &Cluster{log: log}})
+	s := shardBesideVoter(t, &service{cluster: &Cluster{log: log.Log}})
 	room := event.NewRoom()
 	members := logpb.FromMembers([]event.Member{{User: "ann", Home: "us-east", Role: event.RoleOwner}})
 	say := func(key string) *logpb.Command {

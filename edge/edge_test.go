@@ -22,6 +22,7 @@ import (
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/regiontest"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/transport/rpc"
 )
@@ -32,7 +33,7 @@ var secret = []byte(strings.Repeat("s", 32))
 type node struct {
 	t      testing.TB
 	server *Server
-	log    *commitlog.Log
+	log    *regiontest.Log
 	http   *httptest.Server
 	dialer *websocket.Dialer
 }
@@ -72,19 +73,8 @@ func (s filteredShard) ClientFeed(_ context.Context, after uint64, subscribed fu
 
 func startOn(t testing.TB, l net.Listener, dialer *websocket.Dialer, change func(*Config)) *node {
 	t.Helper()
-	log, err := commitlog.Open(t.Context(), commitlog.Config{
-		Region: "us-east", Dir: t.TempDir(), Shards: 2, SegmentBytes: 256 << 10, Logger: slog.New(slog.DiscardHandler),
-	})
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, log.Close()) })
-	require.NoError(t, log.WaitLeadership(t.Context()))
-	shards := make([]shard.Shard, len(log.Shards()))
-	for i, s := range log.Shards() {
-		shards[i] = shard.Local(s)
-		if i == 0 {
-			shards[i] = shard.Shard{Client: filteredShard{shards[i], s}}
-		}
-	}
+	log := regiontest.OpenLog(t, commitlog.Config{Region: "us-east", Shards: 2})
+	shards := []shard.Shard{{Client: filteredShard{log.Set[0], log.Shard(0)}}, log.Set[1]}
 	verifier, err := auth.New(auth.Config{Keys: []auth.Key{{Secret: secret}}})
 	require.NoError(t, err)
 	cfg := Config{

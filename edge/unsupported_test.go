@@ -14,6 +14,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/regiontest"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -41,14 +42,9 @@ func invitationTo(room event.Conv) string {
 func startAtVersion(t *testing.T, version uint32) *node {
 	t.Helper()
 	return start(t, func(cfg *Config) {
-		log, err := commitlog.Open(t.Context(), commitlog.Config{
-			Region: "us-east", Dir: t.TempDir(), Shards: 1, SegmentBytes: 256 << 10, Logger: cfg.Logger,
-			SharedVersion: func() uint32 { return version },
-		})
-		require.NoError(t, err)
-		t.Cleanup(func() { require.NoError(t, log.Close()) })
-		require.NoError(t, log.WaitLeadership(t.Context()))
-		cfg.Region = region.New("us-east", []shard.Shard{shard.Local(log.Shards()[0])}, nil)
+		shared := func() uint32 { return version }
+		log := regiontest.OpenLog(t, commitlog.Config{Region: "us-east", SharedVersion: shared})
+		cfg.Region = region.New("us-east", log.Set, nil)
 	})
 }
 

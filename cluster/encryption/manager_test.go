@@ -17,6 +17,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/keyring/keyringtest"
+	"github.com/parley-chat/parley/region/regiontest"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -35,18 +36,7 @@ type testRegion struct {
 func newTestRegion(t *testing.T, version uint32) *testRegion {
 	r := &testRegion{t: t, nodes: make(map[string]*gossip.Node)}
 	r.version.Store(version)
-	l, err := commitlog.Open(t.Context(), commitlog.Config{
-		Region:        "us-east",
-		Dir:           t.TempDir(),
-		Shards:        1,
-		SegmentBytes:  256 << 10,
-		SharedVersion: r.version.Load,
-		Logger:        slog.New(slog.DiscardHandler),
-	})
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, l.Close()) })
-	require.NoError(t, l.WaitLeadership(t.Context()))
-	r.shards = shard.Set{shard.Local(l.Shards()[0])}
+	r.shards = regiontest.OpenLog(t, commitlog.Config{Region: "us-east", SharedVersion: r.version.Load}).Set
 	return r
 }
 

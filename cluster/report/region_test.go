@@ -1,7 +1,6 @@
 package report
 
 import (
-	"log/slog"
 	"testing"
 	"time"
 
@@ -10,6 +9,7 @@ import (
 	"github.com/parley-chat/parley/cluster/report/internal/reportpb"
 	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/regiontest"
 	"github.com/parley-chat/parley/region/transport"
 )
 
@@ -69,12 +69,7 @@ func TestTheMostCompleteLogHasTheGreatestLastEntry(t *testing.T) {
 }
 
 func TestShardsKeepTheirNumbersWhenNodesHoldSome(t *testing.T) {
-	log, err := commitlog.Open(t.Context(), commitlog.Config{
-		Region: "aa", Node: "a", Dir: t.TempDir(), Shards: 3, SegmentBytes: 256 << 10, Logger: slog.New(slog.DiscardHandler),
-	})
-	require.NoError(t, err)
-	defer func() { require.NoError(t, log.Close()) }()
-	require.NoError(t, log.WaitLeadership(t.Context()))
+	log := regiontest.OpenLog(t, commitlog.Config{Node: "a", Shards: 3})
 	sources := Sources{
 		Self:         idleNode{},
 		Shards:       func() []*commitlog.Shard { return log.Shards()[1:2] },

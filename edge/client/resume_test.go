@@ -28,7 +28,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
-	"github.com/parley-chat/parley/region/shard"
+	"github.com/parley-chat/parley/region/regiontest"
 	"github.com/parley-chat/parley/region/transport/rpc"
 )
 
@@ -46,22 +46,16 @@ func startNode(t *testing.T) string {
 // StartNode starts a server with a region's log in a directory. It returns its URL, and a function that stops it.
 func StartNode(dir string) (url string, stop func(), err error) {
 	discard := slog.New(slog.DiscardHandler)
-	log, err := commitlog.Open(context.Background(), commitlog.Config{Region: "us-east", Dir: dir, Shards: 2, Logger: discard})
+	log, err := regiontest.StartLog(context.Background(), commitlog.Config{Region: "us-east", Dir: dir, Shards: 2})
 	if err != nil {
 		return "", nil, err
-	}
-	if err := log.WaitLeadership(context.Background()); err != nil {
-		return "", nil, errors.Join(err, log.Close())
-	}
-	shards := make([]shard.Shard, len(log.Shards()))
-	for i, s := range log.Shards() {
-		shards[i] = shard.Local(s)
 	}
 	verifier, err := auth.New(auth.Config{Keys: []auth.Key{{Secret: secret}}})
 	if err != nil {
 		return "", nil, errors.Join(err, log.Close())
 	}
-	cfg := edge.Config{Region: region.New("us-east", shards, nil), Node: "us-east-1", Rules: edge.Rules{Verifier: verifier, Limits: edge.DefaultLimits()}, Logger: discard}
+	cfg := edge.Config{Region: region.New("us-east", log.Set, nil), Node: "us-east-1", Logger: discard}
+	cfg.Rules = edge.Rules{Verifier: verifier, Limits: edge.DefaultLimits()}
 	cfg.Limits.SendsPerSecond, cfg.Limits.SendBurst, cfg.Limits.ChangesPerSecond = 1e5, 1e5, 0
 	cfg.Presence = presence.New(rpc.NewServer(), presence.Config{
 		Region: "us-east", Node: cfg.Node, Members: gossip.NewSolo(gossip.Node{Name: cfg.Node}), Logger: discard,

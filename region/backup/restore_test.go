@@ -15,26 +15,12 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/regiontest"
 )
-
-func configOf(t *testing.T) commitlog.Config {
-	t.Helper()
-	return commitlog.Config{Region: "us-east", Dir: t.TempDir(), Shards: 2, SegmentBytes: 1 << 20, Logger: slog.New(slog.DiscardHandler)}
-}
-
-// openLog opens the log of a region of one node.
-func openLog(t *testing.T, cfg commitlog.Config) *commitlog.Log {
-	t.Helper()
-	l, err := commitlog.Open(t.Context(), cfg)
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, l.Close()) })
-	require.NoError(t, l.WaitLeadership(t.Context()))
-	return l
-}
 
 // testRestore backs up a log on a schedule, and begins another one from the latest backup.
 func testRestore(t *testing.T, target Target) {
-	log := openLog(t, configOf(t))
+	log := regiontest.OpenLog(t, commitlog.Config{Region: "us-east", Shards: 2})
 	conv := event.NewRoom()
 	lead := func(shard int) *commitlog.Leader {
 		l, err := log.Shards()[shard].Leader()
@@ -76,9 +62,10 @@ func testRestore(t *testing.T, target Target) {
 	files, name, err := Find(t.Context(), target, "us-east")
 	require.NoError(t, err)
 	require.Equal(t, target.String()+"/"+all[0].Name, name)
-	cfg := configOf(t)
+	cfg := log.Config
+	cfg.Dir = t.TempDir()
 	require.NoError(t, commitlog.Recover(t.Context(), cfg, files, nil))
-	log = openLog(t, cfg)
+	log = regiontest.OpenLog(t, cfg)
 	c, err := lead(conv.Shard(2)).Conversation(conv)
 	require.NoError(t, err)
 	require.Equal(t, "a room", c.Name)

@@ -1,7 +1,6 @@
 package export
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -22,14 +21,14 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/shard"
+	"github.com/parley-chat/parley/region/regiontest"
 )
 
 // testRegion is a region with one node and two shards.
 type testRegion struct {
 	*region.Region
 	t   testing.TB
-	log *commitlog.Log
+	log *regiontest.Log
 	*Exporter
 }
 
@@ -41,13 +40,8 @@ func newTestRegion(t testing.TB) *testRegion {
 // newTestRegionOf returns a region whose log may write entries up to a version.
 func newTestRegionOf(t testing.TB, version func() uint32) *testRegion {
 	t.Helper()
-	l, err := commitlog.Open(t.Context(), commitlog.Config{
-		Region: "aa", Dir: t.TempDir(), Shards: 2, SegmentBytes: 256 << 10, SharedVersion: version, Logger: slog.New(slog.DiscardHandler),
-	})
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, l.Close()) })
-	require.NoError(t, l.WaitLeadership(t.Context()))
-	r := &testRegion{t: t, log: l, Region: region.New("aa", []shard.Shard{shard.Local(l.Shards()[0]), shard.Local(l.Shards()[1])}, nil)}
+	l := regiontest.OpenLog(t, commitlog.Config{Shards: 2, SharedVersion: version})
+	r := &testRegion{t: t, log: l, Region: region.New("aa", l.Set, nil)}
 	r.restart()
 	t.Cleanup(func() { r.Exporter.Close() })
 	return r
@@ -60,13 +54,7 @@ func (r *testRegion) restart(targets ...Target) {
 	}
 	r.Exporter = New(Config{
 		Node: "aa-1", AppendEvent: func(dst []byte, e *event.Event) []byte { return fmt.Appendf(dst, "%q", e.Text) }, Logger: slog.New(slog.NewTextHandler(r.t.Output(), nil)),
-	}, r.Region, func(ctx context.Context, shard int) (<-chan struct{}, error) {
-		l, err := r.log.Shards()[shard].WaitLeadership(ctx)
-		if err != nil {
-			return nil, err
-		}
-		return l.Done(), nil
-	})
+	}, r.Region, r.log.Leads)
 	r.SetTargets(targets)
 }
 
@@ -86,10 +74,7 @@ func (r *testRegion) begun(targets ...string) {
 
 func (r *testRegion) do(conv event.Conv, cmd *logpb.Command) event.ID {
 	r.t.Helper()
-	result, err := r.ShardOf(conv).AppendSync(r.t.Context(), cmd)
-	require.NoError(r.t, err)
-	require.Nil(r.t, result.Refusal)
-	return result.ID
+	return regiontest.Execute(r.t, r.ShardOf(conv), cmd)
 }
 
 // room creates a room of ann, and returns what receivers get of that.

@@ -21,6 +21,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/regiontest"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/transport"
 	"github.com/parley-chat/parley/region/transport/rpc"
@@ -52,14 +53,11 @@ func startSites(t *testing.T, newStore func(*testing.T) store) (home, other *sit
 func startSite(t *testing.T, name string, s store) *site {
 	t.Helper()
 	logger := slog.New(slog.DiscardHandler)
-	log, err := commitlog.Open(t.Context(), commitlog.Config{Region: name, Dir: t.TempDir(), Shards: 1, SegmentBytes: 256 << 10, Logger: logger})
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, log.Close()) })
-	require.NoError(t, log.WaitLeadership(t.Context()))
+	shards := regiontest.OpenLog(t, commitlog.Config{Region: name}).Set
 	server := rpc.NewServer()
-	x := &site{t: t, store: s, shard: shard.Local(log.Shards()[0])}
+	x := &site{t: t, store: s, shard: shards[0]}
 	x.Files = New(server, Config{Region: name, Bucket: s, MaxBytes: 10 << 20, CopyBytes: testCopyBytes, Logger: logger})
-	x.region.Store(region.New(name, []shard.Shard{x.shard}, nil))
+	x.region.Store(region.New(name, shards, nil))
 	port, err := transport.TCP().Listen(t.Context(), "127.0.0.1:0")
 	require.NoError(t, err)
 	var serving sync.WaitGroup
@@ -76,10 +74,7 @@ func startSite(t *testing.T, name string, s store) *site {
 
 func (s *site) execute(command *logpb.Command) event.ID {
 	s.t.Helper()
-	result, err := s.shard.AppendSync(s.t.Context(), command)
-	require.NoError(s.t, err)
-	require.Nil(s.t, result.Refusal)
-	return result.ID
+	return regiontest.Execute(s.t, s.shard, command)
 }
 
 func (s *site) upload(content []byte) event.File {

@@ -25,8 +25,8 @@ import (
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/regiontest"
 	"github.com/parley-chat/parley/region/s3"
-	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/transport/rpc"
 )
 
@@ -164,15 +164,10 @@ func TestUploadContinuesOnAnotherNode(t *testing.T) {
 }
 
 func TestUploadsWaitForTheUpgrade(t *testing.T) {
-	log, err := commitlog.Open(t.Context(), commitlog.Config{
-		Region: "us-east", Dir: t.TempDir(), Shards: 1, SegmentBytes: 256 << 10, Logger: slog.New(slog.DiscardHandler), SharedVersion: func() uint32 { return 2 },
-	})
-	require.NoError(t, err)
-	defer func() { require.NoError(t, log.Close()) }()
-	require.NoError(t, log.WaitLeadership(t.Context()))
+	log := regiontest.OpenLog(t, commitlog.Config{Region: "us-east", SharedVersion: func() uint32 { return 2 }})
 	f := newFiles(t, NewFolder(t.TempDir(), 0), nil)
-	f.region.Store(region.New("us-east", []shard.Shard{shard.Local(log.Shards()[0])}, nil))
-	_, err = f.UploadsTo("us-east").Create(t.Context(), "ann", event.File{Name: "a", Size: 5})
+	f.region.Store(region.New("us-east", log.Set, nil))
+	_, err := f.UploadsTo("us-east").Create(t.Context(), "ann", event.File{Name: "a", Size: 5})
 	require.ErrorIs(t, err, ErrRefused)
 	require.ErrorContains(t, err, "files: not supported until the upgrade of your region is finalized")
 }
@@ -180,13 +175,10 @@ func TestUploadsWaitForTheUpgrade(t *testing.T) {
 // Files that no message has, and unfinished uploads, are removed after a day.
 func TestUnsentFilesAreRemovedAfterADay(t *testing.T) {
 	buckets(t, func(t *testing.T, b Bucket) {
-		log, err := commitlog.Open(t.Context(), commitlog.Config{Region: "us-east", Dir: t.TempDir(), Shards: 1, SegmentBytes: 256 << 10, Logger: slog.New(slog.DiscardHandler)})
-		require.NoError(t, err)
-		defer func() { require.NoError(t, log.Close()) }()
-		require.NoError(t, log.WaitLeadership(t.Context()))
+		log := regiontest.OpenLog(t, commitlog.Config{Region: "us-east"})
 		var later atomic.Int64
 		f := newFiles(t, b, func() time.Time { return time.Now().Add(time.Duration(later.Load())) })
-		f.region.Store(region.New("us-east", []shard.Shard{shard.Local(log.Shards()[0])}, nil))
+		f.region.Store(region.New("us-east", log.Set, nil))
 		u, err := upload(t, f, "a", "", []byte("never sent"))
 		require.NoError(t, err)
 		_, err = f.UploadsTo("us-east").Create(t.Context(), "ann", event.File{Name: "b", Size: 5})

@@ -21,7 +21,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/notify/pushtest"
-	"github.com/parley-chat/parley/region/shard"
+	"github.com/parley-chat/parley/region/regiontest"
 )
 
 type hookRequest struct {
@@ -174,13 +174,8 @@ func TestUsersAreNotifiedOnceTheUpgradeIsFinalized(t *testing.T) {
 	t.Parallel()
 	var version atomic.Uint32
 	version.Store(2)
-	l, err := commitlog.Open(t.Context(), commitlog.Config{
-		Region: "aa", Dir: t.TempDir(), Shards: 1, SegmentBytes: 256 << 10, Logger: slog.New(slog.DiscardHandler), SharedVersion: version.Load,
-	})
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, l.Close()) })
-	require.NoError(t, l.WaitLeadership(t.Context()))
-	w := newWorker(New(Config{Logger: slog.New(slog.DiscardHandler)}, region.New("aa", []shard.Shard{shard.Local(l.Shards()[0])}, nil)), 0, shard.Local(l.Shards()[0]))
+	l := regiontest.OpenLog(t, commitlog.Config{SharedVersion: version.Load})
+	w := newWorker(New(Config{Logger: slog.New(slog.DiscardHandler)}, region.New("aa", l.Set, nil)), 0, l.Set[0])
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	require.ErrorIs(t, w.awaitUpgrade(ctx), context.Canceled)

@@ -17,14 +17,14 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/notify/pushtest"
-	"github.com/parley-chat/parley/region/shard"
+	"github.com/parley-chat/parley/region/regiontest"
 )
 
 // testRegion is a region of one node, whose users are notified by a push service of the test.
 type testRegion struct {
 	*region.Region
 	t       *testing.T
-	log     *commitlog.Log
+	log     *regiontest.Log
 	service *pushtest.Service
 	cfg     Config
 	ahead   atomic.Int64 // of the clock for what is due later, in nanoseconds
@@ -36,13 +36,10 @@ type testRegion struct {
 
 func newTestRegion(t *testing.T) *testRegion {
 	t.Helper()
-	l, err := commitlog.Open(t.Context(), commitlog.Config{Region: "aa", Dir: t.TempDir(), Shards: 2, SegmentBytes: 256 << 10, Logger: slog.New(slog.DiscardHandler)})
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, l.Close()) })
-	require.NoError(t, l.WaitLeadership(t.Context()))
+	l := regiontest.OpenLog(t, commitlog.Config{Shards: 2})
 	r := &testRegion{
 		t: t, log: l, service: pushtest.New(t), active: make(map[string]bool),
-		Region: region.New("aa", []shard.Shard{shard.Local(l.Shards()[0]), shard.Local(l.Shards()[1])}, nil),
+		Region: region.New("aa", l.Set, nil),
 	}
 	key, err := NewPushKey()
 	require.NoError(t, err)
@@ -74,13 +71,7 @@ func (r *testRegion) start() {
 	n := New(r.cfg, r.Region)
 	go func() {
 		defer close(done)
-		n.Run(ctx, func(ctx context.Context, shard int) (<-chan struct{}, error) {
-			l, err := r.log.Shards()[shard].WaitLeadership(ctx)
-			if err != nil {
-				return nil, err
-			}
-			return l.Done(), nil
-		})
+		n.Run(ctx, r.log.Leads)
 	}()
 	r.stop = func() { cancel(); <-done }
 	r.t.Cleanup(r.stop)
@@ -99,10 +90,7 @@ func (r *testRegion) startFirst() {
 
 func (r *testRegion) do(conv event.Conv, cmd *logpb.Command) event.ID {
 	r.t.Helper()
-	result, err := r.ShardOf(conv).AppendSync(r.t.Context(), cmd)
-	require.NoError(r.t, err)
-	require.Nil(r.t, result.Refusal)
-	return result.ID
+	return regiontest.Execute(r.t, r.ShardOf(conv), cmd)
 }
 
 // conversation creates a room, or the direct conversation of ann and bob if kind says so.

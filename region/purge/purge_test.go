@@ -21,8 +21,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/purge/purgetest"
+	"github.com/parley-chat/parley/region/regiontest"
 	"github.com/parley-chat/parley/region/search"
-	"github.com/parley-chat/parley/region/shard"
 )
 
 var room = event.KeyedRoom("ann", "plans")
@@ -33,16 +33,17 @@ type node struct {
 	t       *testing.T
 	dir     string
 	now     time.Time
-	log     *commitlog.Log
+	log     *regiontest.Log
 	indexes *search.Indexes
 	region  *region.Region
 }
 
 func newNode(t *testing.T) *node {
 	t.Helper()
-	n := &node{t: t, dir: t.TempDir(), now: time.Now()}
+	log := regiontest.OpenLog(t, commitlog.Config{})
+	n := &node{t: t, dir: log.Config.Dir, now: time.Now(), log: log}
 	n.start()
-	t.Cleanup(n.stop)
+	t.Cleanup(func() { n.indexes.Close() })
 	members := []*logpb.Member{{User: "ann", Home: "aa", Role: event.RoleOwner}, {User: "ben", Home: "aa", Role: event.RoleOwner}}
 	n.do(&logpb.Command{CreateConversation: &logpb.ConversationChange{Conv: room[:], By: "ann", Kind: event.ConvRoom, Members: members}})
 	return n
@@ -50,31 +51,21 @@ func newNode(t *testing.T) *node {
 
 func (n *node) start() {
 	logger := slog.New(slog.DiscardHandler)
-	var err error
-	n.log, err = commitlog.Open(n.t.Context(), commitlog.Config{Region: "aa", Dir: n.dir, Shards: 1, SegmentBytes: 256 << 10, Logger: logger})
-	require.NoError(n.t, err)
-	require.NoError(n.t, n.log.WaitLeadership(n.t.Context()))
-	n.region = region.New("aa", []shard.Shard{shard.Local(n.log.Shards()[0])}, nil)
+	n.region = region.New("aa", n.log.Set, nil)
 	n.indexes = search.Start(search.Config{Shards: n.log.Shards, Logger: logger})
 	n.Purger = New(Config{Dir: n.dir, Shards: n.log.Shards, Index: n.indexes.Purge, Now: func() time.Time { return n.now }, Logger: logger})
 }
 
-func (n *node) stop() {
-	n.indexes.Close()
-	require.NoError(n.t, n.log.Close())
-}
-
 // restart also writes the state and the index to disk.
 func (n *node) restart() {
-	n.stop()
+	n.indexes.Close()
+	n.log.Reopen(n.t)
 	n.start()
 }
 
 func (n *node) do(cmd *logpb.Command) event.ID {
 	n.t.Helper()
-	r, err := n.region.Shards()[0].Execute(n.t.Context(), cmd)
-	require.NoError(n.t, err)
-	return r.ID
+	return regiontest.Execute(n.t, n.region.Shards()[0], cmd)
 }
 
 func (n *node) post(e event.Event) event.ID {
@@ -277,11 +268,7 @@ func TestCopiesForAnAbandonedRecoveryCountAsNotPurged(t *testing.T) {
 func TestShardsThatComeAndGoDoNotDelayAPurge(t *testing.T) {
 	t.Parallel()
 	n := newNode(t)
-	other, err := commitlog.Open(t.Context(), commitlog.Config{
-		Region: "aa", Dir: t.TempDir(), Shards: 1, SegmentBytes: 256 << 10, Logger: slog.New(slog.DiscardHandler),
-	})
-	require.NoError(t, err)
-	defer func() { require.NoError(t, other.Close()) }()
+	other := regiontest.OpenLog(t, commitlog.Config{})
 	n.cfg.Index = nil
 	n.delete("ann", n.say("ann", "a secret"))
 	n.checkAfter(0)

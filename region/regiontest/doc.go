@@ -1,2 +1,3 @@
-// Package regiontest provides shards for the tests of a region's parts.
+// Package regiontest provides a commit log for the tests of a single component. Tests of whole nodes use
+// cmd/internal/worldtest instead.
 package regiontest

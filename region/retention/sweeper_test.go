@@ -32,18 +32,10 @@ type fixture struct {
 
 func newFixture(t *testing.T) *fixture {
 	t.Helper()
-	f, logger := &fixture{t: t}, slog.New(slog.DiscardHandler)
+	f := &fixture{t: t}
 	f.steady = clock.NewSteady(f.clock.Now)
-	log, err := commitlog.Open(t.Context(), commitlog.Config{
-		Region: "aa", Dir: t.TempDir(), Shards: 2, SegmentBytes: 256 << 10, StampClock: f.steady, Logger: logger,
-	})
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, log.Close()) })
-	require.NoError(t, log.WaitLeadership(t.Context()))
-	for _, s := range log.Shards() {
-		f.shards = append(f.shards, shard.Local(s))
-	}
-	f.sweep = NewSweeper(f.shards, logger).newSweep(1)
+	f.shards = regiontest.OpenLog(t, commitlog.Config{Shards: 2, StampClock: f.steady}).Set
+	f.sweep = NewSweeper(f.shards, slog.New(slog.DiscardHandler)).newSweep(1)
 	return f
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/regiontest"
 )
 
 // mark puts a file into the index of a conversation, and returns its name. It disappears when the index is built again.
@@ -67,7 +68,6 @@ func TestIndexBehindTheLogIsCompared(t *testing.T) {
 	w.post(&event.Event{Conv: room, From: "ann", Kind: event.KindEdit, Text: "edited", Ref: second})
 	w.post(&event.Event{Conv: room, From: "ann", Text: "third"})
 	w.run(room, &logpb.Command{Compact: &logpb.Compact{Upto: math.MaxUint64}})
-	require.NoError(t, w.log.Close())
 	w.open()
 	require.Equal(t, []string{"third", "edited"}, w.find("ann", "from:ann"))
 	require.Empty(t, w.find("ann", "second"))
@@ -93,9 +93,7 @@ func (silentVoters) CheckCurrent(commitlog.LogID) error { return nil }
 // After a crash the state of a voter may be older than its index, until there is a leader. The index is kept.
 func TestIndexWaitsWhileTheLogIsAppliedAgain(t *testing.T) {
 	logger := slog.New(slog.DiscardHandler)
-	log, err := commitlog.Open(t.Context(), commitlog.Config{Region: "us-east", Dir: t.TempDir(), Node: "a", Shards: 1, SegmentBytes: 256 << 10, Peers: silentVoters{}, Logger: logger})
-	require.NoError(t, err)
-	defer func() { require.NoError(t, log.Close()) }()
+	log := regiontest.OpenLog(t, commitlog.Config{Region: "us-east", Node: "a", Peers: silentVoters{}})
 	dir := filepath.Join(folderOf(log.Shards()[0]), "shard-0")
 	x, err := openIndex(dir, vfs.Default, nil, logger, func(error) {})
 	require.NoError(t, err)
@@ -181,11 +179,12 @@ func TestIndexesComeAndGoWithTheirShards(t *testing.T) {
 	w.post(&event.Event{Conv: room, From: "ann", Text: "hello"})
 	w.waitForIndexes()
 	w.indexes.Close()
-	require.NoError(t, RemoveIndexes(w.dir))
+	dir := w.log.Config.Dir
+	require.NoError(t, RemoveIndexes(dir))
 
 	kept, other := room.Shard(2), 1-room.Shard(2)
 	var isAdded atomic.Bool
-	w.indexes = Start(Config{Dir: w.dir, Logger: slog.New(slog.DiscardHandler), Shards: func() []*commitlog.Shard {
+	w.indexes = Start(Config{Dir: dir, Logger: slog.New(slog.DiscardHandler), Shards: func() []*commitlog.Shard {
 		return slices.DeleteFunc(slices.Clone(w.log.Shards()), func(s *commitlog.Shard) bool {
 			return s.Number() == kept && !isAdded.Load()
 		})

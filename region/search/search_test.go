@@ -3,7 +3,6 @@ package search
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"math"
 	"os"
 	"path/filepath"
@@ -18,39 +17,35 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/shard"
+	"github.com/parley-chat/parley/region/regiontest"
 	"github.com/parley-chat/parley/region/share"
 )
 
 // world is a region's log with its indexes.
 type world struct {
 	t       testing.TB
-	dir     string
-	log     *commitlog.Log
+	log     *regiontest.Log
 	indexes *Indexes
 	region  *region.Region
 	keys    int
 }
 
 func newWorld(t testing.TB) *world {
-	w := &world{t: t, dir: t.TempDir()}
-	w.open()
+	w := &world{t: t, log: regiontest.OpenLog(t, commitlog.Config{Region: "us-east", Shards: 2})}
+	w.start()
 	t.Cleanup(w.close)
 	return w
 }
 
+// open opens the log again, and starts its indexes.
 func (w *world) open() {
-	var err error
-	logger := slog.New(slog.DiscardHandler)
-	w.log, err = commitlog.Open(w.t.Context(), commitlog.Config{Region: "us-east", Dir: w.dir, Shards: 2, SegmentBytes: 256 << 10, Logger: logger})
-	require.NoError(w.t, err)
-	require.NoError(w.t, w.log.WaitLeadership(w.t.Context()))
-	shards := make([]shard.Shard, len(w.log.Shards()))
-	for i, s := range w.log.Shards() {
-		shards[i] = shard.Local(s)
-	}
-	w.region = region.New("us-east", shards, nil)
-	w.indexes = Start(Config{Shards: w.log.Shards, Logger: logger})
+	w.log.Reopen(w.t)
+	w.start()
+}
+
+func (w *world) start() {
+	w.region = region.New("us-east", w.log.Set, nil)
+	w.indexes = Start(Config{Shards: w.log.Shards, Logger: w.log.Config.Logger})
 }
 
 func (w *world) close() {
@@ -84,9 +79,7 @@ func (ix *indexer) isCurrent() bool {
 
 func (w *world) run(conv event.Conv, command *logpb.Command) {
 	w.t.Helper()
-	result, err := w.region.ShardOf(conv).AppendSync(w.t.Context(), command)
-	require.NoError(w.t, err)
-	require.Nil(w.t, result.Refusal)
+	regiontest.Execute(w.t, w.region.ShardOf(conv), command)
 }
 
 func (w *world) room(name string, users ...string) event.Conv {
@@ -113,10 +106,7 @@ func (w *world) post(e *event.Event) event.ID {
 	if e.Kind == "" {
 		e.Kind = event.KindMessage
 	}
-	result, err := w.region.ShardOf(e.Conv).AppendSync(w.t.Context(), &logpb.Command{PostEvent: logpb.FromEvent(e)})
-	require.NoError(w.t, err)
-	require.Nil(w.t, result.Refusal)
-	return result.ID
+	return regiontest.Execute(w.t, w.region.ShardOf(e.Conv), &logpb.Command{PostEvent: logpb.FromEvent(e)})
 }
 
 // find returns the texts that a user finds, once the indexes are up to date.

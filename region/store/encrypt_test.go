@@ -134,8 +134,7 @@ func TestEncryptedDatabaseRestoresALogOnlyWithItsKey(t *testing.T) {
 		require.Empty(t, readableSecrets(t, url, "us-east"))
 		events, stored := us.eventTexts(room), dump(t, url, "us-east")
 
-		us.dir = t.TempDir()
-		us.restart()
+		us.restartEmpty()
 		us.cfg.Keyring = keyringtest.New(t)
 		st := us.open()
 		defer func() { require.NoError(t, st.Close()) }()

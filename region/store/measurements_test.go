@@ -40,7 +40,7 @@ func TestMeasurementsOfAMinuteAreSummed(t *testing.T) {
 		written := func(want string) {
 			t.Helper()
 			st := s.open()
-			st.WriteMeasurements(s.leads, kept)
+			st.WriteMeasurements(s.log.Leads, kept)
 			defer func() { require.NoError(t, st.Close()) }()
 			require.Eventually(t, func() bool {
 				got := rows(t, url, `SELECT concat_ws(' ', what, source, good, bad, 10 * round(p50_ms / 10), 10 * round(max_ms / 10), skew_ms)

@@ -37,8 +37,7 @@ func TestSignedRecordsReturnFromTheDatabaseUnlessErasedOrDeleted(t *testing.T) {
 	require.False(t, hasInRecords(t, url, "laptop") || hasInRecords(t, url, "of-deleted-room"))
 
 	require.NoError(t, st.Close())
-	us.dir = t.TempDir()
-	us.restart()
+	us.restartEmpty()
 	st = us.open()
 	defer func() { require.NoError(t, st.Close()) }()
 	us.restored(st)

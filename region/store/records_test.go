@@ -116,7 +116,7 @@ func testRecordsReturn(t *testing.T, url string) {
 
 	for _, recoverLog := range []func(){
 		func() { us.restore(backup) },
-		func() { us.dir = t.TempDir(); us.restart() },
+		us.restartEmpty,
 	} {
 		for _, text := range []string{"the secret", "the code", "velyn", push.GetEndpoint()} {
 			require.False(t, hasInRecords(t, url, text), text)
@@ -175,8 +175,7 @@ func TestBlockIsRestoredToAConversationThatWasCreatedMeanwhile(t *testing.T) {
 	require.NoError(t, us.Accounts.Deactivate(ctx, "dan", time.Now(), time.Time{})) // so that each shard has something to restore
 	us.written(st)
 	require.NoError(t, st.Close())
-	us.dir = t.TempDir()
-	us.restart()
+	us.restartEmpty()
 
 	conn, err := pgx.Connect(ctx, url)
 	require.NoError(t, err)
@@ -251,8 +250,7 @@ func testEarlierRecords(t *testing.T, url string) {
 	require.False(t, hasInRecords(t, url, "an expired record"))
 	require.NoError(t, st.Close())
 
-	us.dir = t.TempDir()
-	us.restart()
+	us.restartEmpty()
 	st = us.open()
 	us.restored(st)
 	require.NoError(t, st.Close())
@@ -280,8 +278,8 @@ func testRecordsAfterUpgrade(t *testing.T, url string) {
 
 	var version atomic.Uint32
 	version.Store(3)
-	us.dir, us.sharedVersion = t.TempDir(), version.Load
-	us.restart()
+	us.log.Config.SharedVersion = version.Load
+	us.restartEmpty()
 	st = us.open()
 	defer func() { require.NoError(t, st.Close()) }()
 	isDeactivated := func() bool {

@@ -31,9 +31,9 @@ func (s *testRegion) save(dir string) {
 func (s *testRegion) restore(dir string) {
 	s.t.Helper()
 	require.NoError(s.t, s.log.Close())
-	s.dir = s.t.TempDir()
-	require.NoError(s.t, commitlog.Recover(s.t.Context(), commitlog.Config{Region: s.cfg.Region, Dir: s.dir, Shards: 2, SegmentBytes: 256 << 10, Logger: s.cfg.Logger}, os.DirFS(dir), nil))
-	s.start()
+	s.log.Config.Dir = s.t.TempDir()
+	require.NoError(s.t, commitlog.Recover(s.t.Context(), s.log.Config, os.DirFS(dir), nil))
+	s.restart()
 }
 
 // A log that was recovered from a backup gets later messages back from the database.

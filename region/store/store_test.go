@@ -1,7 +1,6 @@
 package store
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -21,6 +20,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
+	"github.com/parley-chat/parley/region/regiontest"
 	"github.com/parley-chat/parley/region/search"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/store/storetest"
@@ -32,12 +32,9 @@ func TestMain(m *testing.M) { os.Exit(storetest.Run(m)) }
 type testRegion struct {
 	*region.Region
 	t   testing.TB
-	log *commitlog.Log
-	dir string
+	log *regiontest.Log
 	cfg Config
 	now atomic.Pointer[Store] // the store that writes
-
-	sharedVersion func() uint32 // as in commitlog.Config
 
 	clock  clock.Settable
 	steady *clock.Steady // stamps the entries
@@ -46,33 +43,31 @@ type testRegion struct {
 func newTestRegion(t testing.TB, name, url string) *testRegion {
 	t.Helper()
 	logger := slog.New(slog.NewTextHandler(t.Output(), nil))
-	site := &testRegion{t: t, dir: t.TempDir(), cfg: Config{URL: url, Region: name, Logger: logger}}
+	site := &testRegion{t: t, cfg: Config{URL: url, Region: name, Logger: logger}}
 	site.steady = clock.NewSteady(site.clock.Now)
-	site.start()
-	t.Cleanup(func() { require.NoError(t, site.log.Close()) })
+	site.log = regiontest.OpenLog(t, commitlog.Config{
+		Region:        name,
+		Shards:        2,
+		StampClock:    site.steady,
+		IsBacklogFull: func(shard int) bool { st := site.now.Load(); return st != nil && st.IsBacklogFull(shard) },
+		Logger:        logger,
+	})
+	site.Region = region.New(name, site.log.Set, nil)
 	return site
-}
-
-// start opens the region's log.
-func (s *testRegion) start() {
-	s.t.Helper()
-	full := func(shard int) bool { st := s.now.Load(); return st != nil && st.IsBacklogFull(shard) }
-	l, err := commitlog.Open(s.t.Context(), commitlog.Config{Region: s.cfg.Region, Dir: s.dir, Shards: 2, SegmentBytes: 256 << 10, IsBacklogFull: full, Logger: s.cfg.Logger, SharedVersion: s.sharedVersion, StampClock: s.steady})
-	require.NoError(s.t, err)
-	s.log = l
-	require.NoError(s.t, l.WaitLeadership(s.t.Context()))
-	shards := make([]shard.Shard, len(l.Shards()))
-	for i, sh := range l.Shards() {
-		shards[i] = shard.Local(sh)
-	}
-	s.Region = region.New(s.cfg.Region, shards, nil)
 }
 
 // restart closes the region's log and opens it again. The store must be closed.
 func (s *testRegion) restart() {
 	s.t.Helper()
-	require.NoError(s.t, s.log.Close())
-	s.start()
+	s.log.Reopen(s.t)
+	s.Region = region.New(s.cfg.Region, s.log.Set, nil)
+}
+
+// restartEmpty is restart after the loss of the log's disk.
+func (s *testRegion) restartEmpty() {
+	s.t.Helper()
+	s.log.Config.Dir = s.t.TempDir()
+	s.restart()
 }
 
 // open returns a store that writes the history until it is closed.
@@ -81,24 +76,13 @@ func (s *testRegion) open() *Store {
 	st, err := Open(s.cfg)
 	require.NoError(s.t, err)
 	s.now.Store(st)
-	st.Follow(s.Region, s.leads)
+	st.Follow(s.Region, s.log.Leads)
 	return st
-}
-
-func (s *testRegion) leads(ctx context.Context, shard int) (<-chan struct{}, error) {
-	l, err := s.log.Shards()[shard].WaitLeadership(ctx)
-	if err != nil {
-		return nil, err
-	}
-	return l.Done(), nil
 }
 
 func (s *testRegion) do(conv event.Conv, cmd *logpb.Command) event.ID {
 	s.t.Helper()
-	r, err := s.ShardOf(conv).AppendSync(s.t.Context(), cmd)
-	require.NoError(s.t, err)
-	require.Nil(s.t, r.Refusal)
-	return r.ID
+	return regiontest.Execute(s.t, s.ShardOf(conv), cmd)
 }
 
 func (s *testRegion) room(members ...string) event.Conv {

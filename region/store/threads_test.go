@@ -41,8 +41,7 @@ func TestRecoveredLogGetsItsThreadsFromTheDatabase(t *testing.T) {
 		us.written(st)
 
 		require.NoError(t, st.Close())
-		us.dir = t.TempDir()
-		us.restart()
+		us.restartEmpty()
 		st = us.open()
 		bootstrap, err := us.ShardOf(room).Bootstrap(ctx)
 		require.NoError(t, err)

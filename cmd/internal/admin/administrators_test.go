@@ -22,10 +22,10 @@ import (
 	"github.com/parley-chat/parley/docs"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/accounts"
-	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/regiontest"
 	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -46,17 +46,11 @@ func (s *failingShard) AppendSync(ctx context.Context, cmd *logpb.Command) (stat
 // newAuditedBackend returns a backend with only a commit log, in which ann is the administrator.
 func newAuditedBackend(t *testing.T) (*Backend, *failingShard) {
 	t.Helper()
-	logger := slog.New(slog.DiscardHandler)
-	cfg := commitlog.Config{Region: "aa", Dir: t.TempDir(), Shards: 1, SegmentBytes: 256 << 10, Logger: logger}
-	log, err := commitlog.Open(t.Context(), cfg)
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, log.Close()) })
-	require.NoError(t, log.WaitLeadership(t.Context()))
-	sh := &failingShard{Client: shard.Local(log.Shards()[0]).Client}
+	sh := &failingShard{Client: regiontest.Open(t, 1, nil)[0].Client}
 	b := &Backend{
 		RegionName: "aa",
 		Region:     region.New("aa", []shard.Shard{{Client: sh}}, nil),
-		Logger:     logger,
+		Logger:     slog.New(slog.DiscardHandler),
 		Now:        time.Now,
 	}
 	b.Start()

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"log/slog"
 	"net/http"
 	"path/filepath"
 	"strings"
@@ -20,6 +19,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/regiontest"
 )
 
 // tokensFile is the file with the releasedTokens in the data of a release.
@@ -45,12 +45,9 @@ func readReleasedTokens(t *testing.T, name string) (tokens releasedTokens, room 
 func releasedInvitation(t *testing.T, name string) *logpb.Invitation {
 	t.Helper()
 	tokens, room := readReleasedTokens(t, name)
-	log, err := commitlog.Open(t.Context(), commitlog.Config{
-		Region: "us-east", Node: "us-east-1", Dir: filepath.Join(unpack(t, name), "us-east"), Shards: 1,
-		SegmentBytes: 4 << 20, Logger: slog.New(slog.DiscardHandler),
+	log := regiontest.OpenLog(t, commitlog.Config{
+		Region: "us-east", Node: "us-east-1", Dir: filepath.Join(unpack(t, name), "us-east"), SegmentBytes: 4 << 20,
 	})
-	require.NoError(t, err)
-	defer func() { require.NoError(t, log.Close()) }()
 	leader, err := log.Shards()[0].WaitLeadership(t.Context())
 	require.NoError(t, err)
 	all, err := leader.Invitations(room)

@@ -24,7 +24,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/notify"
 	"github.com/parley-chat/parley/region/notify/mailtest"
-	"github.com/parley-chat/parley/region/shard"
+	"github.com/parley-chat/parley/region/regiontest"
 	"github.com/parley-chat/parley/region/transport/rpc"
 )
 
@@ -51,13 +51,7 @@ type site struct {
 func newSite(t *testing.T) *site {
 	t.Helper()
 	logger := slog.New(slog.DiscardHandler)
-	log, err := commitlog.Open(t.Context(), commitlog.Config{
-		Region: "us-east", Dir: t.TempDir(), Shards: 1, SegmentBytes: 256 << 10, Logger: logger,
-	})
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, log.Close()) })
-	require.NoError(t, log.WaitLeadership(t.Context()))
-	s := &site{t: t, region: region.New("us-east", []shard.Shard{shard.Local(log.Shards()[0])}, nil)}
+	s := &site{t: t, region: region.New("us-east", regiontest.OpenLog(t, commitlog.Config{Region: "us-east"}).Set, nil)}
 	var watching sync.WaitGroup
 	watching.Go(func() { s.region.Failovers.Watch(t.Context()) })
 	t.Cleanup(watching.Wait)
