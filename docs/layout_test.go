@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -37,12 +38,14 @@ var layers = [][]string{
 type goPackage struct {
 	ImportPath, Name          string
 	GoFiles                   []string
+	TestGoFiles, XTestGoFiles []string
 	Imports, Deps             []string
 	TestImports, XTestImports []string
 }
 
 var listPackages = sync.OnceValues(func() ([]byte, error) {
-	return exec.Command("go", "list", "-json=ImportPath,Name,GoFiles,Imports,Deps,TestImports,XTestImports", "../...").Output()
+	const fields = "ImportPath,Name,GoFiles,TestGoFiles,XTestGoFiles,Imports,Deps,TestImports,XTestImports"
+	return exec.Command("go", "list", "-json="+fields, "../...").Output()
 })
 
 // packages returns the module's packages. Their imports from other modules are left out.
@@ -118,6 +121,20 @@ func TestPackagesAreInternalWhereGoAllowsIt(t *testing.T) {
 			return !isWithin(q.ImportPath, top) && slices.Contains(slices.Concat(q.Imports, q.TestImports), p.ImportPath)
 		})
 		assert.True(t, isShared, "only %s imports %s: move it to an internal directory", top, p.ImportPath)
+	}
+}
+
+func TestTestsGetCommitLogsFromTheSharedFixtures(t *testing.T) {
+	const exempt = "region/link/world_test.go" // until its tests run on worldtest
+	for _, p := range packages(t) {
+		for _, name := range slices.Concat(p.TestGoFiles, p.XTestGoFiles) {
+			if file := path.Join(p.ImportPath, name); !isWithin(file, "region/commitlog") && file != exempt {
+				source, err := os.ReadFile("../" + file)
+				require.NoError(t, err)
+				assert.False(t, regexp.MustCompile(`\bcommitlog\.Open\b`).Match(source),
+					"%s opens a commit log: use regiontest for a component, or worldtest for whole nodes", file)
+			}
+		}
 	}
 }
 
