@@ -41,6 +41,7 @@ type Service struct {
 
 	mu       sync.Mutex
 	browsers []*Browser
+	virtual  time.Time // zero for real time
 }
 
 // Browser is a browser with a subscription.
@@ -82,6 +83,24 @@ func New(t testing.TB) *Service {
 
 // Host returns the host and port of the service.
 func (s *Service) Host() string { return strings.TrimPrefix(s.URL, "http://") }
+
+// UseVirtualTime prepares the service for senders in a synctest bubble, outside of which it must have been created. It
+// checks their tokens as of now, and keeps no connection open, because that would stop their time.
+func (s *Service) UseVirtualTime(now time.Time) {
+	s.http.Config.SetKeepAlivesEnabled(false)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.virtual = now
+}
+
+func (s *Service) now() time.Time {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.virtual.IsZero() {
+		return time.Now()
+	}
+	return s.virtual
+}
 
 // Subscribe adds a browser.
 func (s *Service) Subscribe() *Browser {
@@ -189,8 +208,10 @@ func (b *Browser) checkSignature(header string) error {
 	var claims jwt.RegisteredClaims
 	_, err = jwt.ParseWithClaims(token, &claims, func(*jwt.Token) (any, error) {
 		return public, nil
-	}, jwt.WithValidMethods([]string{"ES256"}), jwt.WithAudience(b.service.URL), jwt.WithExpirationRequired())
-	if err == nil && (time.Until(claims.ExpiresAt.Time) > 24*time.Hour || !strings.HasPrefix(claims.Subject, "mailto:") && !strings.HasPrefix(claims.Subject, "https:")) {
+	}, jwt.WithValidMethods([]string{"ES256"}), jwt.WithAudience(b.service.URL), jwt.WithExpirationRequired(),
+		jwt.WithTimeFunc(b.service.now))
+	if err == nil && (claims.ExpiresAt.Sub(b.service.now()) > 24*time.Hour ||
+		!strings.HasPrefix(claims.Subject, "mailto:") && !strings.HasPrefix(claims.Subject, "https:")) {
 		err = fmt.Errorf("claims %+v", claims)
 	}
 	return err
