@@ -1,0 +1,69 @@
+package scenarios
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/history"
+	"github.com/parley-chat/parley/region/rooms"
+	"github.com/parley-chat/parley/region/shard"
+)
+
+// publicRoom has a user create a public room, pinned to a zone unless that is "".
+func (w *world) publicRoom(owner, name, zone string) *room {
+	w.t.Helper()
+	create := wire.Create{Kind: event.ConvRoom, Name: name, Public: true, Zone: zone}
+	created, err := w.homeOf(owner).user(owner).Create(w.ctx, create)
+	require.NoError(w.t, err)
+	return &room{id: created.ID}
+}
+
+// directory returns the names of all public rooms, which it reads one by one, and then the unreachable regions.
+func (s *site) directory() (names []string) {
+	s.t.Helper()
+	all, err := s.Rooms.ListAll(s.w.ctx, rooms.Query{Limit: 1})
+	require.NoError(s.t, err)
+	for _, r := range all.Rooms {
+		names = append(names, r.GetName())
+	}
+	return append(names, all.Unreachable...)
+}
+
+func TestRoomsOfAllRegionsAreListedJoinedAndDeleted(t *testing.T) {
+	run(t, zoneHeldBy("aa", "bb"), func(t *testing.T, w *world) {
+		aa, bb, cc := w.aa, w.bb, w.cc
+		tea, art := w.publicRoom("ann", "tea", ""), w.publicRoom("ben", "art", "")
+		legal := w.publicRoom("ann", "legal", "ab")
+		_, err := cc.user("cid").JoinRoom(w.ctx, tea.id)
+		require.NoError(t, err)
+		cc.waitForRole(tea, "cid", event.RoleMember)
+		require.Equal(t, []string{"art", "legal", "tea"}, bb.directory())
+		require.Equal(t, []string{"art", "tea"}, cc.directory())
+		cid := &logpb.Member{User: "cid", Home: "cc"}
+		require.Equal(t, state.NotPublic(), cc.Rooms.Join(w.ctx, legal.id, cid))
+
+		require.NoError(t, cc.nodes.Admin().SetDefaultRoom(w.ctx, art.id.String(), true))
+		require.NoError(t, bb.nodes.Admin().SetDefaultRoom(w.ctx, legal.id.String(), true))
+		bb.stop()
+		aa.user("amy")
+		aa.waitForRole(legal, "amy", event.RoleMember)
+		require.Equal(t, []string{"tea", "bb"}, cc.directory())
+		require.ErrorIs(t, cc.Rooms.Join(w.ctx, art.id, cid), shard.ErrUnavailable)
+		bb.start()
+		aa.waitForRole(art, "amy", event.RoleMember)
+
+		cc.stop()
+		aa.say(tea, "ann", "secret")
+		require.NoError(t, aa.nodes.Admin().DeleteRoom(w.ctx, tea.id.String()))
+		cc.start()
+		cc.waitForRole(tea, "cid", "")
+		page, err := aa.History.Page(w.ctx, tea.id, history.Query{Limit: 10, AskedRegions: []string{"cc"}})
+		require.NoError(t, err, "a region that still fetches events must not wait for them")
+		require.Empty(t, page.Events)
+	})
+}
