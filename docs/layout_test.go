@@ -125,10 +125,9 @@ func TestPackagesAreInternalWhereGoAllowsIt(t *testing.T) {
 }
 
 func TestTestsGetCommitLogsFromTheSharedFixtures(t *testing.T) {
-	const exempt = "region/link/world_test.go" // until its tests run on worldtest
 	for _, p := range packages(t) {
 		for _, name := range slices.Concat(p.TestGoFiles, p.XTestGoFiles) {
-			if file := path.Join(p.ImportPath, name); !isWithin(file, "region/commitlog") && file != exempt {
+			if file := path.Join(p.ImportPath, name); !isWithin(file, "region/commitlog") {
 				source, err := os.ReadFile("../" + file)
 				require.NoError(t, err)
 				assert.False(t, regexp.MustCompile(`\bcommitlog\.Open\b`).Match(source),

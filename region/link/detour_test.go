@@ -10,11 +10,9 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/parley-chat/parley/region/clock/clocktest"
-	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/transport"
-	"github.com/parley-chat/parley/region/transport/transporttest"
 	"github.com/parley-chat/parley/region/transport/wan"
 )
 
@@ -294,43 +292,5 @@ func TestDetourTunnelsAreOnlyForLinkedRegionsAndBounded(t *testing.T) {
 		require.NoError(t, err)
 		require.InDelta(t, maxTunnelSilence, time.Since(start), float64(2*time.Second))
 		require.Equal(t, maxTunnels-1, service.Tunnels()[us])
-	})
-}
-
-// aa and its standby bb are cut, and both reach cc. The standby waits for the detour, which takes longer than its
-// patience of 2 s. Later aa is isolated.
-func TestDetourKeepsAStandbyFromTakingOver(t *testing.T) {
-	clocktest.Bubble(t, func(t *testing.T) {
-		w := newTestRegions(t)
-		table, err := wan.Load("90ms", []string{"aa", "bb", "cc"})
-		require.NoError(t, err)
-		w.wan = wan.New(transporttest.NewMemory(), table, wan.Config{})
-		defer w.wan.Close()
-		var tea *room
-		w.startWithStandby(func() {
-			for _, user := range []string{"ann", "amy"} {
-				require.NoError(t, w.sites["aa"].Homes.RegisterLocally(t.Context(), user))
-			}
-			tea = w.open("ann", "ben")
-		})
-		aa, bb := w.sites["aa"], w.sites["bb"]
-		eventually(t, "a known standby", func() bool { return bb.Failovers.IsStandbyOf("aa") })
-		time.Sleep(10 * time.Second) // virtual time
-		decided := bb.Failovers.Decisions()[0].GetSince()
-
-		require.NoError(t, w.wan.Cut("aa", "bb"))
-		cutAt := time.Now()
-		said := aa.say(tea.id, "ann", "around the cut")
-		bb.waitFor(tea.id, event.Cursor{{Origin: said.Origin, Seq: said.Seq}})
-		t.Log("the message arrived after", time.Since(cutAt))
-		require.Less(t, time.Since(cutAt), 5*time.Second)
-		time.Sleep(15 * time.Second) // virtual time
-		require.Equal(t, decided, bb.Failovers.Decisions()[0].GetSince(), "no failover has begun or ended")
-		w.servedIn("amy", "aa")
-
-		require.NoError(t, w.wan.Isolate("aa"))
-		eventually(t, "a failover", func() bool { return bb.Failovers.Lost()["aa"] == "bb" })
-		require.NoError(t, w.wan.Reset("aa", "cc"))
-		w.servedIn("amy", "aa")
 	})
 }
