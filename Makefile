@@ -261,7 +261,7 @@ check-notifications: ## send digests to a real mail server (mailpit), and pushes
 	$(SLOW) check-notifications -race
 
 .PHONY: check-calls
-check-calls: ## test calls between regions, across a cut link and a failover, and calls and direct connections in browsers (5 minutes)
+check-calls: ## test calls and direct connections in browsers (5 minutes)
 	$(SLOW) check-calls
 
 .PHONY: check-residency

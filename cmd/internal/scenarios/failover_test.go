@@ -63,6 +63,61 @@ func TestStandbyServesTheUsersOfALostRegion(t *testing.T) {
 	})
 }
 
+// A region is cut off from all others. Its users who are connected elsewhere are served by the standby, those who are
+// connected there by their own region. When the links are back, all have all messages, and the users return. They find
+// the same messages at home and at the standby, also those from before they joined.
+func TestStandbyServesTheUsersOfACutOffRegion(t *testing.T) {
+	run(t, withStandby, func(t *testing.T, w *world) {
+		aa, bb, cc := w.aa, w.bb, w.cc
+		finds := func(d *device, query string, want ...string) {
+			t.Helper()
+			w.waitUntilFound(d.User, wire.Search{Query: query, Limit: 50}, want...)
+		}
+		phone, laptop := w.connect("ann", aa.nodes.URL()), w.connect("ann", bb.nodes.URL())
+		cid := w.connect("cid", cc.nodes.URL())
+		direct := laptop.openDirect("cid")
+		laptop.Say(direct, "before")
+		cid.waitForEvents(direct, 2)
+		plans := cid.CreateRoom("plans")
+		cid.Say(plans, "long before")
+		require.NoError(t, cid.Add(w.ctx, plans, "ann"))
+		finds(phone, "before", "before", "long before")
+		require.NoError(t, cid.Watch(w.ctx, "ann"))
+		w.waitUntilStandbyIsPrepared()
+
+		w.Isolate("aa")
+		laptop.Say(direct, "from the standby") // waits until it takes over
+		require.True(t, bb.status().Failovers[0].Active)
+		finds(laptop, "before", "before", "long before")
+		cid.waitForEvents(direct, 3)
+		cid.waitUntilOnline("ann")
+		phone.Say(direct, "from the cut-off region")
+
+		w.Heal()
+		for _, d := range []*device{phone, laptop, cid} {
+			var texts []string
+			for _, e := range d.waitForEvents(direct, 4)[1:] {
+				texts = append(texts, e.Text)
+			}
+			require.ElementsMatch(t, []string{"before", "from the cut-off region", "from the standby"}, texts)
+		}
+		w.Eventually("the standby hands its sessions back", func() bool {
+			s := bb.status()
+			return !s.Failovers[0].Active && s.Nodes[0].Sessions == 0
+		})
+		laptop.Say(direct, "back at home")
+		cid.waitForEvents(direct, 5)
+		for _, d := range []*device{phone, laptop, cid} {
+			finds(d, "before", "before", "long before")
+			finds(d, "from:ann region", "from the cut-off region")
+			finds(d, "standby", "from the standby")
+		}
+
+		require.NoError(t, bb.nodes.Admin().Failover(w.ctx, admin.FailoverRequest{Region: "aa"}))
+		w.Eventually("aa says that bb serves its users", func() bool { return aa.status().ServedBy == "bb" })
+	})
+}
+
 // New users sign in at the region where they arrive, or at the standby if their token names the lost region.
 func TestNewUsersSignInWhileARegionIsLost(t *testing.T) {
 	run(t, worldtest.Config{}, func(t *testing.T, w *world) {

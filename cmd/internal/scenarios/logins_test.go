@@ -1,9 +1,13 @@
 package scenarios
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -12,6 +16,7 @@ import (
 
 	"github.com/parley-chat/parley/cmd/internal/admin"
 	"github.com/parley-chat/parley/cmd/internal/worldtest"
+	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/shard"
@@ -271,5 +276,60 @@ func TestBackupRevivesNoPasswordAndNoLink(t *testing.T) {
 		require.ErrorIs(t, err, accounts.ErrLinkInvalid)
 		require.NoError(t, aa.Logins.SetPassword(ctx, aa.login("ann"), "moved", ""))
 		require.Equal(t, "moved", bb.login("ann").PasswordHash)
+	})
+}
+
+// Each step goes to another region than the one before.
+func TestLinksAndPasswordsWorkInEveryRegion(t *testing.T) {
+	withAccounts := func(c *config.Config) {
+		c.Auth.Accounts.Enabled, c.Auth.Accounts.PasskeyDomain = true, "localhost"
+		c.Edge.Advertise = "http://127.0.0.1:" + map[string]string{"aa": "8080", "bb": "8081", "cc": "8082"}[c.Region]
+	}
+	run(t, worldtest.Config{Configure: withAccounts}, func(t *testing.T, w *world) {
+		type object = map[string]any
+		post := func(at *site, token any, path string, body object) object {
+			t.Helper()
+			text, err := json.Marshal(body)
+			require.NoError(t, err)
+			url := at.nodes.URL() + path
+			r, err := http.NewRequestWithContext(w.ctx, http.MethodPost, url, bytes.NewReader(text))
+			require.NoError(t, err)
+			r.Header.Set("Content-Type", "application/json")
+			r.Header.Set("Authorization", fmt.Sprint("Bearer ", token))
+			response, err := w.HTTP.Do(r)
+			require.NoError(t, err)
+			defer response.Body.Close()
+			var answer object
+			require.NoError(t, json.NewDecoder(response.Body).Decode(&answer))
+			require.Equal(t, http.StatusOK, response.StatusCode, "%s: %v", path, answer)
+			return answer
+		}
+		aa, bb, cc := w.aa, w.bb, w.cc
+		as := func(user, password, link string) object {
+			return object{"user": user, "password": password, "link": link, "token": true}
+		}
+		const first, second = "plum ferry lantern", "quiet anvil of moss"
+
+		setup, err := aa.Logins.CreateSetupLink(w.ctx, "test")
+		require.NoError(t, err)
+		post(bb, "", "/v1/login/register", as("ada", first, "setup="+setup.Secret))
+		ada := post(cc, "", "/v1/login/password", as("ada", first, ""))["token"]
+		room := post(aa, ada, "/v1/conversations", object{"name": "Tea", "members": []string{}})["id"]
+		invitations := fmt.Sprint("/v1/conversations/", room, "/invitations")
+		url := post(aa, ada, invitations, object{"uses": 1})["url"].(string)
+		require.True(t, strings.HasPrefix(url, "http://localhost:8081/"), url)
+		_, invitation, _ := strings.Cut(url, "#")
+
+		require.Equal(t, url, post(cc, "", "/v1/login/link", object{"link": invitation})["url"], "only bb has the room")
+		require.Equal(t, "Tea", post(bb, "", "/v1/login/link", object{"link": invitation})["room"])
+		ben := post(cc, "", "/v1/login/register", as("ben", first, invitation))
+		require.Equal(t, room, ben["conv"])
+		again := post(cc, ben["token"], "/v1/invitations/"+strings.TrimPrefix(invitation, "join="), object{})
+		require.Equal(t, room, again["id"], "a spent invitation works only for a member")
+
+		reset, err := aa.Logins.CreateLink(w.ctx, "ben", accounts.ResetByAdministrator, "")
+		require.NoError(t, err)
+		post(bb, "", "/v1/login/reset", as("ben", second, "reset="+reset.Secret))
+		post(bb, "", "/v1/login/password", as("ben", second, ""))
 	})
 }

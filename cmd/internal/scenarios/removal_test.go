@@ -298,7 +298,7 @@ func TestHistoryOutlivesItsRegion(t *testing.T) {
 				"lost ", "lost ", "join cid", "message early tea", "message a reply", "join ben", "message local tea",
 			}, s.events(tea), "a replay")
 		}
-		w.waitUntilFound("ben", wire.Search{Query: "tea", Limit: 10}, "early tea", "local tea")
+		w.waitUntilFound(w.bb.user("ben"), wire.Search{Query: "tea", Limit: 10}, "early tea", "local tea")
 
 		w.Cut("bb", "cc")
 		_, err := bb.History.Page(w.ctx, tea.id, history.Query{Forward: true, Limit: 50})

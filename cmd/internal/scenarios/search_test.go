@@ -17,12 +17,12 @@ import (
 )
 
 // waitUntilFound waits until a user finds exactly some messages, page by page and in any order.
-func (w *world) waitUntilFound(user string, first wire.Search, want ...string) {
+func (w *world) waitUntilFound(u *worldtest.User, first wire.Search, want ...string) {
 	w.t.Helper()
-	w.WaitUntil(fmt.Sprintf("%s finds %q", user, want), func(ctx context.Context) error {
+	w.WaitUntil(fmt.Sprintf("%s finds %q", u.Name, want), func(ctx context.Context) error {
 		var texts []string
 		for q, more := first, true; more; {
-			found, err := w.homeOf(user).user(user).Search(ctx, q)
+			found, err := u.Search(ctx, q)
 			if err != nil || found.Incomplete {
 				return cmp.Or(err, errors.New("the results are incomplete"))
 			}
@@ -59,12 +59,12 @@ func TestSearchFindsMessagesFromBeforeTheReplica(t *testing.T) {
 
 		all := []string{"green tea", "late tea", "second tea"}
 		for _, limit := range []int{1, 2, 3, 50} {
-			w.waitUntilFound("ben", wire.Search{Query: "tea", Limit: limit}, all...)
-			w.waitUntilFound("ann", wire.Search{Query: "tea", Limit: limit}, all...)
+			w.waitUntilFound(w.bb.user("ben"), wire.Search{Query: "tea", Limit: limit}, all...)
+			w.waitUntilFound(w.aa.user("ann"), wire.Search{Query: "tea", Limit: limit}, all...)
 		}
-		w.waitUntilFound("ben", wire.Search{Query: "tea", Order: wire.OrderBest, Limit: 2}, all...)
-		w.waitUntilFound("ben", wire.Search{Query: "green", Limit: 2}, "green tea")
-		w.waitUntilFound("bea", wire.Search{Query: "tea", Limit: 2})
+		w.waitUntilFound(w.bb.user("ben"), wire.Search{Query: "tea", Order: wire.OrderBest, Limit: 2}, all...)
+		w.waitUntilFound(w.bb.user("ben"), wire.Search{Query: "green", Limit: 2}, "green tea")
+		w.waitUntilFound(w.bb.user("bea"), wire.Search{Query: "tea", Limit: 2})
 
 		aa.stop()
 		found, err := bb.user("ben").Search(w.ctx, wire.Search{Query: "tea", Limit: 50})
@@ -84,7 +84,7 @@ func TestUsersSearchAndReplyDuringACut(t *testing.T) {
 			t.Helper()
 			thread := history.Query{Forward: true, Thread: root, Limit: 10}
 			require.ElementsMatch(t, want, w.homeOf(user).messages(tea, thread), user)
-			w.waitUntilFound(user, wire.Search{Query: "tea", Limit: 10}, want...)
+			w.waitUntilFound(w.homeOf(user).user(user), wire.Search{Query: "tea", Limit: 10}, want...)
 		}
 
 		w.Isolate("cc")

@@ -11,12 +11,14 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cmd/internal/admin"
+	"github.com/parley-chat/parley/cmd/internal/status"
 	"github.com/parley-chat/parley/cmd/internal/worldtest"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge/client"
@@ -51,6 +53,9 @@ type site struct {
 
 // twoRegions is a world without cc.
 var twoRegions = worldtest.Config{Regions: []string{"aa", "bb"}}
+
+// withStandby is a world in which bb is the standby of aa from the start.
+var withStandby = worldtest.Config{Standbys: map[string]string{"aa": "bb"}}
 
 // run runs a test in a new world.
 func run(t *testing.T, cfg worldtest.Config, test func(*testing.T, *world)) {
@@ -138,6 +143,15 @@ func (w *world) waitForStandbyOf(user string) {
 	})
 }
 
+// waitUntilStandbyIsPrepared waits until the status says that bb is prepared to serve all users of aa.
+func (w *world) waitUntilStandbyIsPrepared() {
+	w.t.Helper()
+	w.Eventually("bb is prepared", func() bool {
+		p := w.aa.status().Standby
+		return p != nil && p.Prepared >= p.Users && len(w.bb.status().Failovers) == 1
+	})
+}
+
 // waitUntilServedBy waits until all running regions send a user to a region.
 func (w *world) waitUntilServedBy(user, want string) {
 	w.t.Helper()
@@ -216,6 +230,22 @@ func (s *site) register(users ...string) {
 	for _, user := range users {
 		require.NoError(s.t, s.Homes.RegisterLocally(s.w.ctx, user))
 	}
+}
+
+// status returns what parley status --json prints in this region.
+func (s *site) status() *admin.Status {
+	s.t.Helper()
+	answer, err := s.nodes.Admin().Status(s.w.ctx)
+	require.NoError(s.t, err)
+	return &answer
+}
+
+// statusTable returns what parley status prints in this region.
+func (s *site) statusTable() string {
+	s.t.Helper()
+	var table strings.Builder
+	require.NoError(s.t, status.Print(&table, s.status()))
+	return table.String()
 }
 
 // tryRehome runs parley admin rehome for a user in this region.

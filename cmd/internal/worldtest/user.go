@@ -48,10 +48,13 @@ func (r *Region) SignIn(name string) *User {
 }
 
 // Connect starts a client on the World's network, and doesn't wait for its connection. cfg needs URLs and a token.
+// If it has a Dial function, that must call World.Dial.
 func (w *World) Connect(name string, cfg client.Config) *User {
 	w.t.Helper()
 	u, handle := &User{Name: name, world: w}, cfg.Handlers.Event
-	cfg.Dial = w.Dial
+	if cfg.Dial == nil {
+		cfg.Dial = w.Dial
+	}
 	cfg.Handlers.Event = func(e *event.Event) {
 		u.mu.Lock()
 		u.received = append(u.received, e)

@@ -98,13 +98,16 @@ func testAdministrationOfAllRegions(t *testing.T, d *devProcess) {
 
 func TestAdministrationContinuesInAPartition(t *testing.T) {
 	t.Parallel()
-	d := startDev(t, "--regions", "us-east,eu-west", "--nodes", "1", "--wan", "2ms", "--shards", "1")
+	d := startDev(t, "--regions", "us-east,eu-west", "--nodes", "1", "--wan", "2ms", "--shards", "1",
+		"--standby", "us-east=eu-west")
 	d.connect(0, "al")
 	d.connect(1, "bea")
-	d.admin(admin.WANChange{From: "us-east", To: "eu-west", Cut: true})
+	d.adminPrints(t, 1, `^us-east and eu-west: cut\n$`, "wan", "--from", "us-east", "--to", "eu-west", "--cut")
 	d.adminPrints(t, 0, `(?s)\nal .*incomplete: no response from eu-west\n$`, "users")
 	d.adminPrints(t, 0, `(?s)eu-west +\? .*us-east +1/1 +\d+ +0/1.*no response`, "regions")
 	d.adminPrints(t, 1, `session`, "disconnect", "--user", "bea")
 	d.admin(admin.WANChange{From: "us-east", To: "eu-west", Reset: true})
 	d.adminPrints(t, 0, `eu-west .* /disconnect .* ok\n`, "audit")
+	d.adminPrints(t, 1, `^users of us-east: served by this standby until --back\n$`, "failover", "--region", "us-east")
+	d.adminPrints(t, 0, `"served_by": "eu-west"`, "regions", "--json")
 }

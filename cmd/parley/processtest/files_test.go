@@ -1,17 +1,20 @@
 package processtest
 
 import (
+	"bufio"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
+	"os"
 	"path/filepath"
-	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/internal/admin"
+	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
@@ -37,76 +40,83 @@ func (p *testUser) upload(name, content string) (id string) {
 	return id
 }
 
-// A file that is sent while the sender's region is cut off arrives later, and can then be opened in another region while
-// the first one is cut off again. All regions remove it with its message, also one that was away.
-func TestFileCrossesACut(t *testing.T) {
-	t.Parallel()
-	dir := t.TempDir()
-	d := startDev(t, "--nodes", "1", "--wan", "2ms", "--shards", "1", "--data", dir)
-	cut := func(is bool) {
-		for _, other := range []string{d.Regions[1].Name, d.Regions[2].Name} {
-			d.admin(admin.WANChange{From: d.Regions[0].Name, To: other, Cut: is, Reset: !is})
-		}
-	}
-	stored := func() []string {
-		found, err := filepath.Glob(filepath.Join(dir, "*", "files", "*", d.Regions[0].Name+".*"))
-		require.NoError(t, err)
-		return slices.DeleteFunc(found, func(name string) bool { return filepath.Base(filepath.Dir(name)) == "unsent" })
-	}
-	ann, ben, cem := d.connect(0, "ann"), d.connect(1, "ben"), d.connect(2, "cem")
-	room, err := ann.Create(t.Context(), wire.Create{Kind: event.ConvRoom, Name: "files", Members: []string{"ben", "cem"}})
-	require.NoError(t, err)
-	ben.waitFor(room.ID, 1)
-	cem.waitFor(room.ID, 1)
+// sendFile uploads a file and sends it.
+func (p *testUser) sendFile(conv event.Conv, content string) (file string, message event.ID) {
+	p.t.Helper()
+	file = p.upload("a.txt", content)
+	sent, err := p.Send(p.t.Context(), wire.Send{Conv: conv, Key: file, Kind: event.KindMessage, Files: []string{file}})
+	require.NoError(p.t, err)
+	return file, sent.ID
+}
 
-	cut(true)
-	id := ann.upload("plan.txt", "north by northwest")
-	sent, err := ann.Send(t.Context(), wire.Send{Conv: room.ID, Key: "k", Kind: event.KindMessage, Files: []string{id}})
-	require.NoError(t, err)
-	cut(false)
-	require.Equal(t, "plan.txt", ben.waitFor(room.ID, 2)[1].Files[0].Name)
-	until(t, func() string { // each copy has a description
-		if found := stored(); len(found) != 6 {
-			return strings.Join(found, "\n")
-		}
-		return ""
-	})
-	cut(true)
-	content, status := ben.open(room.ID, id)
-	require.Equal(t, http.StatusOK, status)
-	require.Equal(t, "north by northwest", content)
-	_, err = ann.Send(t.Context(), wire.Send{Conv: room.ID, Key: "d", Kind: event.KindDelete, Ref: sent.ID})
-	require.NoError(t, err)
-	cut(false)
+func (p *testUser) requireFile(conv event.Conv, id, want string) {
+	p.t.Helper()
+	content, status := p.open(conv, id)
+	require.Equal(p.t, http.StatusOK, status, content)
+	require.Equal(p.t, want, content)
+}
+
+// waitMatches waits until a pattern has a number of matches.
+func waitMatches(t *testing.T, want int, pattern ...string) {
+	t.Helper()
 	until(t, func() string {
-		if found := stored(); len(found) != 0 {
-			return strings.Join(found, "\n")
+		if found, err := filepath.Glob(filepath.Join(pattern...)); err != nil || len(found) != want {
+			return fmt.Sprintf("%q, %v: want %d of %q", found, err, want, pattern)
 		}
 		return ""
 	})
-	_, status = cem.open(room.ID, id)
-	require.Equal(t, http.StatusNotFound, status)
+}
 
-	// A region that joins a conversation later finds a forwarded file, which its home does not know there.
-	id = ann.upload("plan.txt", "by west")
-	sent, err = ann.Send(t.Context(), wire.Send{Conv: room.ID, Key: "again", Kind: event.KindMessage, Files: []string{id}})
+// A region of one node loses its disk, first with a backup by command, and then with a scheduled one.
+func TestRecoveryRestoresFiles(t *testing.T) {
+	t.Parallel()
+	port, err := strconv.Atoi(freePort(t))
 	require.NoError(t, err)
-	ben.waitFor(room.ID, 4)
-	other, err := ben.Create(t.Context(), wire.Create{Kind: event.ConvRoom, Name: "forwarded"})
+	dir, scheduled, keys := t.TempDir(), t.TempDir(), secretFile(t)
+	secret, err := auth.ReadSecret(keys)
 	require.NoError(t, err)
-	_, err = ben.Send(t.Context(), wire.Send{Conv: other.ID, Key: "k", Kind: event.KindMessage, Files: []string{id}, Forward: wire.Original{Conv: room.ID, Ref: sent.ID}})
+	start := func(settings string, args ...string) (ann *testUser, lose func()) {
+		config := filepath.Join(dir, "node.yaml")
+		require.NoError(t, os.WriteFile(config, fmt.Appendf(nil, `
+region: us-east
+node: us-east-1
+data_dir: data
+edge: { listen: "127.0.0.1:%d" }
+admin: { listen: "127.0.0.1:%d" }
+peer: { listen: "127.0.0.1:%d" }
+log: { shards: 1 }
+auth: { keys: [ { alg: HS256, secret_file: %s } ] }
+%s`, port, port+1000, port+2000, keys, settings), 0o600))
+		node, said := program(t, append([]string{"serve", "--config", config}, args...)...), &nodeLog{}
+		out, err := node.StdoutPipe()
+		require.NoError(t, err)
+		node.Stderr = said
+		require.NoError(t, node.Start())
+		lose = func() {
+			_, _ = node.Process.Kill(), node.Wait() // it may have ended
+			require.NoError(t, os.RemoveAll(filepath.Join(dir, "data")))
+		}
+		t.Cleanup(lose)
+		defer endAfter(node)()
+		_, err = bufio.NewReader(out).ReadString('\n')
+		require.NoError(t, err, "%s", said)
+		return connect(t, secret, "ann", "us-east", fmt.Sprint("http://127.0.0.1:", port)), lose
+	}
+	ann, lose := start("")
+	room, err := ann.Create(t.Context(), wire.Create{Kind: event.ConvRoom, Name: "files"})
 	require.NoError(t, err)
-	require.NoError(t, ben.Add(t.Context(), other.ID, "cem"))
-	cem.waitFor(other.ID, 1)
-	content, status = cem.open(other.ID, id)
-	require.Equal(t, http.StatusOK, status)
-	require.Equal(t, "by west", content)
+	content := strings.Repeat("hello ", 100_000)
+	id, _ := ann.sendFile(room.ID, content)
+	once := filepath.Join(dir, "once")
+	made := parley(t, "admin", "backup", "--admin", fmt.Sprint("http://127.0.0.1:", port+1000), "--out", once)
+	require.Zero(t, made.Code, made.Errors)
+	lose()
 
-	roaming := d.connect(1, "ann")
-	require.Regexp(t, `^`+d.Regions[0].Name+`\.`, roaming.upload("a", "from elsewhere"), "the home region stores it")
-	_, err = roaming.Upload(t.Context(), event.File{Name: "empty.txt"}, strings.NewReader(""))
-	var refusal *client.FileError
-	require.ErrorAs(t, err, &refusal)
-	require.Equal(t, http.StatusBadRequest, refusal.Status, "the home region's refusal arrives as one: %v", err)
-	require.Equal(t, "This file is empty.", refusal.Detail)
+	ann, lose = start("backup: { to: "+scheduled+" }", "--recover", "--backup", once)
+	ann.requireFile(room.ID, id, content)
+	waitMatches(t, 1, scheduled, "us-east.files", "lists", "*")
+	lose()
+
+	ann, _ = start("", "--recover", "--backup", scheduled)
+	ann.requireFile(room.ID, id, content)
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os/exec"
+	"slices"
 	"testing"
 	"time"
 
@@ -130,4 +131,23 @@ func noticed[F wire.ServerFrame](p *testUser, what string, is func(F) bool) F {
 			p.t.Fatalf("%s is not told that %s, but %q", p.name, what, others)
 		}
 	}
+}
+
+// finds waits until a search has a complete result with these messages.
+func (p *testUser) finds(query string, want ...string) {
+	p.t.Helper()
+	until(p.t, func() string {
+		found, err := p.Search(p.t.Context(), wire.Search{Query: query, Limit: 50})
+		if err != nil {
+			return err.Error()
+		}
+		var texts []string
+		for _, m := range found.Results {
+			texts = append(texts, m.Event.Text)
+		}
+		if slices.Sort(texts); found.Incomplete || !slices.Equal(texts, want) {
+			return fmt.Sprintf("%s: %q, incomplete: %v", query, texts, found.Incomplete)
+		}
+		return ""
+	})
 }
