@@ -104,7 +104,7 @@ lint: $(GOLANGCI) ## run golangci-lint (the first run builds it)
 ##@ Slow tests and measurements
 
 # `$(SLOW) check-NAME FLAGS` installs what the check needs, and runs the tests marked for it: see config/slowtest.
-SLOW := $(SUITE) slow
+SLOW := env GOFLAGS='$(GOFLAGS) $(QUICK_BUILD)' .ci/slow
 
 check-%: export PATH := $(dir $(VERSITY)):$(TOOLS)/conda/bin:$(PATH):/usr/sbin
 
