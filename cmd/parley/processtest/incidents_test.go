@@ -52,23 +52,20 @@ func TestIncidents(t *testing.T) {
 	s := startStage(t, url)
 	p := runPrometheus(t, s.rules(t), s.targets()...)
 	said := s.chat()
-	quiet := func() {
-		t.Helper()
-		require.EventuallyWithT(t, func(t *assert.CollectT) {
-			for _, f := range p.firing(s.t.Context()) {
-				require.Contains(t, consequences, alertName(f), "still firing")
-			}
-			for i := range 5 {
-				require.Empty(t, s.readyz(s.t.Context(), i))
-			}
-		}, 3*time.Minute, time.Second)
-	}
+	isHealthy := true // false once the stage has failed to recover, which would fail all later incidents
 	for _, in := range s.incidents(p, database, said) {
 		t.Run(in.name, func(t *testing.T) {
+			if !isHealthy {
+				t.Skip("the nodes have not recovered from an earlier incident")
+			}
+			s.t = t
+			defer func() { s.t = s.owner }()
 			if in.prepare != nil {
 				in.prepare()
 			}
-			quiet()
+			if isHealthy = s.waitHealthy(p); !isHealthy {
+				return
+			}
 			w := s.watch(p)
 			end := in.cause()
 			for _, alert := range in.alerts {
@@ -95,6 +92,20 @@ func TestIncidents(t *testing.T) {
 			}
 		})
 	}
+}
+
+// waitHealthy waits until all nodes are ready and the alerts of the last incident have ended. Otherwise it fails the
+// test and returns false.
+func (s *stage) waitHealthy(p *monitor) bool {
+	s.t.Helper()
+	return assert.EventuallyWithT(s.t, func(t *assert.CollectT) {
+		for _, f := range p.firing(s.owner.Context()) {
+			require.Contains(t, consequences, alertName(f), "still firing")
+		}
+		for i := range 5 {
+			require.Empty(t, s.readyz(s.owner.Context(), i))
+		}
+	}, 3*time.Minute, time.Second)
 }
 
 // rules returns the shortened rules. Those that wait for an hour or a day are shortened further.
@@ -373,7 +384,7 @@ func (s *stage) incidents(p *monitor, database *storetest.Server, said *atomic.I
 		name: "the database is away", alerts: []string{"ParleyStoreBehind"},
 		cause: func() func() {
 			require.NoError(s.t, database.Stop())
-			return func() { require.NoError(s.t, database.Start(s.t.Context())) }
+			return func() { require.NoError(s.t, database.Start(s.owner.Context())) }
 		},
 	}, {
 		name: "the log is full without it", alerts: []string{"ParleyStoreNearLimit"}, also: []string{"ParleyStoreBehind"},
@@ -383,7 +394,7 @@ func (s *stage) incidents(p *monitor, database *storetest.Server, said *atomic.I
 			said.Store(2000)
 			return func() {
 				said.Store(10)
-				require.NoError(s.t, database.Start(s.t.Context()))
+				require.NoError(s.t, database.Start(s.owner.Context()))
 			}
 		},
 	}, {

@@ -44,7 +44,8 @@ type stageNode struct {
 // stage has three regions. A test can damage their nodes, disks, clocks, certificates and links. Each node has its
 // own small disk. The last two nodes start later, if at all.
 type stage struct {
-	t         testing.TB
+	owner     testing.TB // the nodes run until this test ends
+	t         testing.TB // receives failures: the owner, or its subtest that is running
 	dir       string
 	port      int
 	nodes     []*stageNode
@@ -61,7 +62,7 @@ func startStage(t testing.TB, database string) *stage {
 	t.Helper()
 	port, err := strconv.Atoi(freePort(t))
 	require.NoError(t, err)
-	s := &stage{t: t, dir: t.TempDir(), port: port, database: database}
+	s := &stage{owner: t, t: t, dir: t.TempDir(), port: port, database: database}
 	program := build(t)
 	for _, name := range []string{"us-east-1", "us-east-2", "us-east-3", "eu-west-1", "ap-south-1", "us-east-4", "sa-east-1"} {
 		n := &stageNode{region: name[:len(name)-2], name: name, shards: 2, program: []string{program}}
@@ -168,7 +169,7 @@ func (s *stage) launch(i int) {
 	if n.program[0] != formerProgram {
 		args = append(args, "--clock-steps")
 	}
-	n.process = run(s.t, n.program[0], args...)
+	n.process = run(s.owner, n.program[0], args...)
 	n.process.Stderr = n.log
 	out, err := n.process.StdoutPipe()
 	require.NoError(s.t, err)
