@@ -8,6 +8,7 @@ import (
 	"go/types"
 	"io/fs"
 	"iter"
+	"maps"
 	"path"
 	"slices"
 	"strconv"
@@ -23,6 +24,8 @@ type references struct {
 	names map[string][]string
 	marks map[string][]string // the make targets
 	tests []string
+	// Benchmarks may have marks, but no target runs them.
+	benchmarks []string
 }
 
 // findSlowTests finds the tests that call slowtest.Mark or slowtest.Enabled, directly or through helpers.
@@ -49,6 +52,9 @@ func findSlowTests(source fs.FS) (slowTests, error) {
 	}
 	found := slowTests{}
 	for dir, r := range packages {
+		if name := r.findUnreachedMark(); name != "" {
+			return nil, fmt.Errorf("%s: %s calls slowtest, but no test or benchmark uses it", dir, name)
+		}
 		for _, test := range r.tests {
 			for _, target := range r.targetsOf(test, map[string]bool{}) {
 				if found[target] == nil {
@@ -75,9 +81,18 @@ func (r *references) read(source fs.FS, file string) error {
 	if err != nil {
 		return err
 	}
+	if slices.ContainsFunc(syntax.Imports, renamesSlowtest) {
+		return fmt.Errorf("%s: want slowtest imported without an alias", file)
+	}
 	for name, declaration := range declarations(syntax) {
-		if f, ok := declaration.(*ast.FuncDecl); ok && f.Recv == nil && strings.HasPrefix(name, "Test") {
-			r.tests = append(r.tests, name)
+		if f, ok := declaration.(*ast.FuncDecl); ok && f.Recv == nil {
+			switch {
+			case name == "TestMain": // -run can't select it
+			case strings.HasPrefix(name, "Test"):
+				r.tests = append(r.tests, name)
+			case strings.HasPrefix(name, "Benchmark"):
+				r.benchmarks = append(r.benchmarks, name)
+			}
 		}
 		for node := range ast.Preorder(declaration) {
 			if id, ok := node.(*ast.Ident); ok {
@@ -91,6 +106,12 @@ func (r *references) read(source fs.FS, file string) error {
 		}
 	}
 	return nil
+}
+
+// renamesSlowtest reports whether an import gives package slowtest another name, under which targetOf would miss it.
+func renamesSlowtest(spec *ast.ImportSpec) bool {
+	isSlowtest := path.Base(strings.Trim(spec.Path.Value, `"`)) == "slowtest"
+	return isSlowtest && spec.Name != nil && spec.Name.Name != "slowtest"
 }
 
 // declarations yields the functions, methods and variables of a file, by name.
@@ -123,7 +144,21 @@ func targetOf(node ast.Node) (target string, isMark bool) {
 	return target, true
 }
 
-// targetsOf returns the targets of the marks that a name leads to.
+// findUnreachedMark returns the name of a declaration with a mark that no test or benchmark leads to, or "".
+func (r *references) findUnreachedMark() string {
+	reached := map[string]bool{}
+	for _, name := range slices.Concat(r.tests, r.benchmarks) {
+		r.targetsOf(name, reached)
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.marks)) {
+		if !reached[name] {
+			return name
+		}
+	}
+	return ""
+}
+
+// targetsOf returns the targets of the marks that a name leads to. It adds the names on the way to seen.
 func (r *references) targetsOf(name string, seen map[string]bool) []string {
 	if seen[name] {
 		return nil

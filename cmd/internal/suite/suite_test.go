@@ -59,6 +59,25 @@ func TestMarkThatNoTargetWouldFindIsAnError(t *testing.T) {
 	}
 }
 
+func TestMarkThatNoTestReachesIsAnError(t *testing.T) {
+	for name, text := range map[string]string{
+		"unused":     `func unused(t *testing.T) { slowtest.Mark(t, "check-a") }`,
+		"FuzzMarked": `func FuzzMarked(f *testing.F) { slowtest.Mark(f, "check-a") }`,
+		"TestMain":   `func TestMain(m *testing.M) { if slowtest.Enabled("check-a") {} }`,
+	} {
+		_, err := findSlowTests(source(map[string]string{"a/a_test.go": text + "\nfunc TestQuick(t *testing.T) {}"}))
+		assert.ErrorContains(t, err, "a: "+name+" calls slowtest")
+	}
+}
+
+func TestAliasForSlowtestIsAnError(t *testing.T) {
+	for _, alias := range []string{"slow", "."} {
+		text := "import " + alias + ` "github.com/parley-chat/parley/config/slowtest"`
+		_, err := findSlowTests(source(map[string]string{"a/a_test.go": text}))
+		assert.ErrorContains(t, err, "a/a_test.go: want slowtest imported without an alias")
+	}
+}
+
 func TestMakefileRunsEverySlowTest(t *testing.T) {
 	makefile, err := os.ReadFile("../../../Makefile")
 	require.NoError(t, err)
