@@ -33,9 +33,19 @@ func makeTarget(target string, log io.Writer) error {
 func (c checkAll) resultsFile() string          { return filepath.Join(c.dir, "results.json") }
 func (c checkAll) logFile(target string) string { return filepath.Join(c.dir, target+".log") }
 
-// start discards the results of the last run, and makes all targets.
+// start discards the logs and results of the targets, and makes them all. It keeps those of other targets.
 func (c checkAll) start(targets []string) error {
-	if err := os.RemoveAll(c.dir); err != nil {
+	results, err := c.load()
+	if err != nil {
+		return err
+	}
+	for _, target := range targets {
+		delete(results, target)
+		if err := os.Remove(c.logFile(target)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	if err := c.save(results); err != nil {
 		return err
 	}
 	return c.resume(targets)
@@ -43,15 +53,9 @@ func (c checkAll) start(targets []string) error {
 
 // resume makes the targets that haven't passed yet, and prints the results of all.
 func (c checkAll) resume(targets []string) error {
-	results := map[string]result{}
-	saved, err := os.ReadFile(c.resultsFile())
-	if err == nil {
-		err = json.Unmarshal(saved, &results)
-	} else if errors.Is(err, fs.ErrNotExist) {
-		err = os.MkdirAll(c.dir, 0o750)
-	}
+	results, err := c.load()
 	if err != nil {
-		return fmt.Errorf("%s: %w", c.resultsFile(), err)
+		return err
 	}
 	for i, target := range targets {
 		if results[target].Passed {
@@ -80,6 +84,21 @@ func (c checkAll) run(target string) (result, error) {
 		fmt.Fprintln(log, err)
 	}
 	return result{Passed: err == nil, Duration: time.Since(began).Round(time.Second)}, log.Close()
+}
+
+// load returns the saved results. If there are none, it creates their directory.
+func (c checkAll) load() (map[string]result, error) {
+	results := map[string]result{}
+	saved, err := os.ReadFile(c.resultsFile())
+	if err == nil {
+		err = json.Unmarshal(saved, &results)
+	} else if errors.Is(err, fs.ErrNotExist) {
+		err = os.MkdirAll(c.dir, 0o750)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", c.resultsFile(), err)
+	}
+	return results, nil
 }
 
 func (c checkAll) save(results map[string]result) error {

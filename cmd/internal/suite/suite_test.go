@@ -127,6 +127,23 @@ func TestCheckAllContinuesAfterAFailureAndResumes(t *testing.T) {
 	require.Equal(t, targets, made)
 }
 
+func TestCheckAllKeepsTheResultsOfOtherChecks(t *testing.T) {
+	targets := []string{"check-a", "check-b"}
+	var made []string
+	all := checkAll{dir: filepath.Join(t.TempDir(), "results"), out: io.Discard}
+	all.make = func(target string, _ io.Writer) error {
+		made = append(made, target)
+		return nil
+	}
+	require.NoError(t, all.start(targets))
+
+	made = nil
+	require.NoError(t, all.start([]string{"check-b"}))
+	require.FileExists(t, all.logFile("check-a"))
+	require.NoError(t, all.resume(targets))
+	require.Equal(t, []string{"check-b"}, made)
+}
+
 func TestSkipsAreListedByProgramWithHowToInstallIt(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "skipped")
 	var out strings.Builder
