@@ -114,6 +114,26 @@ func TestCancellationEndsAMoveThatIsBeingPrepared(t *testing.T) {
 	h.requireSettledIn("aa")
 }
 
+func TestCancellationEndsAMoveThatStartsMeanwhile(t *testing.T) {
+	t.Parallel()
+	h := newHomeOfAnn(t)
+	require.NoError(t, h.moveWith("aa", func(h homeOfAnn) {
+		announced := &logpb.UserHome{User: "ann", Home: "aa", NextHome: "bb", Moves: 1}
+		regiontest.Execute(t, h.shard, &logpb.Command{Moving: &logpb.Moving{User: "ann"}})
+		regiontest.Execute(t, h.shard, &logpb.Command{MoveUser: announced})
+	}))
+	h.requireSettledIn("aa")
+}
+
+func TestCancellationFailsIfTheUserLeavesMeanwhile(t *testing.T) {
+	t.Parallel()
+	h := newHomeOfAnn(t)
+	var refusal *state.Refusal
+	require.ErrorAs(t, h.moveWith("aa", func(h homeOfAnn) { h.move("bb") }), &refusal)
+	require.Equal(t, state.Conflict, refusal.Code)
+	h.requireSettledIn("bb")
+}
+
 // A user who is not recorded as moving would get the standby back as their next home, and their move would fail.
 func TestMoveStaysRecordedIfTheStandbyIsPreparedMeanwhile(t *testing.T) {
 	t.Parallel()

@@ -90,16 +90,24 @@ func (m *Moves) MoveUser(ctx context.Context, user, newHome string, report func(
 	return m.moveFrom(ctx, user, latest, newHome, report)
 }
 
-// mayMoveAfter reports whether a move to newHome continues although the user's record has changed from read to latest.
+// mayMoveAfter reports whether MoveUser should try again after a conflict. A conflict means that someone else changed
+// the user's record while MoveUser was running: read is the record that MoveUser started from, and latest is the record
+// now. Every change increments the record's Moves.
 //
-// Each step of a move is a compare-and-set, and the record also changes without an operator: Standby.Prepare adds the
-// standby, and a region that has learned a home by asking gets the count of moves only from the link. Both are a single
-// step, which a move that was not announced yet can follow. A cancellation takes two steps, and so it ends the move.
+// MoveUser tries again in two cases:
+//
+//   - The user's home is already newHome. For a move, another node has switched the home, and only the cleanup is left.
+//     For a cancellation, the user hasn't left yet, so it can still succeed. It then also cancels a move that another
+//     operator has just started, exactly as it would have if it had been requested a moment later.
+//   - The move wasn't announced yet, and the record has changed once, without a new home. Background work does that:
+//     Standby.Prepare adds the standby, or replication updates a record that this region had looked up elsewhere. A
+//     cancellation changes the record twice (see revertMove), so a canceled move is not restarted.
 func mayMoveAfter(read, latest *logpb.UserHome, newHome string) bool {
 	if latest.GetHome() == newHome {
-		return true // only the cleanup is left
+		return true
 	}
-	return read.GetNextHome() != newHome && latest.GetHome() == read.GetHome() && latest.GetMoves() == read.GetMoves()+1
+	wasAnnounced := read.GetNextHome() == newHome
+	return !wasAnnounced && latest.GetHome() == read.GetHome() && latest.GetMoves() == read.GetMoves()+1
 }
 
 // moveFrom is MoveUser for a user whose record is u. It fails with a conflict if the record changes meanwhile.
