@@ -137,17 +137,22 @@ func (s *stage) configure() {
 		if s.noDetours {
 			more += "detours: { enabled: false }\n"
 		}
+		admin := fmt.Sprintf("listen: %q", s.address(1000, i))
+		if n.program[0] != formerProgram { // which rejects objectives that were added later
+			admin += ", objectives_file: " + s.objectives()
+		}
 		text := fmt.Sprintf(`
 region: %[1]s
 node: %[2]s
 data_dir: %[3]s/data-%[2]s
 edge: { listen: %[4]q }
-admin: { listen: %[5]q, objectives_file: %[3]s/slo.yaml }
+admin: { %[5]s }
 peer: { listen: %[6]q, tls: { ca_file: %[3]s/ca.pem, cert_file: %[3]s/%[2]s.pem, key_file: %[3]s/%[2]s.key } }
 log: { voters: [%[7]s], shards: %[8]d }
 links: { %[9]s }
 auth: { keys: [ { alg: HS256, secret_file: %[3]s/secret } ] }
-%[10]s`, n.region, n.name, s.dir, s.address(0, i), s.address(1000, i), s.address(2000, i), voters, n.shards, strings.Join(links, ", "), more)
+%[10]s`, n.region, n.name, s.dir, s.address(0, i), admin, s.address(2000, i), voters,
+			n.shards, strings.Join(links, ", "), more)
 		require.NoError(s.t, os.WriteFile(filepath.Join(s.dir, n.name+".yaml"), []byte(text), 0o600))
 	}
 }
@@ -205,6 +210,7 @@ func (s *stage) restart(i int, program ...string) {
 	s.t.Helper()
 	s.end(i, os.Interrupt)
 	s.nodes[i].program = program
+	s.configure()
 	s.launch(i)
 }
 
