@@ -214,6 +214,17 @@ func (s *stage) chat() *atomic.Int64 {
 	return &size
 }
 
+// connectAlone connects a new user to a node until the incident ends, and returns them with a room of their own.
+func (s *stage) connectAlone(i int) (*testUser, event.Conv) {
+	s.t.Helper()
+	secret, err := auth.ReadSecret(filepath.Join(s.dir, "secret"))
+	require.NoError(s.t, err)
+	user := connect(s.t, secret, "alone-on-"+s.nodes[i].name, s.nodes[i].region, "http://"+s.address(0, i))
+	room, err := user.Create(s.t.Context(), wire.Create{Kind: event.ConvRoom, Name: "alone"})
+	require.NoError(s.t, err)
+	return user, room.ID
+}
+
 // incidents returns all incidents of the test.
 func (s *stage) incidents(p *monitor, database *storetest.Server, said *atomic.Int64) []incident {
 	const day = 24 * time.Hour
@@ -287,7 +298,10 @@ func (s *stage) incidents(p *monitor, database *storetest.Server, said *atomic.I
 	}, {
 		name: "most voters are killed", alerts: []string{"ParleyNoLeader"}, also: []string{"ParleyNodeGone", "ParleyNodeNotReady"},
 		cause: func() func() {
+			// Earlier incidents may have driven all users off the surviving node, which admits nobody without a leader.
+			sender, room := s.connectAlone(0)
 			down(true, 1, 2)
+			require.NoError(s.t, sender.Post(wire.Send{Conv: room, Kind: event.KindMessage, Text: "anyone there?"}, nil))
 			return func() {
 				down(false, 1, 2)
 				s.unsent()
