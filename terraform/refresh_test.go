@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/cmd/parley/parleytest"
 	"github.com/parley-chat/parley/config/slowtest"
 )
 
@@ -51,7 +52,9 @@ func TestNodeRefreshesItsFiles(t *testing.T) {
 		return out
 	}
 	t.Setenv("PATH", at("bin")+":"+os.Getenv("PATH"))
-	must("go", "build", "-o", at("bin/parley"), "../cmd/parley")
+	program, err := parleytest.Build(t.TempDir())
+	require.NoError(t, err)
+	must("install", "-D", program, at("bin/parley"))
 	must("cp", "modules/nodes/programs/parley-certificate", "modules/nodes/programs/parley-refresh", at("bin"))
 	must("parley", "certs", "--out", at("certs"), "--node", "another")
 	t.Setenv("TMPDIR", dir)

@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cluster/report"
+	"github.com/parley-chat/parley/cmd/parley/parleytest"
 	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/client"
@@ -43,7 +44,10 @@ func newWorld(t *testing.T) *world {
 	manual, err := os.ReadFile("README.md")
 	require.NoError(t, err)
 	w.manual = elsewhere.Replace(string(manual))
-	w.shell(`cd ../.. && git ls-files -z terraform | xargs -0 cp --parents -t "$0" && go build -o "$0/parley" ./cmd/parley`)
+	w.shell(`cd ../.. && git ls-files -z terraform | xargs -0 cp --parents -t "$0"`)
+	program, err := parleytest.Build(t.TempDir())
+	require.NoError(t, err)
+	w.shell(fmt.Sprintf(`cp %q "$0/parley"`, program))
 	regions := w.dir + "/terraform/local/world.auto.tfvars"
 	text, err := os.ReadFile(regions)
 	require.NoError(t, err)
