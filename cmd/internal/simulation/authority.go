@@ -1,0 +1,237 @@
+package simulation
+
+import (
+	"slices"
+	"strings"
+)
+
+// fact is something that users or operators can look up, such as whether ann is a member of the room tea.
+type fact struct {
+	kind factKind
+	room string // "" unless it is about a conversation
+	name string // of a user or a device; "" unless it is about one
+}
+
+// String returns the fact for a report, such as "member tea ann".
+func (f fact) String() string {
+	return strings.Join(strings.Fields(string(f.kind)+" "+f.room+" "+f.name), " ")
+}
+
+type factKind string
+
+// These facts are rights. Their value is yes or no, and a restriction wins over a grant that hasn't seen it.
+const (
+	isMember        factKind = "member"
+	isOwner         factKind = "owner"
+	isUnbanned      factKind = "unbanned"
+	isPublic        factKind = "public"
+	isAdministrator factKind = "administrator"
+	isActive        factKind = "active"
+	isSignedIn      factKind = "signed-in"
+	hasCredentials  factKind = "credentials" // a user's sessions haven't been revoked; nobody can look it up
+)
+
+const (
+	yes = "yes"
+	no  = ""
+)
+
+func valueOf(holds bool) string {
+	if holds {
+		return yes
+	}
+	return no
+}
+
+// holdsAtFirst reports whether a right needs no grant.
+func (k factKind) holdsAtFirst() bool { return k == isUnbanned || k == isActive || k == hasCredentials }
+
+func (k factKind) isRight() bool {
+	return k.holdsAtFirst() || slices.Contains([]factKind{isMember, isOwner, isPublic, isAdministrator, isSignedIn}, k)
+}
+
+// effect is a value that a decision gives a fact.
+type effect struct {
+	fact  fact
+	value string
+	// isCertain is false if the decision may leave the fact as it is, even when it is acknowledged.
+	isCertain bool
+}
+
+// need is a right that a decision rests on.
+type need struct {
+	fact fact
+	// isCertain is false if the promises leave open whether the decision is void without the right.
+	isCertain bool
+}
+
+// authority derives from a history what the facts must be. It states the promise, not the merge rules:
+//
+//   - A grant overrides only the restrictions that its region had seen.
+//   - A decision is void if it was concurrent with the withdrawal of a right that it needs, or if only void decisions
+//     granted that right.
+//   - Any other acknowledged decision stands until one that has seen it replaces it.
+//
+// It claims nothing where the history leaves room for doubt, such as for two owners who remove each other.
+type authority struct {
+	*history
+
+	attempts map[fact][]attempt // in the order of the history
+	firm     map[*decision]bool // the results of stands
+}
+
+// attempt is an effect of a decision that wasn't refused.
+type attempt struct {
+	*decision
+	effect
+}
+
+func newAuthority(h *history) *authority {
+	a := &authority{history: h, attempts: make(map[fact][]attempt), firm: make(map[*decision]bool)}
+	for _, d := range h.decisions {
+		if d.outcome == refused {
+			continue
+		}
+		for _, e := range d.effects {
+			a.attempts[e.fact] = append(a.attempts[e.fact], attempt{d, e})
+		}
+		a.firm[d] = a.stands(d) // it depends only on earlier results
+	}
+	// A later attempt can contest a decision, so the pass above was too hopeful. Each further one only takes back.
+	for isChanged := true; isChanged; {
+		isChanged = false
+		for _, d := range h.decisions {
+			if a.firm[d] && !a.stands(d) {
+				a.firm[d], isChanged = false, true
+			}
+		}
+	}
+	return a
+}
+
+// stands reports whether a decision certainly counts: it was acknowledged, and nobody has contested its rights.
+func (a *authority) stands(d *decision) bool {
+	return d.isSafe() && !slices.ContainsFunc(d.needs, func(n need) bool { return !a.wasHeldFor(d, n.fact) })
+}
+
+// wasHeldFor reports whether a right was certainly held when d was taken, and withdrawn only in the knowledge of d.
+func (a *authority) wasHeldFor(d *decision, right fact) bool {
+	isUncontested := func(grant *decision) bool {
+		return !slices.ContainsFunc(a.attempts[right], func(x attempt) bool {
+			return x.value == no && x.decision != d && !a.hasSeen(x.decision, d) &&
+				(grant == nil || !a.hasSeen(grant, x.decision))
+		})
+	}
+	if right.kind.holdsAtFirst() && isUncontested(nil) {
+		return true
+	}
+	return slices.ContainsFunc(a.attempts[right], func(x attempt) bool {
+		return x.value == yes && a.isFirm(x) && a.hasSeen(d, x.decision) && isUncontested(x.decision)
+	})
+}
+
+// isFirm reports whether an attempt has certainly taken effect. A repeated grant may have changed nothing, so it is
+// only as good as the earlier ones.
+func (a *authority) isFirm(x attempt) bool {
+	return x.isCertain && a.firm[x.decision] && !slices.ContainsFunc(a.attempts[x.fact], func(earlier attempt) bool {
+		return earlier.start < x.start && x.value != no && earlier.value == x.value && !a.firm[earlier.decision]
+	})
+}
+
+// knowledge selects the restrictions that count: all of them, or those that a region has seen.
+type knowledge func(*decision) bool
+
+func omniscient(*decision) bool { return true }
+
+// isVoid reports whether a decision certainly must not count.
+func (a *authority) isVoid(d *decision, knows knowledge) bool {
+	return slices.ContainsFunc(d.needs, func(n need) bool {
+		if !n.isCertain {
+			return false
+		}
+		grants, voidGrants := 0, 0
+		for _, x := range a.attempts[n.fact] {
+			switch {
+			case x.value == no && a.isFirm(x) && knows(x.decision) && a.areConcurrent(d, x.decision):
+				return true
+			case x.value == yes && !a.cannotHaveSeen(d, x.decision):
+				if grants++; x.start < d.start && a.isVoid(x.decision, knows) {
+					voidGrants++
+				}
+			}
+		}
+		return grants > 0 && grants == voidGrants && !n.fact.kind.holdsAtFirst() && !a.mayBeInherited(n.fact)
+	})
+}
+
+// mayBeInherited reports whether a right can be held without a grant: a room that loses its owners gets a new one.
+// That can't happen while nobody has touched its creator.
+func (a *authority) mayBeInherited(right fact) bool {
+	if right.kind != isOwner {
+		return false
+	}
+	isCreation := func(d *decision) bool { return d.step.Verb == "create" && d.room == right.room }
+	i := slices.IndexFunc(a.decisions, isCreation)
+	if i < 0 || !a.decisions[i].isSafe() {
+		return true
+	}
+	creator := a.decisions[i].step.Actor
+	against := slices.Concat(a.attempts[owner(right.room, creator)], a.attempts[active(creator)])
+	return slices.ContainsFunc(against, func(x attempt) bool { return x.value == no })
+}
+
+// verdict is the value that a fact must have.
+type verdict struct {
+	value string
+	// because is the decision that has set the value; nil if the fact has never validly changed.
+	because *decision
+	// despite is why a wrong implementation might disagree.
+	despite cause
+}
+
+// cause tells violations apart by what has competed with the right outcome.
+type cause string
+
+const (
+	noCause        cause = ""
+	voidDecision   cause = "after a void decision"
+	concurrentRace cause = "after a concurrent grant"
+)
+
+// expect returns the value that a fact must have, or false if it can have several.
+func (a *authority) expect(f fact, knows knowledge) (verdict, bool) {
+	var valid []attempt
+	despite := noCause
+	for _, x := range a.attempts[f] {
+		isRevocation := f.kind == isSignedIn && x.value == no // it may stand although its deactivation is void
+		if !isRevocation && a.isVoid(x.decision, knows) {
+			despite = voidDecision
+		} else {
+			valid = append(valid, x)
+		}
+	}
+	for _, x := range slices.Backward(valid) {
+		if v, ok := a.prevails(x, valid); ok && knows(x.decision) && (v.value == yes || !a.mayBeInherited(f)) {
+			v.despite = max(v.despite, despite)
+			return v, true
+		}
+	}
+	initial := valueOf(f.kind.holdsAtFirst())
+	isUntouched := !slices.ContainsFunc(valid, func(x attempt) bool { return x.value != initial })
+	return verdict{value: initial, despite: despite}, f.kind.isRight() && isUntouched && !a.mayBeInherited(f)
+}
+
+// prevails returns the verdict for an attempt if it certainly wins over all that disagree with it.
+func (a *authority) prevails(x attempt, others []attempt) (v verdict, ok bool) {
+	v = verdict{value: x.value, because: x.decision}
+	for _, other := range others {
+		switch {
+		case other.value == x.value || a.hasSeen(x.decision, other.decision):
+		case x.fact.kind.isRight() && x.value == no && a.cannotHaveSeen(other.decision, x.decision):
+			v.despite = concurrentRace
+		default:
+			return v, false
+		}
+	}
+	return v, a.isFirm(x)
+}

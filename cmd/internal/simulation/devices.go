@@ -1,0 +1,114 @@
+package simulation
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/golang-jwt/jwt/v5"
+	"golang.org/x/oauth2"
+)
+
+// device is a session of a built-in account.
+type device struct{ user, token string }
+
+func signedIn(name string) fact { return fact{kind: isSignedIn, name: name} }
+
+// passwordFor returns a password that follows the rules.
+func passwordFor(word string) string { return "plum ferry lantern " + word }
+
+// deviceVerbs are the requests of users with a password.
+var deviceVerbs = []verb{
+	{"register", topicDevices, 1, byNewAccount, args(argNewDevice), func(c *call) error {
+		c.passwords[c.actor()] = passwordFor("at first")
+		return c.signInWithPassword("/v1/login/register")
+	}},
+	{"sign-in", topicDevices, 2, byAccount, args(argNewDevice), func(c *call) error {
+		return c.signInWithPassword("/v1/login/password")
+	}},
+	{"terminal", topicDevices, 4, byAccount, args(argDevice, argNewDevice), signInTerminal},
+	{"sign-out", topicDevices, 3, byAccount, args(argDevice), func(c *call) error {
+		c.scope = everywhere
+		c.sets(no, signedIn(c.arg(0)))
+		return c.overHTTP(http.MethodDelete, "/v1/session", c.devices[c.arg(0)].token, nil, nil)
+	}},
+	{"sign-out-other", topicDevices, 2, byAccount, args(argDevice, argDevice), func(c *call) error {
+		var claims jwt.RegisteredClaims
+		_, _, err := jwt.NewParser().ParseUnverified(c.devices[c.arg(1)].token, &claims)
+		if err != nil || c.devices[c.arg(0)].user != c.devices[c.arg(1)].user {
+			return errors.Join(errNotSent, err)
+		}
+		c.scope = everywhere
+		c.sets(no, signedIn(c.arg(1)))
+		return c.overHTTP(http.MethodDelete, "/v1/account/devices/"+claims.ID, c.devices[c.arg(0)].token, nil, nil)
+	}},
+	{"password", topicDevices, 1, byAccount, args(argDevice, argWord), changePassword},
+}
+
+// credentials is a right that ends with any revocation of all of a user's sessions.
+func credentials(user string) fact { return fact{kind: hasCredentials, name: user} }
+
+// signsOutAll declares that the step ends a user's sessions.
+func (c *call) signsOutAll(user string) {
+	c.maySet(no, credentials(user))
+	for name, d := range c.devices {
+		if d.user == user {
+			c.sets(no, signedIn(name))
+		}
+	}
+}
+
+// startsSession sends a request that returns the token of the device in the last argument.
+func (c *call) startsSession(user, path string, body object) error {
+	name := c.arg(len(c.step.Args) - 1)
+	c.scope = everywhere
+	c.uses(active(user), credentials(user))
+	c.sets(yes, signedIn(name))
+	var session struct{ Token string }
+	err := c.overHTTP(http.MethodPost, path, "", body, &session)
+	if err == nil {
+		c.devices[name] = device{user: user, token: session.Token}
+	}
+	return err
+}
+
+func (c *call) signInWithPassword(path string) error {
+	user := c.actor()
+	return c.startsSession(user, path, object{"user": user, "password": c.passwords[user], "token": true})
+}
+
+// signInTerminal has one device approve another, as parley chat does.
+func signInTerminal(c *call) error {
+	browser, verifier := c.devices[c.arg(0)], strings.Repeat(c.arg(1)+"-", 43)[:43]
+	var approval struct{ Code string }
+	challenge := object{"challenge": oauth2.S256ChallengeFromVerifier(verifier)}
+	if err := c.overHTTP(http.MethodPost, "/v1/terminal/code", browser.token, challenge, &approval); err != nil {
+		return fmt.Errorf("%w: approve: %w", errNotSent, err)
+	}
+	c.requires(signedIn(c.arg(0)))
+	return c.startsSession(browser.user, "/v1/terminal/token", object{"code": approval.Code, "verifier": verifier})
+}
+
+// changePassword signs out all devices but the one that asks.
+func changePassword(c *call) error {
+	d, password := c.devices[c.arg(0)], passwordFor(c.arg(1))
+	var proof struct{ Proof string }
+	old := object{"password": c.passwords[d.user]}
+	if err := c.overHTTP(http.MethodPost, "/v1/account/proof", d.token, old, &proof); err != nil {
+		return fmt.Errorf("%w: prove: %w", errNotSent, err)
+	}
+	c.scope = everywhere
+	c.uses(active(d.user), signedIn(c.arg(0)))
+	c.signsOutAll(d.user)
+	c.effects = slices.DeleteFunc(c.effects, func(e effect) bool { return e.fact == signedIn(c.arg(0)) })
+	header := bearer(d.token)
+	header.Set("Parley-Proof", proof.Proof)
+	url := c.world.Region(c.step.Region).URL() + "/v1/account/password"
+	err := c.request(c.ctx, http.MethodPut, url, header, object{"password": password}, nil)
+	if err == nil {
+		c.passwords[d.user] = password
+	}
+	return err
+}

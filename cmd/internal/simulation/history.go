@@ -1,0 +1,108 @@
+package simulation
+
+import (
+	"math"
+	"slices"
+)
+
+// never is the end of a decision that may still take effect.
+const never = math.MaxInt
+
+// outcome is what the actor of a request knows about it.
+type outcome int
+
+const (
+	unknown outcome = iota // it may have taken effect, or still may
+	acknowledged
+	refused
+)
+
+// String returns the outcome for a log.
+func (o outcome) String() string { return [...]string{"unknown", "acknowledged", "refused"}[o] }
+
+// scope says which regions store a decision.
+type scope int
+
+const (
+	atHome     scope = iota // the regions that serve a user
+	inRoom                  // those with a replica of the room
+	everywhere              // all
+)
+
+// decision is a request that was sent, and what it means. Times are the indexes of steps.
+type decision struct {
+	step       Step
+	start, end int
+	outcome    outcome
+	servedBy   string // the region that has taken it, if the actor knows that
+	scope      scope
+	room       string // if its scope is inRoom
+	content    string // text that it adds to the room, and that no other step has sent; may be ""
+	effects    []effect
+	needs      []need
+	// isAtRisk is set if a disk was destroyed that may have had the only copy.
+	isAtRisk bool
+}
+
+// isSafe reports whether the decision was acknowledged, and no destroyed disk excuses its loss.
+func (d *decision) isSafe() bool { return d.outcome == acknowledged && !d.isAtRisk }
+
+// history is what has happened in a run. It answers who can have known what from the network's side alone, without
+// asking the nodes. Both of its answers are conservative, so for many pairs of decisions neither holds.
+type history struct {
+	decisions []*decision
+	// sides has, for each step, the groups of regions that could reach each other, directly or not.
+	sides [][][]string
+	// settled has the steps after which all regions had everything, in order.
+	settled []int
+	// recoveries has the steps at which a region lost its disks.
+	recoveries []int
+}
+
+// settledBefore returns the latest step before another after which all regions had everything, or -1 if there is none,
+// or if a region has lost its disks between then and upto.
+func (h *history) settledBefore(step, upto int) int {
+	i, _ := slices.BinarySearch(h.settled, step)
+	if i == 0 || h.hasRecovery(h.settled[i-1], upto) {
+		return -1
+	}
+	return h.settled[i-1]
+}
+
+// hasRecovery reports whether a region has lost its disks after one step, and by another.
+func (h *history) hasRecovery(from, upto int) bool {
+	return slices.ContainsFunc(h.recoveries, func(step int) bool { return from < step && step <= upto })
+}
+
+// hasSeen reports whether the region that took b certainly knew of a by then.
+func (h *history) hasSeen(b, a *decision) bool {
+	if a.end <= h.settledBefore(b.start, b.end) {
+		return true
+	}
+	return a.end < b.start && a.scope == inRoom && a.room == b.room && a.servedBy != "" && a.servedBy == b.servedBy &&
+		!h.hasRecovery(a.start, b.end)
+}
+
+// cannotHaveSeen reports whether no news of a can have reached the region that took b by then.
+func (h *history) cannotHaveSeen(b, a *decision) bool {
+	if b.end < a.start {
+		return true
+	}
+	if a.outcome != acknowledged || b.outcome != acknowledged {
+		return false // it may have been forwarded anywhere
+	}
+	informed := []string{a.step.Region}
+	for _, groups := range h.sides[a.start : b.end+1] {
+		for _, group := range groups {
+			if slices.ContainsFunc(group, func(region string) bool { return slices.Contains(informed, region) }) {
+				informed = append(informed, group...)
+			}
+		}
+	}
+	return !slices.Contains(informed, b.step.Region)
+}
+
+// areConcurrent reports whether two decisions were certainly taken without knowledge of each other.
+func (h *history) areConcurrent(a, b *decision) bool {
+	return h.cannotHaveSeen(a, b) && h.cannotHaveSeen(b, a)
+}

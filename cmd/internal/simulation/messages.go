@@ -1,0 +1,191 @@
+package simulation
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/parley-chat/parley/edge/client"
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// searchWord is in the text of every message.
+const searchWord = "note"
+
+// post is a message, an edit or a reaction.
+type post struct {
+	*decision
+
+	frame   wire.Send // its key is the post's name
+	id      event.ID
+	answers chan answer // has the response if it comes after the step
+	// source is the post whose deletion, or whose author's erasure, may take this one's content. It may be nil.
+	source    *post
+	deletions []*decision
+}
+
+// answer is the response to a post.
+type answer struct {
+	sent *wire.Sent
+	err  error
+}
+
+var messageVerbs = []verb{
+	{"say", topicTalk, 6, byMember, args(argConv, argNewMessage), func(c *call) error {
+		return c.post(c.arg(0), nil, c.message(c.arg(0)))
+	}},
+	{"mention", topicMessages, 1, byMember, args(argConv, argMember, argNewMessage), func(c *call) error {
+		f := c.message(c.arg(0))
+		f.Mentions = []string{c.arg(1)}
+		return c.post(c.arg(0), nil, f)
+	}},
+	{"reply", topicMessages, 3, byMember, args(argMessage, argNewMessage), func(c *call) error {
+		to := c.posts[c.arg(0)]
+		f := c.message(to.room)
+		f.Ref, f.Thread, f.InThread = to.id, to.root(), true
+		return c.post(to.room, nil, f)
+	}},
+	{"edit", topicMessages, 2, byAuthor, args(argMessage, argWord), func(c *call) error {
+		of := c.posts[c.arg(0)]
+		f := c.message(of.room)
+		f.Kind, f.Ref, f.Thread = event.KindEdit, of.id, of.root()
+		return c.post(of.room, of, f)
+	}},
+	{"react", topicMessages, 1, byMember, args(argMessage, argWord), func(c *call) error {
+		to := c.posts[c.arg(0)]
+		f := wire.Send{Key: c.arg(1), Kind: event.KindReaction, Text: "👍", Ref: to.id, Thread: to.root()}
+		return c.post(to.room, to, f)
+	}},
+	{"attach", topicMessages, 2, byMember, args(argConv, argNewMessage), attach},
+	{"forward", topicMessages, 2, byMember, args(argMessage, argConv, argNewMessage), func(c *call) error {
+		of := c.posts[c.arg(0)]
+		f := wire.Send{Key: c.arg(2), Text: of.frame.Text, Files: of.frame.Files}
+		f.Forward = wire.Original{Conv: of.frame.Conv, Ref: of.id}
+		err := c.post(c.arg(1), of, f)
+		for p := of; err != nil && p != nil; p = p.source {
+			p.content = "" // the actor has typed it into a region that may be outside its zone
+		}
+		return err
+	}},
+	{"delete", topicMessages, 3, byAuthor, args(argMessage), func(c *call) error {
+		p := c.deletes(c.arg(0))
+		f := wire.Send{Conv: p.frame.Conv, Kind: event.KindDelete, Ref: p.id, Thread: p.root()}
+		return c.asUser(func(u *client.Client) error { return errorOf(u.Send(c.ctx, f)) })
+	}},
+	{"pin", topicMessages, 1, byOwner, args(argMessage, argOnOff), func(c *call) error {
+		p := c.posts[c.arg(0)]
+		return c.asUser(func(u *client.Client) error {
+			return onOff(c.arg(1), u.Pin, u.Unpin)(c.ctx, c.in(p.room).id, p.id)
+		})
+	}},
+	{"report", topicModeration, 1, byMember, args(argMessage), func(c *call) error {
+		p := c.posts[c.arg(0)]
+		return c.asUser(func(u *client.Client) error { return u.Report(c.ctx, p.frame.Conv, p.id, event.ReasonSpam) })
+	}},
+}
+
+// errorOf drops a response.
+func errorOf[Response any](_ Response, err error) error { return err }
+
+// onOff returns one of two values for the word on or off.
+func onOff[T any](word string, on, off T) T {
+	if word == "on" {
+		return on
+	}
+	return off
+}
+
+// root returns the first message of the post's thread, or nothing if that is the post itself.
+func (p *post) root() event.ID {
+	if p.frame.Thread.IsZero() {
+		return p.frame.Ref
+	}
+	return p.frame.Thread
+}
+
+// message returns a message whose name is the step's last argument.
+func (c *call) message(conv string) wire.Send {
+	name := c.arg(len(c.step.Args) - 1)
+	c.content = fmt.Sprintf("%s %s in %s.", searchWord, name, conv)
+	return wire.Send{Key: name, Text: c.content}
+}
+
+// deletes declares that the step deletes a message, and returns that.
+func (c *call) deletes(name string) *post {
+	p := c.posts[name]
+	c.in(p.room)
+	p.deletions = append(p.deletions, c.decision)
+	return p
+}
+
+func attach(c *call) error {
+	f := c.message(c.arg(0))
+	err := c.asUser(func(u *client.Client) error {
+		file := event.File{Name: f.Key + ".txt", Size: int64(len(f.Text))}
+		id, err := u.UploadFor(c.ctx, c.convs[c.arg(0)].id, file, strings.NewReader(f.Text))
+		f.Files = []string{id}
+		return err
+	})
+	if err != nil {
+		return fmt.Errorf("%w: upload: %w", errNotSent, err)
+	}
+	return c.post(c.arg(0), nil, f)
+}
+
+// post queues an event in the actor's client, which repeats it until a node answers, if need be many steps later.
+func (c *call) post(conv string, source *post, f wire.Send) error {
+	if c.posts[f.Key] != nil {
+		return errNotSent
+	}
+	f.Conv = c.in(conv).id
+	p := &post{decision: c.decision, frame: f, source: source, answers: make(chan answer, 1)}
+	c.posts[f.Key] = p
+	answers, user := p.answers, c.session(c.actor(), c.step.Region)
+	if err := user.Post(f, func(sent *wire.Sent, err error) { answers <- answer{sent, err} }); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(c.ctx, connectTimeout)
+	defer cancel()
+	select {
+	case a := <-p.answers:
+		return p.record(a)
+	case <-ctx.Done():
+		return client.ErrUnanswered
+	}
+}
+
+// record stores a response, and returns its error.
+func (p *post) record(a answer) error {
+	if p.answers = nil; a.err == nil {
+		p.id, p.servedBy = a.sent.ID, event.RegionOf(a.sent.ID.Origin)
+	}
+	return a.err
+}
+
+// collectAnswers records the responses that have come late. A late refusal leaves the outcome unknown, because it may
+// answer a repetition.
+func (r *run) collectAnswers() {
+	for _, p := range r.posts {
+		select {
+		case a := <-p.answers:
+			if p.record(a) == nil {
+				p.outcome, p.end = acknowledged, min(r.now, len(r.sides)-1)
+				p.isAtRisk = p.isAtRisk || r.hasRecovery(p.start, r.now)
+			}
+		default:
+		}
+	}
+}
+
+// checkAnswered returns an error if the client of one of some users still has a post to deliver.
+func (r *run) checkAnswered(users []User) error {
+	r.collectAnswers()
+	for _, p := range r.posts {
+		if p.answers != nil && slices.ContainsFunc(users, func(u User) bool { return u.Name == p.step.Actor }) {
+			return fmt.Errorf("%q has no response", p.step)
+		}
+	}
+	return nil
+}

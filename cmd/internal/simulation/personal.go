@@ -1,0 +1,103 @@
+package simulation
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/parley-chat/parley/edge/client"
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// These facts have the value of the latest change that has seen all others.
+const (
+	displayName       factKind = "display-name"
+	userStatus        factKind = "status"
+	notificationLevel factKind = "notification-level"
+	hasBlocked        factKind = "blocked"
+)
+
+// personalVerbs change what belongs to one user.
+var personalVerbs = []verb{
+	{"read", topicPersonal, 3, byMember, args(argMessage), func(c *call) error {
+		p := c.posts[c.arg(0)]
+		if !slices.ContainsFunc(c.session(c.actor(), c.step.Region).Received(), p.is) {
+			return errNotSent // the client would repeat the mark on later connections, until its region has the message
+		}
+		return c.asUser(func(u *client.Client) error { return u.Mark(p.frame.Conv, p.cursor()) })
+	}},
+	{"follow", topicPersonal, 2, byMember, args(argMessage, argOnOff), func(c *call) error {
+		p := c.posts[c.arg(0)]
+		return c.asUser(func(u *client.Client) error {
+			return errorOf(u.Follow(c.ctx, p.frame.Conv, p.id, c.arg(1) == "on"))
+		})
+	}},
+	{"read-thread", topicPersonal, 1, byMember, args(argMessage), func(c *call) error {
+		p := c.posts[c.arg(0)]
+		return c.asUser(func(u *client.Client) error {
+			return errorOf(u.MarkThread(c.ctx, p.frame.Conv, p.id, p.cursor()))
+		})
+	}},
+	{"profile", topicPersonal, 1, byUser, args(argWord), func(c *call) error {
+		c.scope = everywhere
+		c.uses(active(c.actor()))
+		c.sets(c.arg(0), fact{kind: displayName, name: c.actor()})
+		f := wire.SetProfile{Name: new(c.arg(0))}
+		return c.asUser(func(u *client.Client) error { return u.SetProfile(c.ctx, f) })
+	}},
+	{"status", topicPersonal, 1, byUser, args(argWord), func(c *call) error {
+		c.scope = everywhere
+		c.uses(active(c.actor()))
+		c.sets(c.arg(0), fact{kind: userStatus, name: c.actor()})
+		f := wire.SetProfile{Status: new(c.arg(0))}
+		return c.asUser(func(u *client.Client) error { return u.SetProfile(c.ctx, f) })
+	}},
+	{"notify", topicPersonal, 1, byUser, args("all|mentions|none"), func(c *call) error {
+		c.uses(active(c.actor()))
+		c.sets(c.arg(0), fact{kind: notificationLevel, name: c.actor()})
+		return c.asUser(func(u *client.Client) error { return errorOf(u.Notify(c.ctx, wire.Notify{Level: c.arg(0)})) })
+	}},
+	{"favorite", topicPersonal, 1, byMember, args(argConv, argOnOff), func(c *call) error {
+		f := wire.Notify{Conv: c.convs[c.arg(0)].id, Favourite: new(c.arg(1) == "on")}
+		return c.asUser(func(u *client.Client) error { return errorOf(u.Notify(c.ctx, f)) })
+	}},
+	{"add-record", topicPersonal, 1, byUser, args(argWord), func(c *call) error {
+		f := wire.AddRecords{Records: []string{c.arg(0)}}
+		return c.asUser(func(u *client.Client) error { return u.AddRecords(c.ctx, f) })
+	}},
+	{"bot", topicPersonal, 1, byUser, args(argOnOff), func(c *call) error {
+		if c.arg(0) == "on" {
+			return c.overHTTP(http.MethodPost, "/v1/bots", c.token(c.actor()), object{"name": "bot"}, nil)
+		}
+		return c.overHTTP(http.MethodDelete, "/v1/bots/bot", c.token(c.actor()), nil, nil)
+	}},
+	{"direct", topicPersonal, 2, byUser, args(argNewDirect, argNewMember), openDirect},
+	{"block", topicPersonal, 1, byMember, args(argDirect, argOnOff), func(c *call) error {
+		c.uses(active(c.actor()))
+		c.sets(valueOf(c.arg(1) == "on"), fact{kind: hasBlocked, room: c.arg(0), name: c.actor()})
+		return c.asUser(func(u *client.Client) error {
+			return onOff(c.arg(1), u.Block, u.Unblock)(c.ctx, c.convs[c.arg(0)].id)
+		})
+	}},
+	{"call", topicPersonal, 1, byMember, args(argDirect, argWord, "started|missed"), func(c *call) error {
+		f := wire.ReportCall{Conv: c.convs[c.arg(0)].id, Call: c.arg(1), State: c.arg(2)}
+		return c.asUser(func(u *client.Client) error { return u.ReportCall(c.ctx, f) })
+	}},
+}
+
+// cursor returns the cursor that covers the post.
+func (p *post) cursor() event.Cursor { return event.Cursor{}.With(p.id.Origin, p.id.Seq) }
+
+func openDirect(c *call) error {
+	name, other := c.arg(0), c.arg(1)
+	id := event.Direct(c.actor(), other)
+	if c.convName(id) != "" {
+		return errNotSent
+	}
+	c.convs[name] = &conversation{id: id, isDirect: true}
+	c.in(name)
+	c.uses(active(c.actor()))
+	c.sets(yes, member(name, c.actor()), member(name, other))
+	f := wire.Create{Kind: event.ConvDM, Members: []string{other}}
+	return c.asUser(func(u *client.Client) error { return errorOf(u.Create(c.ctx, f)) })
+}

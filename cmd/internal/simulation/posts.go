@@ -1,0 +1,109 @@
+package simulation
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+
+	"github.com/parley-chat/parley/edge/client"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// postState is the fact that says what has become of the post with its name.
+const postState factKind = "post"
+
+// The values of a postState.
+const (
+	postIntact      = "intact"
+	postMissing     = "missing"
+	postDoubled     = "doubled"
+	postEmpty       = "empty"
+	postAltered     = "altered"
+	postWithoutFile = "without its file"
+)
+
+// observePosts records the state of each post of a conversation, from the history that a user has read.
+func (r *run) observePosts(ctx context.Context, u reader, conv string, events []*event.Event) error {
+	for name, p := range r.posts {
+		if p.room != conv {
+			continue
+		}
+		copies := slices.DeleteFunc(slices.Clone(events), func(e *event.Event) bool { return !p.is(e) })
+		state, err := p.stateOf(ctx, u, copies)
+		if err != nil {
+			return fmt.Errorf("file of %s: %w", name, err)
+		}
+		u.sees(fact{kind: postState, room: conv, name: name}, state)
+	}
+	return nil
+}
+
+// is reports whether an event is the post. A copy that has become a dup isn't.
+func (p *post) is(e *event.Event) bool {
+	return e.Conv == p.frame.Conv && e.From == p.step.Actor && e.Key == p.frame.Key && e.Kind != event.KindDup
+}
+
+func (p *post) stateOf(ctx context.Context, u reader, copies []*event.Event) (string, error) {
+	switch {
+	case len(copies) == 0:
+		return postMissing, nil
+	case len(copies) > 1:
+		return postDoubled, nil
+	case !copies[0].HasContent():
+		return postEmpty, nil
+	case copies[0].Text != p.frame.Text || len(copies[0].Files) != len(p.frame.Files):
+		return postAltered, nil
+	case len(p.frame.Files) == 0:
+		return postIntact, nil
+	}
+	var content []byte
+	file, err := u.Download(ctx, p.frame.Conv, copies[0].Files[0].ID)
+	if err == nil {
+		defer file.Close()
+		content, err = io.ReadAll(file)
+	}
+	switch {
+	case errors.As(err, new(*client.FileError)):
+		return postWithoutFile, nil
+	case string(content) != p.frame.Text:
+		return postAltered, err
+	}
+	return postIntact, err
+}
+
+// checkPost returns the violation for a post in a state, if there is one.
+func (r *run) checkPost(p *post, witness, state string) []Violation {
+	mustBeGone, mayBeGone := r.isGone(p)
+	v := Violation{Promise: exactlyOnce, Case: state, Detail: fmt.Sprintf("%s sees %q as %s", witness, p.step, state)}
+	switch {
+	case state == postDoubled || state == postAltered:
+	case state == postMissing && p.isSafe():
+	case state == postEmpty && !mayBeGone:
+	case state == postWithoutFile && !mustBeGone && p.isSafe():
+	case (state == postIntact || state == postWithoutFile) && mustBeGone:
+		v.Promise = deletedForGood
+	default:
+		return nil
+	}
+	return []Violation{v}
+}
+
+// checkDeliveries reports the messages that a client has received although its user was excluded.
+func (r *run) checkDeliveries(a *authority) {
+	for _, name := range slices.Sorted(maps.Keys(r.posts)) {
+		p := r.posts[name]
+		knows := func(d *decision) bool { return p.outcome == acknowledged && r.hasSeen(p.decision, d) }
+		for at, session := range r.sessions {
+			v, isCertain := a.expect(member(p.room, at.Name), knows)
+			if isCertain && v.value == no && slices.ContainsFunc(session.Received(), func(e *event.Event) bool {
+				return p.is(e) && e.HasContent()
+			}) {
+				detail := fmt.Sprintf("%s@%s received %q%s", at.Name, at.Home, p.step, v.explain())
+				r.report(Violation{Promise: onlyMembersRead, Case: v.label("delivery"), Detail: detail})
+			}
+		}
+	}
+}

@@ -1,0 +1,188 @@
+package simulation
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// operator is the actor of requests to a node's admin listener.
+const operator = "operator"
+
+// zoneName is the name of a scenario's only zone.
+const zoneName = "pinned"
+
+// Scenario is a world, and what happens in it. Its text has one setting or step on each line:
+//
+//	regions aa bb cc
+//	user ann aa
+//
+//	ann@aa create tea private
+//	isolate aa
+//	operator@bb admin-ban tea ann
+type Scenario struct {
+	Comment     []string // the lines that begin with #, without it
+	Breaks      []string // the Signature of each violation that the scenario is known to cause
+	Regions     []string
+	Voters      int
+	Delay       time.Duration // between two regions, one way
+	Standbys    map[string]string
+	Zone        []string // the regions of pinned rooms
+	HasDatabase bool
+	Users       []User
+	Steps       []Step
+}
+
+// User is a user with a token, who has signed in before the first step.
+type User struct{ Name, Home string }
+
+// Step is a request or a fault.
+type Step struct {
+	Actor  string // a user or operator; "" for a fault
+	Region string // where the actor connects
+	Verb   string
+	Args   []string
+}
+
+// String returns the step as a line of a scenario.
+func (s Step) String() string {
+	words := append([]string{s.Verb}, s.Args...)
+	if s.Actor != "" {
+		words = slices.Insert(words, 0, s.Actor+"@"+s.Region)
+	}
+	return strings.Join(words, " ")
+}
+
+// String returns the text that Parse reads.
+func (s *Scenario) String() string {
+	var b strings.Builder
+	line := func(words ...string) { b.WriteString(strings.TrimSpace(strings.Join(words, " ")) + "\n") }
+	for _, comment := range s.Comment {
+		line("#", comment)
+	}
+	for _, signature := range s.Breaks {
+		line("breaks", signature)
+	}
+	line("regions", strings.Join(s.Regions, " "))
+	if s.Voters > 1 {
+		line("voters", strconv.Itoa(s.Voters))
+	}
+	line("delay", s.Delay.String())
+	for _, region := range slices.Sorted(maps.Keys(s.Standbys)) {
+		line("standby", region, s.Standbys[region])
+	}
+	if s.Zone != nil {
+		line("zone", strings.Join(s.Zone, " "))
+	}
+	if s.HasDatabase {
+		line("database")
+	}
+	for _, u := range s.Users {
+		line("user", u.Name, u.Home)
+	}
+	line()
+	for _, step := range s.Steps {
+		line(step.String())
+	}
+	return b.String()
+}
+
+// Parse reads a scenario. An error names the line.
+func Parse(text string) (*Scenario, error) {
+	s := &Scenario{Voters: 1, Standbys: make(map[string]string)}
+	for i, line := range strings.Split(strings.TrimPrefix(text, "\ufeff"), "\n") {
+		if comment, ok := strings.CutPrefix(strings.TrimSpace(line), "#"); ok {
+			s.Comment = append(s.Comment, strings.TrimSpace(comment))
+		} else if words := strings.Fields(line); len(words) > 0 {
+			if err := s.parseLine(words[0], words[1:]); err != nil {
+				return nil, fmt.Errorf("line %d: %s: %w", i+1, words[0], err)
+			}
+		}
+	}
+	if len(s.Regions) == 0 {
+		return nil, errors.New(`regions: missing: want a line such as "regions aa bb cc"`)
+	}
+	return s, nil
+}
+
+func (s *Scenario) parseLine(first string, rest []string) (err error) {
+	switch first {
+	case "breaks":
+		s.Breaks = append(s.Breaks, strings.Join(rest, " "))
+	case "regions":
+		s.Regions = rest
+	case "voters":
+		if s.Voters, _ = strconv.Atoi(strings.Join(rest, " ")); s.Voters != 1 && s.Voters != 3 {
+			return errors.New("want 1 or 3")
+		}
+	case "delay":
+		s.Delay, err = time.ParseDuration(strings.Join(rest, " "))
+	case "standby":
+		if len(rest) != 2 {
+			return errors.New("want a region and its standby")
+		}
+		s.Standbys[rest[0]] = rest[1]
+		return s.checkRegions(rest...)
+	case "zone":
+		s.Zone = rest
+		return s.checkRegions(rest...)
+	case "database":
+		s.HasDatabase = true
+	case "user":
+		if len(rest) != 2 {
+			return errors.New("want a name and a home region")
+		}
+		s.Users = append(s.Users, User{Name: rest[0], Home: rest[1]})
+		return s.checkRegions(rest[1])
+	default:
+		return s.parseStep(first, rest)
+	}
+	return err
+}
+
+func (s *Scenario) parseStep(first string, rest []string) error {
+	step := Step{Verb: first, Args: rest}
+	if actor, region, hasActor := strings.Cut(first, "@"); hasActor && len(rest) > 0 {
+		step = Step{Actor: actor, Region: region, Verb: rest[0], Args: rest[1:]}
+		if err := s.checkRegions(region); err != nil {
+			return err
+		}
+	}
+	v := findVerb(step.Verb)
+	if v == nil {
+		return fmt.Errorf("unknown verb %q: want one of %s", step.Verb, strings.Join(verbNames(), ", "))
+	}
+	if !v.by.allows(step.Actor) || len(step.Args) != len(v.args) {
+		return fmt.Errorf("want %q", v.usage())
+	}
+	for i, arg := range step.Args {
+		if err := v.args[i].check(s, arg); err != nil {
+			return err
+		}
+	}
+	s.Steps = append(s.Steps, step)
+	return nil
+}
+
+func (s *Scenario) checkRegions(names ...string) error {
+	for _, name := range names {
+		if !slices.Contains(s.Regions, name) {
+			return fmt.Errorf("unknown region %q: want one of those in the line \"regions\" above", name)
+		}
+	}
+	return nil
+}
+
+// nodes returns the names of all nodes.
+func (s *Scenario) nodes() (all []string) {
+	for _, region := range s.Regions {
+		for i := 1; i <= s.Voters; i++ {
+			all = append(all, fmt.Sprintf("%s-%d", region, i))
+		}
+	}
+	return all
+}

@@ -1,0 +1,47 @@
+package simulation
+
+import (
+	"maps"
+	"slices"
+)
+
+// Shrink returns a smaller scenario for which fails still returns true. It leaves out ever smaller runs of steps
+// until each remaining one is needed, and then the settings, users and regions that aren't.
+func Shrink(s *Scenario, fails func(*Scenario) bool) *Scenario {
+	try := func(change func(*Scenario)) bool {
+		smaller := *s
+		smaller.Standbys = maps.Clone(s.Standbys)
+		smaller.Users, smaller.Steps = slices.Clone(s.Users), slices.Clone(s.Steps)
+		change(&smaller)
+		text := smaller.String()
+		if _, err := Parse(text); err != nil || text == s.String() || !fails(&smaller) {
+			return false
+		}
+		s = &smaller
+		return true
+	}
+	try(func(s *Scenario) { s.Voters = 1 }) // first, because it makes all other runs cheaper
+	for size := max(1, len(s.Steps)/2); ; size = max(1, size/2) {
+		before := len(s.Steps)
+		for end := len(s.Steps); end > 0; end -= size {
+			try(func(s *Scenario) { s.Steps = slices.Delete(s.Steps, max(0, end-size), end) })
+		}
+		if size == 1 && len(s.Steps) == before {
+			break
+		}
+	}
+	try(func(s *Scenario) { s.HasDatabase = false })
+	try(func(s *Scenario) { s.Zone = nil })
+	for _, region := range slices.Clone(s.Regions) {
+		try(func(s *Scenario) { delete(s.Standbys, region) })
+	}
+	for _, u := range slices.Clone(s.Users) {
+		try(func(s *Scenario) { s.Users = slices.DeleteFunc(s.Users, func(x User) bool { return x == u }) })
+	}
+	for _, region := range slices.Clone(s.Regions) {
+		try(func(s *Scenario) {
+			s.Regions = slices.DeleteFunc(slices.Clone(s.Regions), func(x string) bool { return x == region })
+		})
+	}
+	return s
+}
