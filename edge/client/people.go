@@ -60,5 +60,5 @@ func (c *Client) Uninvite(ctx context.Context, conv event.Conv, token string) er
 // Join joins a room by the token of an invitation. If another region has made the invitation, it waits until the user's home
 // region has the room.
 func (c *Client) Join(ctx context.Context, invitation string) (*wire.Conversation, error) {
-	return replyAs[*wire.Conversation](c.roundTrip(ctx, &wire.Join{ID: c.newID(), Invitation: invitation}))
+	return c.join(ctx, &wire.Join{ID: c.newID(), Invitation: invitation})
 }

@@ -35,6 +35,7 @@ type request struct {
 	notBefore time.Time  // not sent earlier
 	// isThrottled requests wait while the server has asked for a pause. These are messages and pages.
 	isThrottled bool
+	isJoin      bool      // the answer may also be the announcement of a room
 	isInFlight  bool      // sent on this connection and not answered
 	wasSent     bool      // sent at least once
 	sentAt      time.Time // the latest time

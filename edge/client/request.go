@@ -79,6 +79,9 @@ func (c *Client) handleAnswer(f wire.ServerFrame) {
 	if r == nil || r.answer == nil {
 		return
 	}
+	if info, ok := f.(*wire.Conversation); ok && r.isJoin {
+		c.handleJoined(info)
+	}
 	if refusal, ok := f.(*wire.Error); ok {
 		r.answer(nil, refusal)
 	} else {

@@ -16,7 +16,21 @@ func (c *Client) Rooms(ctx context.Context, f wire.ListRooms) (*wire.Rooms, erro
 
 // JoinRoom joins a public room. It is idempotent.
 func (c *Client) JoinRoom(ctx context.Context, conv event.Conv) (*wire.Conversation, error) {
-	return replyAs[*wire.Conversation](c.roundTrip(ctx, &wire.JoinRoom{ID: c.newID(), Conv: conv}))
+	return c.join(ctx, &wire.JoinRoom{ID: c.newID(), Conv: conv})
+}
+
+// join sends a request to join a room.
+func (c *Client) join(ctx context.Context, f wire.ClientFrame) (*wire.Conversation, error) {
+	r := &request{id: f.RequestID(), msg: wire.AppendClient(nil, f), isJoin: true}
+	return replyAs[*wire.Conversation](c.ask(ctx, r))
+}
+
+// handleJoined handles the answer to a join. The server announces the room in that answer, so for a user who has left
+// it earlier, the live stream continues there and not after their leave.
+func (c *Client) handleJoined(info *wire.Conversation) {
+	if s := c.convs[info.ID]; s != nil && s.hasLeft {
+		c.setLiveStart(info.ID, info.Head)
+	}
 }
 
 // Configure changes whether a room is public, for announcements, or archived. Only its owners may do that.
