@@ -2,7 +2,6 @@ package latency
 
 import (
 	"context"
-	"math"
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -23,8 +22,10 @@ func (rec *Recorder) AddProbe(start time.Time, to, what string, elapsed time.Dur
 // minute has skipped probes and others, it returns a kind of the others.
 func (rec *Recorder) LatestProbes(ctx context.Context, within time.Duration) (map[string]string, error) {
 	kinds, minutes := make(map[string]string), make(map[string]int64)
-	from := rec.cfg.Now().Add(-within).Unix() / 60
-	err := rec.readFromLeader(ctx, 0, from, math.MaxInt64, func(part *logpb.Measurements) error {
+	now := rec.cfg.Now()
+	// A clock that was ahead has left minutes in the future, which would hide all probes since.
+	from, before := now.Add(-within).Unix()/60, now.Unix()/60+1
+	err := rec.readFromLeader(ctx, 0, from, before, func(part *logpb.Measurements) error {
 		for _, m := range part.GetMinutes() { // in order
 			for _, c := range m.GetCells() {
 				to := c.GetFrom()
