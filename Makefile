@@ -119,6 +119,23 @@ check-all: ## run all the checks below (as root on Debian; RESUME=1 repeats only
 soak: ## run all tests SOAK times (20) with new random cases
 	RAPID_SEED=0 go test -race -count=$(SOAK) -timeout 4h -p $(PARALLEL) ./...
 
+# The options of make simulate: see docs/internals/testing.md.
+FOR      ?= $(if $(SEED),0,10m)
+SEED     ?=
+SCENARIO ?=
+DATABASE ?=
+BLIND    ?=
+
+.PHONY: simulate
+simulate: ## try new seeds in the simulation FOR=10m (or SEED=1234, or SCENARIO=file; DATABASE=1 adds PostgreSQL)
+	@cd cmd/internal/simulation && GOGC=400 REQUIRE_PROGRAMS=1 $(CURDIR)/.ci/in-memory \
+	  go test -timeout 0 -run '^TestSimulate$$' -for $(FOR) -failures $(TOOLS)/simulate $(if $(SEED),-seed $(SEED)) \
+	  $(if $(SCENARIO),-scenario $(abspath $(SCENARIO))) $(if $(DATABASE),-database) $(if $(BLIND),-blind)
+
+.PHONY: check-simulation
+check-simulation: ## run the simulation's scenarios that need PostgreSQL, and a few fixed seeds with it
+	$(SLOW) check-simulation
+
 .PHONY: check-slo
 check-slo: ## test the alerts against a real Prometheus and real nodes (2 minutes)
 	$(SLOW) check-slo

@@ -35,3 +35,21 @@ jobs:
           name: check-all
           path: .tools/check-all
           include-hidden-files: true
+
+  simulate:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+      - run: make simulate FOR=1h
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: simulate
+          path: .tools/simulate
+          include-hidden-files: true
