@@ -132,6 +132,11 @@ simulate: ## try new seeds in the simulation FOR=10m (or SEED=1234, or SCENARIO=
 	  go test -timeout 0 -run '^TestSimulate$$' -for $(FOR) -failures $(TOOLS)/simulate $(if $(SEED),-seed $(SEED)) \
 	  $(if $(SCENARIO),-scenario $(abspath $(SCENARIO))) $(if $(DATABASE),-database) $(if $(BLIND),-blind)
 
+.PHONY: check-races
+check-races: ## run the scenarios and the simulation's fixed cases with the race detector
+	GOFLAGS='$(GOFLAGS) $(QUICK_BUILD)' GOGC=400 .ci/in-memory go test -race -vet=off -count=1 -timeout 30m \
+	  ./cmd/internal/scenarios ./cmd/internal/simulation
+
 .PHONY: check-simulation
 check-simulation: ## run the simulation's scenarios that need PostgreSQL, and a few fixed seeds with it
 	$(SLOW) check-simulation
