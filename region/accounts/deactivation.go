@@ -28,7 +28,14 @@ func (a *Accounts) Deactivate(ctx context.Context, user string, now, tokensExpir
 	if err != nil {
 		return fmt.Errorf("deactivate %s: %w", user, err)
 	}
+	logins, err := a.shards.OfUser(user).Logins(ctx, &logpb.LoginsQuery{User: user})
+	if err != nil {
+		return fmt.Errorf("deactivate %s: %w", user, err)
+	}
 	account.Deactivated = max(now.UnixMilli(), account.GetReactivated(), account.GetDeactivated())
+	for _, l := range logins.GetLogins() { // the grants that it must end may have stamps that are ahead of this clock
+		account.Deactivated = max(account.GetDeactivated(), state.LatestLoginStamp(l))
+	}
 	if err := putAccount(ctx, a.shards.OfUser(user), account); err != nil { // this ends the user's access
 		return err
 	}

@@ -213,7 +213,8 @@ func TestDeactivationEndsGrantsAndErasureEndsCredentials(t *testing.T) {
 	require.NoError(t, r.Logins.SetAdministrator(ctx, "ann", true))
 	link := r.link(accounts.ResetByAdministrator, "")
 	r.signIn(nil)
-	require.NoError(t, r.Accounts.Deactivate(ctx, "ann", time.Now(), time.Time{}))
+	slowClock := time.Now().Add(-time.Minute) // the grants have later stamps
+	require.NoError(t, r.Accounts.Deactivate(ctx, "ann", slowClock, time.Time{}))
 	_, err := r.Logins.AddDevice(ctx, r.ann(), accounts.SignIn{Expires: time.Now().Add(time.Hour)})
 	require.ErrorIs(t, err, accounts.ErrDeactivated)
 	_, err = r.Accounts.Reactivate(ctx, "ann", time.Now())

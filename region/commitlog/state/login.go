@@ -146,7 +146,7 @@ func (t *txn) changeLogin(c *logpb.LoginChange) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	applyLoginChange(l, c, max(t.now, latestLoginStamp(l)+1, account.GetDeactivated()+1))
+	applyLoginChange(l, c, max(t.now, LatestLoginStamp(l)+1, account.GetDeactivated()+1))
 	if len(l.GetFields()) > maxLoginFields {
 		return refuse(BadRequest, "login: want up to %d fields", maxLoginFields), nil
 	}

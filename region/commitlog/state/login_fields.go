@@ -91,7 +91,8 @@ func checkLoginFields(fields []*logpb.LoginField) error {
 	return nil
 }
 
-func latestLoginStamp(l *logpb.Login) int64 {
+// LatestLoginStamp returns the stamp of the latest change to a login.
+func LatestLoginStamp(l *logpb.Login) int64 {
 	latest := l.GetErased()
 	for _, f := range l.GetFields() {
 		latest = max(latest, f.GetStamp())
