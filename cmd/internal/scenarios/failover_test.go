@@ -94,20 +94,21 @@ func TestStandbyServesTheUsersOfACutOffRegion(t *testing.T) {
 		phone.Say(direct, "from the cut-off region")
 
 		w.Heal()
+		want := []string{"before", "from the cut-off region", "from the standby"}
 		for _, d := range []*device{phone, laptop, cid} {
-			var texts []string
-			for _, e := range d.waitForEvents(direct, 4)[1:] {
-				texts = append(texts, e.Text)
+			for _, text := range want {
+				d.WaitFor(direct, text)
 			}
-			require.ElementsMatch(t, []string{"before", "from the cut-off region", "from the standby"}, texts)
 		}
 		w.Eventually("the standby hands its sessions back", func() bool {
 			s := bb.status()
 			return !s.Failovers[0].Active && s.Nodes[0].Sessions == 0
 		})
 		laptop.Say(direct, "back at home")
-		cid.waitForEvents(direct, 5)
+		cid.WaitFor(direct, "back at home")
 		for _, d := range []*device{phone, laptop, cid} {
+			// The laptop's first attempt may arrive at home after the cut. History then has a dup event in its place.
+			require.ElementsMatch(t, append(want, "back at home"), d.Messages(direct))
 			finds(d, "before", "before", "long before")
 			finds(d, "from:ann region", "from the cut-off region")
 			finds(d, "standby", "from the standby")
