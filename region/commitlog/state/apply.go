@@ -14,7 +14,8 @@ import (
 //   - 3: txn.version gates changes of behaviour. Voters of an earlier program apply entries of version 2 as they always
 //     did, so each new effect of an entry on the state applies from version 3 on.
 //   - 4: the commands with that version in the table of commands, and the effects that txn.version >= 4 gates.
-const Version = 4
+//   - 5: likewise.
+const Version = 5
 
 // Entry is an entry with its index in Raft's log. Decoded is nil for Raft's own entries.
 type Entry struct {

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"bytes"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -90,7 +91,8 @@ func TestEachUpgradeComparesWithOtherRegions(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, version > from, p.GetReconcile(), "from version %d to %d", from, version)
 		}
-		require.Equal(t, from < 3, aa.meta.GetUnindexed()[0] == tableEvent, "only events from before version 3 lack an index")
+		isIndexing := bytes.HasPrefix(aa.meta.GetUnindexed(), []byte{tableEvent})
+		require.Equal(t, from < 3, isIndexing, "only events from before version 3 lack an index")
 		rs.close()
 	}
 }
