@@ -15,19 +15,19 @@ import (
 
 // applyRow passes on a row that the hub has read, unless it is only about a conversation.
 func (s *Server) applyRow(row *state.Row) {
-	switch c := row.Change.(type) {
-	case *state.UserHomeChanged:
-		if c.UserHome.GetMoves() > 0 {
-			s.disconnectMoved(c.UserHome)
+	switch x := row.Record().(type) {
+	case *logpb.UserHome:
+		if x.GetMoves() > 0 {
+			s.disconnectMoved(x)
 		}
-	case *state.TokensRevoked:
-		s.tokens.Revoke(c.Revocation)
-	case *state.ProfileChanged:
-		s.announceProfile(c.Profile)
-	case *state.RecordSetChanged:
-		s.requests.AnnounceRecords(c.Set)
-	case *state.NotificationsChanged:
-		s.requests.AnnounceNotifications(c.Settings)
+	case *logpb.Revocation:
+		s.tokens.Revoke(x)
+	case *logpb.Profile:
+		s.announceProfile(x)
+	case *logpb.RecordSet:
+		s.requests.AnnounceRecords(x)
+	case *logpb.NotificationSettings:
+		s.requests.AnnounceNotifications(x)
 	}
 }
 

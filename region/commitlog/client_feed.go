@@ -103,20 +103,11 @@ func (c *clientFilter) isNeededLocked(r *state.Row) bool {
 		return c.hasMemberLocked(event.Conv(change.Marks[0].GetConv()), nil)
 	case *state.EventReplaced:
 		return c.hasMemberLocked(change.Event.Conv, nil)
-	case *state.NotificationsChanged:
-		_, ok := c.users[change.Settings.GetUser()]
-		return ok
-	case *state.RecordSetChanged:
-		return change.Set.GetUser() != "" || c.hasMemberLocked(event.Conv(change.Set.GetConv()), nil)
-	case *state.TokensRevoked:
-		return !state.IsForInvitation(change.Revocation)
-	case *state.BindingChanged, *state.LoginChanged: // for other regions
-		return false
-	case *state.RetentionChanged, *state.ReportChanged: // likewise
-		return false
-	case *state.UserHomeChanged:
-		return change.UserHome.GetMoves() > 0
-	case *state.SnapshotSent, *state.ReplicaDropped, *state.ReconciliationRequested, *state.NoticesChanged: // for other regions
+	case *state.RecordChanged:
+		nodes := change.Nodes()
+		_, hasUser := c.users[nodes.User]
+		return nodes.IsAll || hasUser || c.hasMemberLocked(nodes.Conv, nil)
+	case *state.SnapshotSent, *state.ReplicaDropped, *state.ReconciliationRequested: // for other regions
 		return false
 	}
 	return true

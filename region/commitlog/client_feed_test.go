@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -237,4 +238,18 @@ func TestAnswerSubscribesItsUser(t *testing.T) {
 	f.finishBatch(answer)
 	join := &state.Row{Change: &state.EventAdded{Event: &event.Event{Conv: event.NewRoom()}, Info: &state.ConversationInfo{Joined: []string{"ann"}}}}
 	require.Len(t, f.selectRows([]*state.Row{join}), 1)
+}
+
+func TestNodeReceivesOnlyTheRecordsThatItsClientsNeed(t *testing.T) {
+	f := &clientFilter{users: map[string]uint64{"ann": 0}}
+	for x, isNeeded := range map[state.ReplicatedRecord]bool{
+		&logpb.Profile{User: "ben"}:              true,
+		&logpb.NotificationSettings{User: "ann"}: true,
+		&logpb.NotificationSettings{User: "ben"}: false,
+		&logpb.AuditEntry{Who: "ann"}:            false,
+		&logpb.Bot{User: "ann:bot"}:              false,
+		&logpb.Account{User: "ann"}:              false,
+	} {
+		require.Equal(t, isNeeded, f.isNeededLocked(&state.Row{Change: &state.RecordChanged{Record: x}}), "%T %v", x, x)
+	}
 }

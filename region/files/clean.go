@@ -167,8 +167,8 @@ func (f *Files) follow(ctx context.Context, shard shard.Shard, prefetches *sync.
 				switch change := row.Change.(type) {
 				case *state.EventAdded:
 					f.requestFiles(ctx, change.Event, prefetches)
-				case *state.UserHomeChanged:
-					if change.UserHome.GetMoves() > 0 { // a first home changes no keeper
+				case *state.RecordChanged:
+					if u, _ := change.Record.(*logpb.UserHome); u.GetMoves() > 0 { // a first home changes no keeper
 						f.homesChanged.Store(true)
 					}
 				}

@@ -123,32 +123,8 @@ func (s *Service) Read(q *linkpb.ReadRequest, stream grpc.ServerStreamingServer[
 				for _, m := range c.Marks {
 					rows.Items = append(rows.Items, &logpb.ReplicationItem{ReadMark: m, Destinations: r.Destinations})
 				}
-			case *state.UserHomeChanged:
-				rows.Items = append(rows.Items, &logpb.ReplicationItem{UserHome: c.UserHome})
-			case *state.TokensRevoked:
-				rows.Items = append(rows.Items, state.RevocationItem(c.Revocation))
-			case *state.ProfileChanged:
-				rows.Items = append(rows.Items, state.ProfileItem(c.Profile))
-			case *state.RecordSetChanged:
-				rows.Items = append(rows.Items, state.RecordSetItem(c.Set))
-			case *state.BindingChanged:
-				rows.Items = append(rows.Items, state.BindingItem(c.Binding))
-			case *state.LoginChanged:
-				rows.Items = append(rows.Items, state.LoginItem(c.Login))
-			case *state.NotificationsChanged:
-				rows.Items = append(rows.Items, state.NotificationsItem(c.Settings))
-			case *state.NoticesChanged:
-				rows.Items = append(rows.Items, state.NoticesItem(c.Notices))
-			case *state.RetentionChanged:
-				rows.Items = append(rows.Items, state.RetentionItem(c.Retention))
-			case *state.ReportChanged:
-				rows.Items = append(rows.Items, state.ReportItem(c.Report))
-			case *state.BotChanged:
-				rows.Items = append(rows.Items, state.BotItem(c.Bot))
-			case *state.AuditChanged:
-				rows.Items = append(rows.Items, state.AuditItem(c.Entry))
-			case *state.AccountChanged:
-				rows.Items = append(rows.Items, state.AccountItem(c.Account))
+			case *state.RecordChanged:
+				rows.Items = append(rows.Items, state.RecordItem(c.Record))
 			case *state.SnapshotSent:
 				rows.Items = append(rows.Items, &logpb.ReplicationItem{Snapshot: c.Snapshot})
 			case *state.ReconciliationRequested:

@@ -1,7 +1,6 @@
 package link
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -42,28 +41,35 @@ func (s *Service) checkRequester(ctx context.Context, to requester, conv event.C
 
 // itemsFor removes the items of pinned rooms that a region may not store. It changes the slice, but no item.
 func (s *Service) itemsFor(ctx context.Context, to requester, items []*logpb.ReplicationItem) ([]*logpb.ReplicationItem, error) {
-	maySend := func(conv event.Conv) (bool, error) { return s.maySend(ctx, to, conv) }
 	allowed := items[:0]
 	for _, item := range items {
-		isAllowed, err := maySend(state.ConvOf(item))
+		item, err := s.itemFor(ctx, to, item)
 		if err != nil {
 			return nil, err
 		}
-		if notices := item.GetUserHome().GetNotices(); notices != nil {
-			if notices, err = state.FilterNotices(notices, maySend); err != nil {
-				return nil, err
-			}
-			item, isAllowed = state.NoticesItem(notices), notices.SizeVT() > 0
-		}
-		record := item.GetUserHome()
-		if zone := cmp.Or(record.GetRetention().GetZone(), record.GetReport().GetZone()); zone != nil {
-			isAllowed = zones.MayStore(to.GetRegion(), to.GetZones(), zone)
-		}
-		if isAllowed {
+		if item != nil {
 			allowed = append(allowed, item)
 		}
 	}
 	return allowed, nil
+}
+
+// itemFor returns what a region may store of an item, or nil.
+func (s *Service) itemFor(
+	ctx context.Context, to requester, item *logpb.ReplicationItem,
+) (*logpb.ReplicationItem, error) {
+	if item.GetUserHome() != nil {
+		return state.FilterRecord(item, func(room event.Conv, zone *logpb.Zone) (bool, error) {
+			if zone != nil {
+				return zones.MayStore(to.GetRegion(), to.GetZones(), zone), nil
+			}
+			return s.maySend(ctx, to, room)
+		})
+	}
+	if isAllowed, err := s.maySend(ctx, to, state.ConvOf(item, state.Version)); !isAllowed {
+		return nil, err
+	}
+	return item, nil
 }
 
 // updateZones determines the zones that the reader names in its next requests.
@@ -89,12 +95,23 @@ func (r *reader) haveZonesChanged() bool {
 // checkZone refuses an item of a pinned room that this region may not store. The log would refuse it too, but only after
 // Raft has written it to disk.
 func (r *reader) checkZone(item *logpb.ReplicationItem) error {
-	conv, zone := state.ConvOf(item), item.GetSnapshot().GetZone()
-	if conv.IsPinned() && len(r.zones) == 0 || zone != nil && !zones.MayStore(r.region.Name(), r.zones, zone) {
-		return fmt.Errorf("%s sent data for %s, which is pinned to a zone that this region is not in",
-			r.peer.name, conv)
+	isAllowed, _ := r.mayStore(state.ConvOf(item, state.Version), item.GetSnapshot().GetZone())
+	if item.GetUserHome() != nil {
+		part, _ := state.FilterRecord(item, r.mayStore)
+		isAllowed = part == item
+	}
+	if !isAllowed {
+		return fmt.Errorf("%s sent data of a room that is pinned to a zone that this region is not in", r.peer.name)
 	}
 	return nil
+}
+
+// mayStore is the state.Residency of this region. It never fails.
+func (r *reader) mayStore(room event.Conv, zone *logpb.Zone) (bool, error) {
+	if zone != nil {
+		return zones.MayStore(r.region.Name(), r.zones, zone), nil
+	}
+	return !room.IsPinned() || len(r.zones) > 0, nil
 }
 
 // ownRegion returns this region's name and zones for a request. Both are empty before follow.

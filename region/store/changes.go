@@ -74,8 +74,10 @@ func (c *changes) add(ctx context.Context, shard shard.Shard, r *state.Row) erro
 		if x.Marks[0].GetThread() == nil { // thread marks are records
 			c.addReadMarks(event.Conv(x.Marks[0].GetConv()), x.Marks...)
 		}
-	case *state.UserHomeChanged:
-		c.homes[x.UserHome.GetUser()] = x.UserHome
+	case *state.RecordChanged:
+		if u, isHome := x.Record.(*logpb.UserHome); isHome { // for the other kinds, see changedRecords
+			c.homes[u.GetUser()] = u
+		}
 	case *state.ReplicaDropped:
 		c.dropReplica(x.Conv)
 	}

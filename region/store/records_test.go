@@ -235,7 +235,7 @@ func testEarlierRecords(t *testing.T, url string) {
 	us.block("ben", state.BlockUser)
 	var revocations []*logpb.ReplicationItem // more than a page of the state, and than two of the table
 	for i := range 2*restoreRows + 10 {
-		revocations = append(revocations, state.RevocationItem(&logpb.Revocation{TokenId: fmt.Sprint("token ", i)}))
+		revocations = append(revocations, state.RecordItem(&logpb.Revocation{TokenId: fmt.Sprint("token ", i)}))
 	}
 	_, err := us.Shards()[0].Replicate(ctx, &logpb.ReplicationBatch{Database: true, Items: revocations})
 	require.NoError(t, err)

@@ -106,11 +106,6 @@ func (p *itemPlan) planAccount(a *logpb.Account) *Refusal {
 	return nil
 }
 
-// AccountItem returns an account in the form in which rows and links carry it: see RevocationItem.
-func AccountItem(a *logpb.Account) *logpb.ReplicationItem {
-	return &logpb.ReplicationItem{UserHome: &logpb.UserHome{User: "_accounts", Home: "none", Account: a}}
-}
-
 // mergeAccount merges an account into the stored one. If that changes something, it writes a row for the destinations,
 // or for all regions if there are none. The row follows the events of the change, so that its readers find those done.
 func (t *txn) mergeAccount(a *logpb.Account, isReplicated bool, destinations ...string) error {
@@ -146,7 +141,7 @@ func (t *txn) mergeAccount(a *logpb.Account, isReplicated bool, destinations ...
 	if err != nil {
 		return err
 	}
-	return t.addRow(&AccountChanged{a}, destinations...)
+	return t.addRow(&RecordChanged{a}, destinations...)
 }
 
 // endSessions ends the sessions, pushes and digests of a user who was deactivated, and those of the user's bots. The
@@ -167,7 +162,7 @@ func (t *txn) endSessions(a *logpb.Account) error {
 	}
 	for _, user := range users {
 		x := &logpb.Revocation{User: user, Upto: everyToken} // not stored: the account stands for it
-		if err := errors.Join(t.endDeliveries(x), t.addRow(&TokensRevoked{x}, t.s.region)); err != nil {
+		if err := errors.Join(t.endDeliveries(x), t.addRow(&RecordChanged{x}, t.s.region)); err != nil {
 			return err
 		}
 	}

@@ -165,22 +165,6 @@ func TestLateDeactivationDoesNotEndLaterBots(t *testing.T) {
 	})
 }
 
-func TestAccountsReachARegionAfterAnUpgradeOrALostLog(t *testing.T) {
-	interleave(t, "", func(t *testing.T, aa, bb, cc, _ *testRegion) {
-		cc.version, cc.meta.Version = 3, 3
-		require.Equal(t, Unsupported, cc.try(&logpb.Command{PutAccount: &logpb.Account{User: "a0", Deactivated: 1}}))
-		aa.setActive("a0", false)
-		aa.w.replicateAll(true)
-		require.False(t, cc.isLockedOut("a0"))
-		cc.version = 4
-		cc.apply(&logpb.Entry{Commands: []*logpb.Command{{Upgrade: true}}})
-		bb.lose(0)
-		aa.w.replicateAll(true)
-		require.True(t, bb.isLockedOut("a0"))
-		require.True(t, cc.isLockedOut("a0"))
-	})
-}
-
 func TestPushesAndDigestsEndWithTheirToken(t *testing.T) {
 	for _, order := range []string{"settings first", "revocation first"} {
 		t.Run(order, func(t *testing.T) {

@@ -39,28 +39,19 @@ func auditExpiry(x *logpb.AuditEntry) int64 {
 	return x.GetTime()/1000 + auditAge.Milliseconds()
 }
 
-func checkAudit(x *logpb.AuditEntry) *Refusal {
+func checkAudit(x *logpb.AuditEntry) error {
 	if x.GetTime() <= 0 || x.GetId() == "" || x.SizeVT() > maxAuditBytes {
-		return refuse(BadRequest, "audit entry: want a time, an ID and at most %d bytes", maxAuditBytes).Refusal
+		return fmt.Errorf("audit entry: want a time, an ID and at most %d bytes", maxAuditBytes)
 	}
 	return nil
 }
 
 // putAudit writes an entry of this region.
 func (t *txn) putAudit(x *logpb.AuditEntry) (Result, error) {
-	if refusal := checkAudit(x); refusal != nil {
-		return Result{Refusal: refusal}, nil
+	if err := checkAudit(x); err != nil {
+		return refuse(BadRequest, "%v", err), nil
 	}
 	return Result{}, t.addAudit(x)
-}
-
-// planAudit plans to apply an entry from another region.
-func (p *itemPlan) planAudit(x *logpb.AuditEntry) *Refusal {
-	if refusal := checkAudit(x); refusal != nil {
-		return refusal
-	}
-	p.add(func() error { return p.t.addAudit(x, p.destinations()...) })
-	return nil
 }
 
 // addAudit stores a new entry or its outcome, and writes a row for the destinations, or for all regions if there are
@@ -77,7 +68,7 @@ func (t *txn) addAudit(x *logpb.AuditEntry, destinations ...string) error {
 	if err := errors.Join(t.put(auditKey(x), x), t.pruneAudit()); err != nil {
 		return err
 	}
-	return t.addRow(&AuditChanged{x}, destinations...)
+	return t.addRow(&RecordChanged{x}, destinations...)
 }
 
 // pruneAudit removes the oldest entries while they have expired or are too many.
@@ -100,21 +91,4 @@ func (t *txn) pruneAudit() error {
 		err = errors.Join(err, t.delete(key))
 	}
 	return err
-}
-
-// AuditItem returns an entry in the form in which rows and links carry it: see RevocationItem.
-func AuditItem(x *logpb.AuditEntry) *logpb.ReplicationItem {
-	return &logpb.ReplicationItem{UserHome: &logpb.UserHome{User: "_audit", Home: "none", Audit: x}}
-}
-
-// auditFor returns the function that converts the values of tableAudit to items.
-func auditFor(add func(*logpb.ReplicationItem)) func(key, value []byte) error {
-	return func(_, value []byte) error {
-		x := &logpb.AuditEntry{}
-		if err := x.UnmarshalVT(value); err != nil {
-			return err
-		}
-		add(AuditItem(x))
-		return nil
-	}
 }

@@ -26,39 +26,6 @@ func (s *testRegion) audited() (actions []string) {
 	return actions
 }
 
-func TestAllRegionsGetTheAuditLog(t *testing.T) {
-	rs := newTestRegions(t, "aa", "bb", "cc")
-	defer rs.close()
-	aa, bb, cc := rs.at("aa"), rs.at("bb"), rs.at("cc")
-	aa.audit(1, "erase", false)
-	bb.audit(2, "move", false)
-	aa.audit(3, "revoke", true)
-	aa.audit(3, "revoke", false) // a write that had timed out
-	aa.audit(1, "erase", true)
-	rs.replicateAll(false)
-	want := []string{"revoke", "move?", "erase"}
-	for _, s := range rs.sites {
-		require.Equal(t, want, s.audited(), s.region)
-	}
-
-	// A new region gets it by reconciliation, and a recovered one from its database.
-	reconciled, _, err := cc.Reconcile("dd", nil)
-	require.NoError(t, err)
-	records, _, err := cc.AllRecords(nil)
-	require.NoError(t, err)
-	var stored []*logpb.ReplicationItem
-	for _, r := range records {
-		require.Greater(t, r.Expires, auditAge.Milliseconds())
-		stored = append(stored, r.Item)
-	}
-	for _, items := range [][]*logpb.ReplicationItem{reconciled, stored} {
-		empty := newTestRegions(t, "dd")
-		empty.at("dd").apply(&logpb.Entry{Replicated: &logpb.ReplicationBatch{Database: true, Items: items}})
-		require.Equal(t, want, empty.at("dd").audited())
-		empty.close()
-	}
-}
-
 func TestAuditLogIsBounded(t *testing.T) {
 	rs := newTestRegions(t, "aa")
 	defer rs.close()

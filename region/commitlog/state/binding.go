@@ -238,35 +238,9 @@ func (t *txn) addBinding(b *logpb.Binding, destinations ...string) error {
 	if IsBound(b) {
 		err = errors.Join(err, t.set(subjectKey(b.GetSubject(), b.GetUser()), nil))
 	}
-	err = errors.Join(err, t.put(bindingKey(b.GetUser()), b), t.addRow(&BindingChanged{b}, destinations...))
+	err = errors.Join(err, t.put(bindingKey(b.GetUser()), b), t.addRow(&RecordChanged{b}, destinations...))
 	if err != nil || !IsBound(old) || !IsBound(b) || bytes.Equal(old.GetSubject(), b.GetSubject()) {
 		return err
 	}
 	return t.addRevocation(&logpb.Revocation{User: b.GetUser(), Upto: max(1, t.now/1000)})
-}
-
-// BindingItem returns a binding in the form in which rows and links carry it: see RevocationItem.
-func BindingItem(b *logpb.Binding) *logpb.ReplicationItem {
-	return &logpb.ReplicationItem{UserHome: &logpb.UserHome{User: "_bindings", Home: "none", Binding: b}}
-}
-
-// bindingsFor returns the function for the keys of tableBinding in a reconciliation.
-func bindingsFor(add func(*logpb.ReplicationItem)) func(key, value []byte) error {
-	return func(_, value []byte) error {
-		b := &logpb.Binding{}
-		if err := b.UnmarshalVT(value); err != nil {
-			return err
-		}
-		add(BindingItem(b))
-		return nil
-	}
-}
-
-// planBinding plans to apply a binding from another region.
-func (p *itemPlan) planBinding(b *logpb.Binding) *Refusal {
-	if err := checkBinding(b); err != nil {
-		return refuse(BadRequest, "%v", err).Refusal
-	}
-	p.add(func() error { return p.t.addBinding(b, p.destinations()...) })
-	return nil
 }

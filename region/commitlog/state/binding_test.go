@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	"pgregory.net/rapid"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
@@ -114,59 +113,6 @@ func TestSupersededMarkReachesAllRegionsAndTakesNoAccount(t *testing.T) {
 			require.Equal(t, user == "ann", b.GetSuperseded(), "%s in %s", user, s.region)
 		}
 	}
-}
-
-func TestRegionLearnsBindingsWhenItsUpgradeIsFinalized(t *testing.T) {
-	rs := newTestRegions(t, "aa", "bb")
-	defer rs.close()
-	aa, bb := rs.at("aa"), rs.at("bb")
-	bb.version = 3
-	bb.lose(0)
-	rs.replicateAll(true)
-	require.Equal(t, Unsupported, bb.claim("ben", "2"))
-	require.Empty(t, aa.claim("ann", "1"))
-	rs.replicateAll(true)
-	require.Empty(t, bb.accountsOf("1"))
-	bb.version = Version
-	bb.apply(&logpb.Entry{Commands: []*logpb.Command{{Upgrade: true}}})
-	rs.replicateAll(true)
-	require.Equal(t, []string{"ann"}, bb.accountsOf("1"))
-}
-
-func TestRegionsAgreeOnBindings(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		rs := newTestRegions(t, "aa", "bb", "cc")
-		defer rs.close()
-		users, subjects := []string{"ann", "ben"}, []string{"1", "2", ""}
-		for range rapid.IntRange(1, 12).Draw(t, "steps") {
-			s, from := rs.sites[rapid.IntRange(0, 2).Draw(t, "at")], rs.sites[rapid.IntRange(0, 2).Draw(t, "from")]
-			s.clock = rapid.Int64Range(1_000, 1_003).Draw(t, "clock")
-			user, subject := rapid.SampledFrom(users).Draw(t, "user"), rapid.SampledFrom(subjects).Draw(t, "subject")
-			switch step := rapid.IntRange(0, 7).Draw(t, "step"); {
-			case step < 3:
-				s.claim(user, subject)
-			case step < 5:
-				s.bind(user, subject)
-			case step == 5:
-				s.lose(0)
-			case s != from:
-				s.pull(from, 2, false)
-			}
-		}
-		rs.replicateAll(false)
-		for _, s := range rs.sites[1:] {
-			for _, user := range users {
-				want, err := rs.sites[0].binding(user)
-				require.NoError(t, err)
-				got, err := s.binding(user)
-				require.NoError(t, err)
-				require.Equal(t, want.String(), got.String())
-			}
-			for _, subject := range subjects {
-				require.Equal(t, rs.sites[0].accountsOf(subject), s.accountsOf(subject))
-			}
-		}
-	})
 }
 
 func TestAccountsAreFoundInAnyCase(t *testing.T) {

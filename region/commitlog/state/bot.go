@@ -137,7 +137,7 @@ func (t *txn) addBot(b *logpb.Bot, destinations ...string) error {
 	if err := t.put(botKey(b.GetUser()), b); err != nil {
 		return err
 	}
-	return t.addRow(&BotChanged{b}, destinations...)
+	return t.addRow(&RecordChanged{b}, destinations...)
 }
 
 // compareBots orders the records of a bot. Two regions may write records with the same time. All regions then select
@@ -150,18 +150,4 @@ func compareBots(a, b *logpb.Bot) int {
 		return 0
 	}
 	return cmp.Or(cmp.Compare(a.GetTs(), b.GetTs()), cmp.Compare(removed(a), removed(b)), bytes.Compare(a.GetHash(), b.GetHash()))
-}
-
-// BotItem returns a bot in the form in which rows and links carry it: see RevocationItem.
-func BotItem(b *logpb.Bot) *logpb.ReplicationItem {
-	return &logpb.ReplicationItem{UserHome: &logpb.UserHome{User: "_bots", Home: "none", Bot: b}}
-}
-
-// planBot plans to apply a bot from another region.
-func (p *itemPlan) planBot(b *logpb.Bot) *Refusal {
-	if err := checkBot(b); err != nil {
-		return refuse(BadRequest, "%v", err).Refusal
-	}
-	p.add(func() error { return p.t.addBot(b, p.destinations()...) })
-	return nil
 }

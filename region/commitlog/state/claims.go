@@ -180,5 +180,5 @@ func (t *txn) enforceClaim(user string) error {
 	if event.UserShard(user, max(1, int(b.GetShards()))) != int(b.GetShard()) {
 		return nil
 	}
-	return t.addRow(&TokensRevoked{&logpb.Revocation{User: user, Claimed: true}}, t.s.region)
+	return t.addRow(&RecordChanged{&logpb.Revocation{User: user, Claimed: true}}, t.s.region)
 }

@@ -12,6 +12,7 @@
 //   - A Snapshot shows the state between two entries. Reads without one may see part of a later entry.
 //   - A request that is applied twice changes nothing the second time, and returns the first outcome.
 //   - A command that is newer than its entry is refused as Unsupported. commands.go has the version of each.
+//   - A replicated record goes only to its audience, within its zone. record_kinds.go declares each kind.
 //   - Invalid commands and invalid replicated items are refused. They never make Apply fail.
 //
 // # Left to others

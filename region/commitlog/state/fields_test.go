@@ -329,7 +329,7 @@ func TestFavouriteCanBeRemovedAfterAMergeAboveTheLimit(t *testing.T) {
 			conv := event.Conv{byte(i), byte(i >> 8)}
 			x.Favourites = append(x.Favourites, conv[:]...)
 		}
-		aa.take(bb, &logpb.ReplicationBatch{Database: true, Items: []*logpb.ReplicationItem{NotificationsItem(x)}})
+		aa.take(bb, &logpb.ReplicationBatch{Database: true, Items: []*logpb.ReplicationItem{RecordItem(x)}})
 		aa.changeSettings(&logpb.NotificationChange{Conv: x.GetFavourites()[:16], Favourite: new(false)})
 		require.Len(t, aa.settings().GetFavourites(), 16*(maxConvsWithSetting+1))
 	})

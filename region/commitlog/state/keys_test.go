@@ -23,8 +23,3 @@ func TestEveryTableHasItsOwnByte(t *testing.T) {
 	}
 	require.Equal(t, "tableEvent", tables["'e'"], "the test finds the tables")
 }
-
-// AllRecords would skip a table that is out of order, and a recovery would lose its records.
-func TestRecordTablesAscend(t *testing.T) {
-	require.IsIncreasing(t, recordTables)
-}

@@ -107,7 +107,7 @@ func (r Reader) appendUsers(page []*logpb.Listed, names []string, q *logpb.ListQ
 		if err := r.describeUser(u); err != nil {
 			return nil, err
 		}
-		if u.GetHome() != "none" { // see RevocationItem
+		if u.GetHome() != "none" { // see carriedIn
 			page = append(page, &logpb.Listed{Key: user, User: u})
 		}
 	}

@@ -181,15 +181,6 @@ func (t *txn) mergeLoginCopy(l *logpb.Login) (Result, error) {
 	return Result{}, t.mergeLogin(l)
 }
 
-// planLogin plans to apply a login from another region.
-func (p *itemPlan) planLogin(l *logpb.Login) *Refusal {
-	if err := checkLogin(l); err != nil {
-		return refuse(BadRequest, "%v", err).Refusal
-	}
-	p.add(func() error { return p.t.mergeLogin(l, p.destinations()...) })
-	return nil
-}
-
 // mergeLogin merges a login into the stored one, and revokes the tokens of the devices that end. If that changes
 // something, it writes a row for the destinations, or for all regions if there are none.
 func (t *txn) mergeLogin(x *logpb.Login, destinations ...string) error {
@@ -226,7 +217,7 @@ func (t *txn) mergeLogin(x *logpb.Login, destinations ...string) error {
 	if IsClaimed(l) && !IsClaimed(old) {
 		err = errors.Join(err, t.enforceClaim(l.GetUser()))
 	}
-	return errors.Join(err, t.put(loginKey(l.GetUser()), l), t.addRow(&LoginChanged{l}, destinations...))
+	return errors.Join(err, t.put(loginKey(l.GetUser()), l), t.addRow(&RecordChanged{l}, destinations...))
 }
 
 // mergeLogins returns the union of two copies of a login. Regions that were not linked may have given a name to two
@@ -245,21 +236,4 @@ func mergeLogins(a, b *logpb.Login) (merged *logpb.Login, lost []*logpb.LoginFie
 	merged.Erased = max(a.GetErased(), b.GetErased())
 	merged.Fields = latestLoginFields(slices.Concat(a.GetFields(), b.GetFields()))
 	return merged, lost
-}
-
-// LoginItem returns a login in the form in which rows and links carry it: see RevocationItem.
-func LoginItem(l *logpb.Login) *logpb.ReplicationItem {
-	return &logpb.ReplicationItem{UserHome: &logpb.UserHome{User: "_logins", Home: "none", Login: l}}
-}
-
-// loginsFor returns the function for the keys of tableLogin in a reconciliation.
-func loginsFor(add func(*logpb.ReplicationItem)) func(key, value []byte) error {
-	return func(_, value []byte) error {
-		l := &logpb.Login{}
-		if err := l.UnmarshalVT(value); err != nil {
-			return err
-		}
-		add(LoginItem(l))
-		return nil
-	}
 }

@@ -124,9 +124,6 @@ func TestOldRecordsAndRowsRetainNoErasedCredentials(t *testing.T) {
 	records, _, err := aa.AllRecords(nil)
 	require.NoError(t, err)
 	require.Len(t, records, 1)
-	require.Equal(t, records[0].Key, recordSource(aa.live[len(aa.live)-1]))
-	early, _ := RecordPrefixes(VersionLogins)
-	require.Contains(t, early, records[0].Key[:1])
 
 	aa.changeAnn(&logpb.LoginChange{Erases: true})
 	require.EqualValues(t, len(aa.log), aa.meta.GetLastDeletion())

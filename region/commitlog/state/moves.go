@@ -226,7 +226,7 @@ func (t *txn) applyUserHome(u *logpb.UserHome, destinations ...string) error {
 			return err
 		}
 	}
-	if err := t.addRow(&UserHomeChanged{u}, destinations...); err != nil || t.version < 3 {
+	if err := t.addRow(&RecordChanged{u}, destinations...); err != nil || t.version < 3 {
 		return err
 	}
 	return t.moveNotices(old, u)

@@ -147,10 +147,10 @@ func (t *txn) storeAndSendNotifications(x *logpb.NotificationSettings, former []
 	}
 	for _, region := range []string{home.GetHome(), home.GetNextHome()} {
 		if region != "" && region != t.s.region && region != from {
-			return t.addRow(&NotificationsChanged{x}, region)
+			return t.addRow(&RecordChanged{x}, region)
 		}
 	}
-	return t.addRow(&NotificationsChanged{x})
+	return t.addRow(&RecordChanged{x})
 }
 
 // storeWithoutRevoked stores settings from which removeRevoked has removed something. The removed fields keep their

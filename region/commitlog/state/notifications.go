@@ -171,7 +171,7 @@ func (t *txn) changeNotifications(x *logpb.NotificationChange) (Result, error) {
 	if len(destinations) == 0 && (x.GetSubscribe() != nil || x.GetUnsubscribe() != "") {
 		return result, nil // clients do not see subscriptions
 	}
-	return result, t.addRow(&NotificationsChanged{settings}, destinations...)
+	return result, t.addRow(&RecordChanged{settings}, destinations...)
 }
 
 // changeConvSettings changes the settings of the conversation in x.
@@ -251,16 +251,11 @@ func (t *txn) sendNotifications(u *logpb.UserHome) error {
 		if region == "" || region == t.s.region || region == old.GetHome() || region == old.GetNextHome() {
 			continue
 		}
-		if err := t.addRow(&NotificationsChanged{settings}, region); err != nil {
+		if err := t.addRow(&RecordChanged{settings}, region); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-// NotificationsItem returns settings in the form in which rows and links carry them: see RevocationItem.
-func NotificationsItem(x *logpb.NotificationSettings) *logpb.ReplicationItem {
-	return &logpb.ReplicationItem{UserHome: &logpb.UserHome{User: "_notifications", Home: "none", Notifications: x}}
 }
 
 // planNotifications plans to store settings from another region.
@@ -276,19 +271,10 @@ func (p *itemPlan) planNotifications(x *logpb.NotificationSettings) *Refusal {
 	return nil
 }
 
-// notificationsFor returns the function for the keys of tableNotifications. That function calls add for the settings of
-// each user whom region may serve.
-func (r Reader) notificationsFor(region string, add func(*logpb.ReplicationItem)) func(key, value []byte) error {
-	return func(key, value []byte) error {
-		home, err := r.UserHome(string(key[1:]))
-		if err != nil || home.GetHome() != region && home.GetNextHome() != region {
-			return err
-		}
-		x := &logpb.NotificationSettings{}
-		if err := x.UnmarshalVT(value); err != nil {
-			return err
-		}
-		add(NotificationsItem(x))
-		return nil
+// withoutEmailCode replaces the code in x with one that has ended: a reader of the database must not confirm addresses.
+func withoutEmailCode(x *logpb.NotificationSettings) ReplicatedRecord {
+	if x.GetEmailCode() != nil {
+		x.EmailCode = &logpb.EmailCode{}
 	}
+	return x
 }

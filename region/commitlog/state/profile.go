@@ -220,19 +220,14 @@ func (t *txn) storeProfile(x *logpb.Profile, formerWords []string, destinations 
 	if err := t.put(profileKey(x.GetUser()), stored); err != nil {
 		return err
 	}
-	return t.addRow(&ProfileChanged{x}, destinations...)
+	return t.addRow(&RecordChanged{x}, destinations...)
 }
 
-// ProfileItem returns a profile in the form in which rows and links carry it: see RevocationItem.
-func ProfileItem(x *logpb.Profile) *logpb.ReplicationItem {
-	return &logpb.ReplicationItem{UserHome: &logpb.UserHome{User: "_profiles", Home: "none", Profile: x}}
-}
-
-// planProfile plans to apply a profile from another region.
-func (p *itemPlan) planProfile(x *logpb.Profile) *Refusal {
-	if err := checkProfile(x); err != nil {
-		return refuse(BadRequest, "%v", err).Refusal
+// decodeProfile is the recordDecoder of profiles. It adds the picture.
+func (r Reader) decodeProfile(_, value []byte) (ReplicatedRecord, error) {
+	x := &logpb.Profile{}
+	if err := x.UnmarshalVT(value); err != nil {
+		return nil, err
 	}
-	p.add(func() error { return p.t.addProfile(x, p.destinations()...) })
-	return nil
+	return x, r.AddPictures([]*logpb.Profile{x})
 }

@@ -47,19 +47,13 @@ func (t *txn) recordIfDeleted(e *event.Event) error {
 	return err
 }
 
-// removeContent removes the content from a row that is about to be stored. It does not change what x points to, except Info.
-func removeContent(x *logpb.Row) {
-	if p := x.GetUserHome().GetProfile(); p != nil {
-		x.UserHome, x.LacksContent = ProfileItem(&logpb.Profile{User: p.GetUser()}).GetUserHome(), true
-	}
-	if n := x.GetUserHome().GetNotifications(); n != nil {
-		x.UserHome, x.LacksContent = NotificationsItem(&logpb.NotificationSettings{User: n.GetUser()}).GetUserHome(), true
-	}
-	if l := x.GetUserHome().GetLogin(); l != nil {
-		x.UserHome, x.LacksContent = LoginItem(&logpb.Login{User: l.GetUser()}).GetUserHome(), true
-	}
-	if set := x.GetUserHome().GetRecordSet(); set != nil {
-		x.UserHome, x.LacksContent = RecordSetItem(withoutTexts(set)).GetUserHome(), true
+// removeContent removes the content from a row that is about to be stored, and has a record or nil. It does not change
+// what x points to, except Info.
+func removeContent(x *logpb.Row, record ReplicatedRecord) {
+	if record != nil {
+		if k := kindOf(record); k.content != keptInRow {
+			x.UserHome, x.LacksContent = k.carrier.wrap(k.content.remove(record)), true
+		}
 	}
 	if x.GetInfo().GetTopic() != "" {
 		x.Info.Topic, x.LacksContent = "", true
@@ -74,22 +68,13 @@ func removeContent(x *logpb.Row) {
 // addContent is the inverse of removeContent. It adds the current content, which may be newer than the row. That is harmless:
 // profiles, settings and topics are merged to the same result everywhere, in whatever order they arrive.
 func (r Reader) addContent(x *logpb.Row) error {
-	if p := x.GetUserHome().GetProfile(); p != nil {
-		if _, err := r.get(profileKey(p.GetUser()), p); err != nil {
-			return err
+	if x.GetUserHome() != nil {
+		k, record := carriedBy(x.GetUserHome(), Version)
+		record, err := k.content.add(r, record)
+		if err == nil {
+			x.UserHome = k.carrier.wrap(record)
 		}
-		return r.AddPictures([]*logpb.Profile{p})
-	}
-	if n := x.GetUserHome().GetNotifications(); n != nil {
-		_, err := r.get(notificationsKey(n.GetUser()), n)
 		return err
-	}
-	if l := x.GetUserHome().GetLogin(); l != nil {
-		_, err := r.get(loginKey(l.GetUser()), l)
-		return err
-	}
-	if set := x.GetUserHome().GetRecordSet(); set != nil {
-		return r.addTexts(set)
 	}
 	conv := x.GetConv()
 	if x.GetSnapshot() != nil {

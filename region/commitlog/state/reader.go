@@ -95,6 +95,11 @@ func (r Reader) has(key []byte) (bool, error) {
 	return true, closer.Close()
 }
 
+// lookUp calls f with a key and its value, if the key exists. Both are valid until f returns.
+func (r Reader) lookUp(key []byte, f func(key, value []byte) error) error {
+	return r.getForUsers(key, []string{""}, func(_ string, value []byte) error { return f(key, value) })
+}
+
 // scan calls f with each key in [low, high) and its value, until f returns more = false. Key and value are valid until
 // f returns.
 func (r Reader) scan(low, high []byte, f func(key, value []byte) (more bool, err error)) error {

@@ -27,9 +27,8 @@ const (
 // beginning if start is nil. next is the key at which to continue, or nil at the end.
 //
 // For a conversation of which the region no longer needs a replica, it returns only that region's memberships, the
-// leaves and the deletions, and no thread marks. It returns all users who have moved, all revocations, bindings,
-// logins, profiles, bots and accounts, and the settings for notifications and the notices of the users whom the region
-// may serve.
+// leaves and the deletions, and no thread marks. It returns the records of recordKinds whose audience and zone have
+// the region.
 func (r Reader) Reconcile(region string, start []byte) (items []*logpb.ReplicationItem, next []byte, err error) {
 	keys, size := 0, 0
 	add := func(item *logpb.ReplicationItem) {
@@ -66,7 +65,7 @@ type reconciledTable struct {
 
 // reconciledTables returns the tables in the order in which Reconcile reads them.
 func (r Reader) reconciledTables(region string, add func(*logpb.ReplicationItem)) []reconciledTable {
-	return []reconciledTable{
+	tables := []reconciledTable{
 		{tableConv, func(key, value []byte) error {
 			var x logpb.Conversation
 			if err := x.UnmarshalVT(value); err != nil {
@@ -80,59 +79,27 @@ func (r Reader) reconciledTables(region string, add func(*logpb.ReplicationItem)
 		}},
 		{tableDeletion, r.deletionsFor(region, add)},
 		{tableThreadMark, r.threadMarksFor(region, add)},
-		{tableUserHome, func(_, value []byte) error {
-			u := &logpb.UserHome{}
-			if err := u.UnmarshalVT(value); err != nil {
-				return err
-			}
-			if u.GetMoves() > 0 {
-				add(&logpb.ReplicationItem{UserHome: u})
-			}
-			return nil
-		}},
-		{tableRevocation, func(_, value []byte) error {
-			x := &logpb.Revocation{}
-			if err := x.UnmarshalVT(value); err != nil {
-				return err
-			}
-			add(RevocationItem(x))
-			return nil
-		}},
-		{tableBinding, bindingsFor(add)},
-		{tableLogin, loginsFor(add)},
-		{tableProfile, func(_, value []byte) error {
-			x := &logpb.Profile{}
-			if err := x.UnmarshalVT(value); err != nil {
-				return err
-			}
-			err := r.AddPictures([]*logpb.Profile{x})
-			add(ProfileItem(x))
-			return err
-		}},
-		{tableRecordSet, recordSetsFor(add)},
-		{tableSignedRecord, r.signedRecordsFor(region, add)},
-		{tableRetention, retentionsFor(region, add)},
-		{tableBot, func(_, value []byte) error {
-			b := &logpb.Bot{}
-			if err := b.UnmarshalVT(value); err != nil {
-				return err
-			}
-			add(BotItem(b))
-			return nil
-		}},
-		{tableAccount, func(_, value []byte) error {
-			a := &logpb.Account{}
-			if err := a.UnmarshalVT(value); err != nil {
-				return err
-			}
-			add(AccountItem(a))
-			return nil
-		}},
-		{tableNotifications, r.notificationsFor(region, add)},
-		{tableNotice, r.noticesFor(region, add)},
-		{tableAudit, auditFor(add)},
-		{tableReport, reportsFor(region, add)},
 	}
+	residency := r.residencyOf(region)
+	for _, k := range recordKinds {
+		addRecord := func(key, value []byte) error {
+			x, err := k.decode(r, key, value)
+			if err != nil || x == nil {
+				return err
+			}
+			if isNeeded, err := r.isInAudience(region, k.regions(x)); err != nil || !isNeeded {
+				return err
+			}
+			if x, err = k.zone.within(x, residency); x != nil {
+				add(RecordItem(x))
+			}
+			return err
+		}
+		for _, table := range k.key.tables {
+			tables = append(tables, reconciledTable{table, addRecord})
+		}
+	}
+	return tables
 }
 
 // deletionsFor returns the function for the keys of tableDeletion. That function calls add for each deletion that

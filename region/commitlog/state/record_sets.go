@@ -229,7 +229,7 @@ func (t *txn) removeRecords(set *logpb.RecordSet, isRemoved func(*logpb.SignedRe
 				t.delete(signedRecordKey(tableRecordText, x, record.GetHash())))
 		}
 		t.recordDeletion()
-		err = cmp.Or(err, t.addRow(&RecordSetChanged{x}, t.s.region))
+		err = cmp.Or(err, t.addRow(&RecordChanged{x}, t.s.region))
 	}
 	return err
 }

@@ -2,16 +2,17 @@ package state
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Records are what the state has beside events and must not lose in a recovery: revocations, bindings, logins, bots,
-// accounts, profiles, thread marks, the tombstones of rooms, and the settings for notifications and direct
-// conversations. The database keeps a copy of each, as the item in which another region would send it. A recovered log
-// merges these items like those of a reconciliation, so an old copy never undoes a later change.
+// Records are what the state has beside events and must not lose in a recovery: most kinds of recordKinds, thread
+// marks, the tombstones of rooms, and the settings of direct conversations. The database keeps a copy of each, as the
+// item in which another region would send it. A recovered log merges these items like those of a reconciliation, so an
+// old copy never undoes a later change.
 
 // VersionRecords is the first version of entries whose records the database keeps. A program that does not know
 // records, and would leave erased ones in the database, cannot lead such a log.
@@ -24,29 +25,57 @@ type Record struct {
 	Expires int64                  // when the record may be removed, in Unix milliseconds; 0 for never
 }
 
+// restoreStep says when a recovered log merges a table's records: the most urgent first.
+type restoreStep int
+
+const (
+	restoreTokens restoreStep = iota + 1
+	restoreBlocks
+	restoreCredentials
+	restoreTombstones
+	restorePolicies
+	restoreEvents   // conversations and their events, which are no records
+	restoreAccounts // a deactivation hands over the rooms that the user owns by then
+	restoreSettings
+	restoreRest
+	restoreThreadMarks
+	restoreRecordSets
+)
+
+// restoredTable is a table whose records the database keeps.
+type restoredTable struct {
+	table byte
+	since uint32 // the first version of entries that can restore it
+	step  restoreStep
+}
+
+// restoredTables returns those tables in the order of their steps.
+func restoredTables() []restoredTable {
+	tables := []restoredTable{
+		{tableReadMark, 3, restoreBlocks},
+		{tableConv, VersionRooms, restoreTombstones},
+		{tableThreadMark, VersionThreads, restoreThreadMarks},
+	}
+	for _, k := range recordKinds {
+		for _, table := range k.key.tables {
+			if k.restore.step != 0 {
+				tables = append(tables, restoredTable{table, k.since, k.restore.step})
+			}
+		}
+	}
+	slices.SortStableFunc(tables, func(a, b restoredTable) int { return cmp.Compare(a.step, b.step) })
+	return tables
+}
+
 // RecordPrefixes returns the beginnings of the keys of the records that entries of a version can restore, the most
-// urgent first. Those in late must follow the events: a deactivation hands over the rooms that the user owns by then.
+// urgent first. Those in late must follow the events.
 func RecordPrefixes(version uint32) (early, late [][]byte) {
-	if version >= 3 {
-		early = [][]byte{{tableRevocation}, {tableBot}, {tableReadMark}}
-		late = [][]byte{{tableNotifications}, {tableProfile}}
-	}
-	if version >= 4 {
-		early = append(early, []byte{tableBinding}, []byte{tableLogin})
-		late = slices.Insert(late, 0, []byte{tableAccount})
-		late = append(late, []byte{tableAudit}, []byte{tableReport})
-	}
-	if version >= VersionThreads {
-		late = append(late, []byte{tableThreadMark})
-	}
-	if version >= VersionEncryption {
-		late = append(late, []byte{tableRecordSet}, []byte{tableSignedRecord})
-	}
-	if version >= VersionRooms {
-		early = append(early, []byte{tableConv})
-	}
-	if version >= VersionRetention {
-		early = append(early, []byte{tableRetention})
+	for _, t := range restoredTables() {
+		if t.since <= version && t.step < restoreEvents {
+			early = append(early, []byte{t.table})
+		} else if t.since <= version {
+			late = append(late, []byte{t.table})
+		}
 	}
 	return early, late
 }
@@ -63,47 +92,29 @@ func ThreadRecordsRange(conv event.Conv) (from, to []byte) {
 }
 
 // UserRecordKeys returns the keys of the records that are named after a user.
-func UserRecordKeys(user string) [][]byte {
-	return [][]byte{
-		profileKey(user), notificationsKey(user), bindingKey(user), loginKey(user), accountKey(user), botKey(user),
-		revocationKey(&logpb.Revocation{User: user}), setKey(tableRecordSet, &logpb.RecordSet{User: user}),
+func UserRecordKeys(user string) (keys [][]byte) {
+	for _, k := range recordKinds {
+		if x := namedAfter(k.carrier.none, user); x != nil && k.restore.step != 0 {
+			keys = append(keys, k.key.of(x)...)
+		}
 	}
+	return keys
 }
 
 // RecordSources returns the keys under which Records finds what a row may have changed.
 func RecordSources(row *Row) [][]byte {
-	if c, ok := row.Change.(*RecordSetChanged); ok {
-		return recordSetSources(c.Set)
+	if x := row.Record(); x != nil && kindOf(x).restore.step != 0 {
+		return kindOf(x).key.of(x)
 	}
-	if source := recordSource(row); source != nil {
+	if source := conversationSource(row); source != nil {
 		return [][]byte{source}
 	}
 	return nil
 }
 
-// recordSource is RecordSources for the rows that have one at most.
-func recordSource(row *Row) []byte {
+// conversationSource is RecordSources for the rows of conversations, which have one at most.
+func conversationSource(row *Row) []byte {
 	switch c := row.Change.(type) {
-	case *TokensRevoked:
-		return revocationKey(c.Revocation)
-	case *BindingChanged:
-		return bindingKey(c.Binding.GetUser())
-	case *LoginChanged:
-		return loginKey(c.Login.GetUser())
-	case *RetentionChanged:
-		return retentionKey(c.Retention.GetConv())
-	case *ReportChanged:
-		return reportKey(c.Report.GetId())
-	case *BotChanged:
-		return botKey(c.Bot.GetUser())
-	case *AuditChanged:
-		return auditKey(c.Entry)
-	case *AccountChanged:
-		return accountKey(c.Account.GetUser())
-	case *ProfileChanged:
-		return profileKey(c.Profile.GetUser())
-	case *NotificationsChanged:
-		return notificationsKey(c.Settings.GetUser())
 	case *ReadMarksRaised:
 		if m := c.Marks[0]; m.GetThread() != nil {
 			return threadMarkKey(event.Conv(m.GetConv()), m.GetUser(), logpb.ToID(m.GetThread().GetRoot()))
@@ -127,9 +138,9 @@ func recordSource(row *Row) []byte {
 
 // Records returns the records for a result of RecordSources.
 func (r Reader) Records(source []byte) (records []Record, err error) {
-	err = r.scan(source, append(bytes.Clone(source), 0), func(key, value []byte) (bool, error) {
+	err = r.lookUp(source, func(key, value []byte) (err error) {
 		records, err = r.decodeRecords(key, value)
-		return false, err
+		return err
 	})
 	if len(records) == 0 && (source[0] == tableThreadMark || source[0] == tableSignedRecord) {
 		records = []Record{{Key: source}} // it was removed
@@ -137,20 +148,16 @@ func (r Reader) Records(source []byte) (records []Record, err error) {
 	return records, err
 }
 
-// recordTables are the tables in which AllRecords finds records, in ascending order.
-var recordTables = []byte{
-	tableRetention, tableReport, tableRecordSet, tableSignedRecord, tableAudit, tableLogin, tableBot, tableAccount,
-	tableBinding, tableProfile, tableNotifications, tableThreadMark, tableConv, tableRevocation,
-}
-
 // AllRecords returns a page of all records. start is nil for the first call, and then next from the call before. next is
 // nil at the end.
 func (r Reader) AllRecords(start []byte) (records []Record, next []byte, err error) {
 	keys, size := 0, 0
-	for _, table := range recordTables {
-		from, end := slices.MaxFunc([][]byte{start, {table}}, bytes.Compare), []byte{table + 1}
-		if from[0] != table {
-			continue // an earlier call has returned it
+	tables := restoredTables()
+	slices.SortFunc(tables, func(a, b restoredTable) int { return cmp.Compare(a.table, b.table) })
+	for _, t := range tables {
+		from, end := slices.MaxFunc([][]byte{start, {t.table}}, bytes.Compare), []byte{t.table + 1}
+		if from[0] != t.table || t.table == tableReadMark {
+			continue // an earlier call has returned it, or conversationRecords does
 		}
 		err := r.scan(from, end, func(key, value []byte) (bool, error) {
 			if keys++; keys > maxReconcileKeys || size >= maxReconcileBytes {
@@ -170,34 +177,29 @@ func (r Reader) AllRecords(start []byte) (records []Record, next []byte, err err
 	return records, nil, nil
 }
 
-// decodeRecords returns the records for a key of recordTables and its value.
-func (r Reader) decodeRecords(key, value []byte) (records []Record, err error) {
-	add := func(item *logpb.ReplicationItem) {
-		x := item.GetUserHome()
-		expires := max(x.GetRevocation().GetExpires(), auditExpiry(x.GetAudit()), reportExpiry(x.GetReport()))
-		records = append(records, Record{Key: bytes.Clone(key), Item: item, Expires: expires})
-	}
+// decodeRecords returns the records for a key of restoredTables and its value.
+func (r Reader) decodeRecords(key, value []byte) ([]Record, error) {
 	switch key[0] {
 	case tableConv:
 		return r.conversationRecords(event.Conv(key[1:]))
 	case tableThreadMark:
 		item, err := threadMarkItem(key, value)
-		add(item)
-		return records, err
-	case tableNotifications:
-		x := &logpb.NotificationSettings{}
-		if err = x.UnmarshalVT(value); x.GetEmailCode() != nil {
-			x.EmailCode = &logpb.EmailCode{} // one that has ended: a reader of the database must not confirm addresses
-		}
-		add(NotificationsItem(x))
-		return records, err
+		return []Record{{Key: bytes.Clone(key), Item: item}}, err
 	}
-	for _, part := range r.reconciledTables(r.region, add) {
-		if part.table == key[0] {
-			err = part.add(key, value)
-		}
+	hasTable := func(k recordKind) bool { return slices.Contains(k.key.tables, key[0]) }
+	k := &recordKinds[slices.IndexFunc(recordKinds, hasTable)]
+	x, err := k.decode(r, key, value)
+	if err != nil || x == nil {
+		return nil, err
 	}
-	return records, err
+	if k.restore.redact != nil {
+		x = k.restore.redact(x)
+	}
+	record := Record{Key: bytes.Clone(key), Item: RecordItem(x)}
+	if k.restore.expires != nil {
+		record.Expires = k.restore.expires(x)
+	}
+	return []Record{record}, nil
 }
 
 // conversationRecords returns the tombstone of a deleted room, or the settings of both users of a direct conversation.

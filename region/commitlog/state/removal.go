@@ -114,7 +114,7 @@ func (r Reader) ScanUsers(remaining []string, start []byte, visit func(ScannedUs
 		if key[0] == tableUserHome {
 			u := &logpb.UserHome{}
 			err := u.UnmarshalVT(value)
-			isCarrier := u.GetHome() == "none" && strings.HasPrefix(u.GetUser(), "_") // see RevocationItem
+			isCarrier := u.GetHome() == "none" && strings.HasPrefix(u.GetUser(), "_") // see carriedIn
 			if err == nil && !isCarrier && !slices.Contains(remaining, u.GetHome()) {
 				visit(ScannedUser{Home: u})
 			}

@@ -86,32 +86,9 @@ func (p *itemPlan) planItems(items []*logpb.ReplicationItem) (*Refusal, error) {
 			refusal, err = p.planThreadMark(item)
 		case item.GetReadMark() != nil:
 			refusal, err = p.planReadMark(item)
-		case item.GetUserHome().GetRevocation() != nil && p.t.version >= VersionRevocations:
-			refusal = p.planRevocation(item.GetUserHome().GetRevocation())
-		case item.GetUserHome().GetProfile() != nil && p.t.version >= 3:
-			refusal = p.planProfile(item.GetUserHome().GetProfile())
-		case item.GetUserHome().GetRecordSet() != nil && p.t.version >= VersionEncryption:
-			refusal = p.planRecordSet(item.GetUserHome().GetRecordSet())
-		case item.GetUserHome().GetBinding() != nil && p.t.version >= VersionBindings:
-			refusal = p.planBinding(item.GetUserHome().GetBinding())
-		case item.GetUserHome().GetLogin() != nil && p.t.version >= VersionLogins:
-			refusal = p.planLogin(item.GetUserHome().GetLogin())
-		case item.GetUserHome().GetNotifications() != nil && p.t.version >= 3:
-			refusal = p.planNotifications(item.GetUserHome().GetNotifications())
-		case item.GetUserHome().GetNotices() != nil && p.t.version >= 3:
-			refusal = p.planNotices(item.GetUserHome().GetNotices())
-		case item.GetUserHome().GetRetention() != nil && p.t.version >= VersionRetention:
-			refusal = p.planRetention(item.GetUserHome().GetRetention())
-		case item.GetUserHome().GetReport() != nil && p.t.version >= versionModeration:
-			refusal = p.planReport(item.GetUserHome().GetReport())
-		case item.GetUserHome().GetBot() != nil && p.t.version >= 3:
-			refusal = p.planBot(item.GetUserHome().GetBot())
-		case item.GetUserHome().GetAudit() != nil && p.t.version >= versionAdministration:
-			refusal = p.planAudit(item.GetUserHome().GetAudit())
-		case item.GetUserHome().GetAccount() != nil && p.t.version >= VersionAccounts:
-			refusal = p.planAccount(item.GetUserHome().GetAccount())
 		case item.GetUserHome() != nil:
-			refusal = p.planUserHome(item.GetUserHome())
+			kind, x := carriedBy(item.GetUserHome(), p.t.version)
+			refusal = kind.merge(p, x)
 		default:
 			refusal, err = p.planEvent(item)
 		}

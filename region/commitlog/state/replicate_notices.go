@@ -100,11 +100,6 @@ func (t *txn) moveNotices(old, u *logpb.UserHome) error {
 	return nil
 }
 
-// NoticesItem returns changes of notices in the form in which rows and links carry them: see RevocationItem.
-func NoticesItem(x *logpb.Notices) *logpb.ReplicationItem {
-	return &logpb.ReplicationItem{UserHome: &logpb.UserHome{User: "_notices", Home: "none", Notices: x}}
-}
-
 // planNotices plans to apply changes from another region.
 func (p *itemPlan) planNotices(x *logpb.Notices) *Refusal {
 	if err := checkNotices(x); err != nil {
@@ -140,21 +135,24 @@ func (t *txn) mergeNotice(n *logpb.Notice) error {
 	return t.putNotice(n)
 }
 
-// noticesFor returns the function for the keys of tableNotice. That function calls add for each notice of a user whom
-// region may serve.
-func (r Reader) noticesFor(region string, add func(*logpb.ReplicationItem)) func(key, value []byte) error {
-	return func(_, value []byte) error {
-		n := &logpb.Notice{}
-		if err := n.UnmarshalVT(value); err != nil {
-			return err
-		}
-		if u, err := r.UserHome(n.GetUser()); err != nil || !mayServe(region, u) {
-			return err
-		}
-		x, err := r.noticesAllowedIn(region, &logpb.Notices{Put: []*logpb.Notice{n}})
-		if len(x.GetPut()) > 0 {
-			add(NoticesItem(x))
-		}
-		return err
+// decodeNotice is the recordDecoder of notices.
+func (Reader) decodeNotice(_, value []byte) (ReplicatedRecord, error) {
+	n := &logpb.Notice{}
+	return &logpb.Notices{Put: []*logpb.Notice{n}}, n.UnmarshalVT(value)
+}
+
+func noticeKeys(x *logpb.Notices) (keys [][]byte) {
+	for n := range eachNotice(x) {
+		keys = append(keys, noticeKey(n))
 	}
+	return keys
+}
+
+// audienceOfNotices returns the audience of the first notice. A region may serve the users of all or of none: see
+// noticesIn.
+func audienceOfNotices(x *logpb.Notices) Audience {
+	for n := range eachNotice(x) {
+		return Audience{User: n.GetUser()}
+	}
+	return Audience{}
 }

@@ -20,11 +20,6 @@ import (
 // recordRowBytes is the approximate size of a row that takes a set to a new replica.
 const recordRowBytes = 128 << 10
 
-// RecordSetItem returns a part of a set in the form in which rows and links carry it: see RevocationItem.
-func RecordSetItem(x *logpb.RecordSet) *logpb.ReplicationItem {
-	return &logpb.ReplicationItem{UserHome: &logpb.UserHome{User: "_records", Home: "none", RecordSet: x}}
-}
-
 func checkRecordSet(x *logpb.RecordSet) error {
 	if len(x.GetConv()) == 0 {
 		if err := event.CheckUser(x.GetUser()); err != nil {
@@ -104,7 +99,7 @@ func (t *txn) mergeRecordSet(x *logpb.RecordSet, from string, destinations ...st
 	if !isCleared && len(changed.GetRecords()) == 0 {
 		return nil
 	}
-	return t.addRow(&RecordSetChanged{changed}, destinations...)
+	return t.addRow(&RecordChanged{changed}, destinations...)
 }
 
 // putSignedRecord stores a record, unless the set has it with the same time or a later one.
@@ -145,55 +140,49 @@ func (t *txn) sendRecordSet(c *conversation, to ...string) error {
 		for size := 0; len(remaining) > 0 && size < recordRowBytes; remaining = remaining[1:] {
 			x.Records, size = append(x.Records, remaining[0]), size+remaining[0].PageBytes()
 		}
-		err = cmp.Or(t.addTexts(x), t.addRow(&RecordSetChanged{x}, to...))
+		err = cmp.Or(t.addTexts(x), t.addRow(&RecordChanged{x}, to...))
 	}
 	return err
 }
 
-// recordSetsFor returns the function for the keys of tableRecordSet. It calls add with the times of each user's set.
-func recordSetsFor(add func(*logpb.ReplicationItem)) func(key, value []byte) error {
-	return func(_, value []byte) error {
-		x := &logpb.RecordSet{}
-		err := x.UnmarshalVT(value)
-		if x.Digest = nil; err == nil && x.GetUser() != "" {
-			add(RecordSetItem(x))
+// decodeRecordSet is the recordDecoder of sets. It returns the times of a user's set, or one signed record.
+func (r Reader) decodeRecordSet(key, value []byte) (ReplicatedRecord, error) {
+	x := &logpb.RecordSet{}
+	if key[0] == tableRecordSet {
+		if err := x.UnmarshalVT(value); err != nil || x.GetUser() == "" {
+			return nil, err
 		}
-		return err
+		x.Digest = nil
+		return x, nil
 	}
+	x.Records = []*logpb.SignedRecord{{}}
+	if err := x.Records[0].UnmarshalVT(value); err != nil {
+		return nil, err
+	}
+	if owner := key[2 : len(key)-sha256.Size]; key[1] == 'u' {
+		x.User = string(owner[:len(owner)-1])
+	} else {
+		x.Conv = bytes.Clone(owner)
+	}
+	return x, r.addTexts(x)
 }
 
-// signedRecordsFor returns the function for the keys of tableSignedRecord. It calls add for each record that region
-// needs.
-func (r Reader) signedRecordsFor(region string, add func(*logpb.ReplicationItem)) func(key, value []byte) error {
-	return func(key, value []byte) error {
-		record := &logpb.SignedRecord{}
-		if err := record.UnmarshalVT(value); err != nil {
-			return err
-		}
-		x, owner := &logpb.RecordSet{Records: []*logpb.SignedRecord{record}}, key[2:len(key)-sha256.Size]
-		if key[1] == 'u' {
-			x.User = string(owner[:len(owner)-1])
-		} else {
-			c, err := r.conversation(event.Conv(owner))
-			if err != nil || c == nil || region != r.region && c.membersAt(region) == 0 {
-				return err
-			}
-			x.Conv = c.id[:]
-		}
-		err := r.addTexts(x)
-		add(RecordSetItem(x))
-		return err
+// audienceOfRecordSet returns everyone for a user's set, and the members for a conversation's.
+func audienceOfRecordSet(x *logpb.RecordSet) Audience {
+	if conv, err := event.ConvFromBytes(x.GetConv()); err == nil {
+		return Audience{Conv: conv}
 	}
+	return Audience{IsAll: true}
 }
 
-// recordSetSources is RecordSources for a changed set.
-func recordSetSources(x *logpb.RecordSet) [][]byte {
-	sources := [][]byte{setKey(tableRecordSet, x)}
+// recordSetKeys returns the keys of a set, and of the records that x adds or removes.
+func recordSetKeys(x *logpb.RecordSet) [][]byte {
+	keys := [][]byte{setKey(tableRecordSet, x)}
 	for _, record := range x.GetRecords() {
-		sources = append(sources, signedRecordKey(tableSignedRecord, x, record.GetHash()))
+		keys = append(keys, signedRecordKey(tableSignedRecord, x, record.GetHash()))
 	}
 	for _, hash := range x.GetRemoved() {
-		sources = append(sources, signedRecordKey(tableSignedRecord, x, hash))
+		keys = append(keys, signedRecordKey(tableSignedRecord, x, hash))
 	}
-	return sources
+	return keys
 }

@@ -255,7 +255,7 @@ func (t *txn) mergeReport(x *logpb.Report, destinations ...string) error {
 	for _, key := range reportIndexKeys(x) {
 		errs = append(errs, t.set(key, nil))
 	}
-	return errors.Join(append(errs, t.addRow(&ReportChanged{x}, destinations...))...)
+	return errors.Join(append(errs, t.addRow(&RecordChanged{x}, destinations...))...)
 }
 
 // removeReport accepts nil.
@@ -354,21 +354,4 @@ func (r Reader) reportedEdit(x *logpb.Report, message *event.Event) (edit *event
 		return e.Kind == event.KindEdit && !e.IsDeleted() && e.Seq <= older.Get(e.Origin)
 	})
 	return edit, true, err
-}
-
-// ReportItem returns a report in the form in which rows and links carry it: see RevocationItem.
-func ReportItem(x *logpb.Report) *logpb.ReplicationItem {
-	return &logpb.ReplicationItem{UserHome: &logpb.UserHome{User: "_report", Home: "none", Report: x}}
-}
-
-// reportsFor returns the function for the keys of tableReport. It calls add for each report that region may have.
-func reportsFor(region string, add func(*logpb.ReplicationItem)) func(key, value []byte) error {
-	return func(_, value []byte) error {
-		x := &logpb.Report{}
-		err := x.UnmarshalVT(value)
-		if err == nil && x.GetZone().Allows(region) {
-			add(ReportItem(x))
-		}
-		return err
-	}
 }

@@ -121,16 +121,6 @@ func TestReportsReachTheirZoneAndCloseEverywhere(t *testing.T) {
 	require.Empty(t, cc.reporters(open))
 	require.Equal(t, []string{"a3"}, aa.reporters(open))
 
-	records, _, err := bb.AllRecords(nil)
-	require.NoError(t, err)
-	_, recovered, _ := newRoomRegions(t)
-	for _, r := range records {
-		items := []*logpb.ReplicationItem{r.Item}
-		recovered.apply(&logpb.Entry{Replicated: &logpb.ReplicationBatch{Database: true, Items: items}})
-	}
-	require.Equal(t, []string{"a3"}, recovered.reporters(open))
-	require.ElementsMatch(t, []string{"a1", "a2"}, recovered.reporters(closed))
-
 	aa.clock += closedReportAge.Milliseconds() + 1
 	aa.do(reportOf(room, "a1", id))
 	require.Empty(t, aa.reporters(closed))

@@ -183,7 +183,7 @@ func (t *txn) mergeRetention(x *logpb.Retention, destinations ...string) error {
 	if err := t.put(retentionKey(x.GetConv()), stored); err != nil {
 		return err
 	}
-	return t.addRow(&RetentionChanged{withoutClock(x)}, destinations...)
+	return t.addRow(&RecordChanged{withoutClock(x)}, destinations...)
 }
 
 // resetRetentionClock sets the retention clock to the wall clock, and starts a hold for the whole shard.
@@ -223,19 +223,13 @@ func withoutClock(x *logpb.Retention) *logpb.Retention {
 	}
 }
 
-// RetentionItem returns a policy in the form in which rows and links carry it: see RevocationItem.
-func RetentionItem(x *logpb.Retention) *logpb.ReplicationItem {
-	return &logpb.ReplicationItem{UserHome: &logpb.UserHome{User: "_retention", Home: "none", Retention: x}}
-}
+func keyOfRetention(x *logpb.Retention) []byte { return retentionKey(x.GetConv()) }
 
-// retentionsFor returns the function for the keys of tableRetention. It calls add for each policy that region may have.
-func retentionsFor(region string, add func(*logpb.ReplicationItem)) func(key, value []byte) error {
-	return func(_, value []byte) error {
-		x := &logpb.Retention{}
-		err := x.UnmarshalVT(value)
-		if err == nil && x.GetTs() > 0 && x.GetZone().Allows(region) {
-			add(RetentionItem(withoutClock(x)))
-		}
-		return err
+// decodeRetention is the recordDecoder of policies. It leaves out the installation's until that is set.
+func (Reader) decodeRetention(_, value []byte) (ReplicatedRecord, error) {
+	x := &logpb.Retention{}
+	if err := x.UnmarshalVT(value); err != nil || x.GetTs() <= 0 {
+		return nil, err
 	}
+	return withoutClock(x), nil
 }

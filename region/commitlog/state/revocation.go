@@ -99,7 +99,7 @@ func (t *txn) addRevocation(x *logpb.Revocation, destinations ...string) error {
 	if err := t.endDeliveries(x); err != nil {
 		return err
 	}
-	return t.addRow(&TokensRevoked{x}, destinations...)
+	return t.addRow(&RecordChanged{x}, destinations...)
 }
 
 // mergeRevocations combines two revocations of the same user or token: the result covers all tokens that either
@@ -136,19 +136,4 @@ func revocationKey(x *logpb.Revocation) []byte {
 func expiryKey(x *logpb.Revocation) []byte {
 	key := binary.BigEndian.AppendUint64([]byte{tableExpiry}, uint64(x.GetExpires())) //nolint:gosec // not negative
 	return append(key, revocationKey(x)[1:]...)
-}
-
-// RevocationItem returns a revocation in the form in which rows and links carry it: within a UserHome, see log.proto.
-// The user and the home are valid names that no user and no region has.
-func RevocationItem(x *logpb.Revocation) *logpb.ReplicationItem {
-	return &logpb.ReplicationItem{UserHome: &logpb.UserHome{User: "_revocations", Home: "none", Revocation: x}}
-}
-
-// planRevocation plans to apply a revocation from another region.
-func (p *itemPlan) planRevocation(x *logpb.Revocation) *Refusal {
-	if err := checkRevocation(x); err != nil {
-		return refuse(BadRequest, "%v", err).Refusal
-	}
-	p.add(func() error { return p.t.addRevocation(x, p.destinations()...) })
-	return nil
 }

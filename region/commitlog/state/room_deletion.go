@@ -158,7 +158,7 @@ func (r Reader) DeletedRoom() (id event.Conv, err error) {
 
 // planDeletion plans a tombstone, and discards the items of deleted rooms. It reports whether item is either.
 func (p *itemPlan) planDeletion(item *logpb.ReplicationItem) (isPlanned bool, _ *Refusal, _ error) {
-	id, snapshot := ConvOf(item), item.GetSnapshot()
+	id, snapshot := ConvOf(item, p.t.version), item.GetSnapshot()
 	if id.IsZero() || p.t.version < VersionRooms {
 		return false, nil, nil
 	}
@@ -191,11 +191,14 @@ func (t *txn) applyTombstone(from string, id event.Conv, zone *logpb.Zone) error
 	return t.buryRoom(c, from)
 }
 
-// ConvOf returns the conversation to which an item belongs, or the zero value.
-func ConvOf(item *logpb.ReplicationItem) event.Conv {
+// ConvOf returns the conversation to which an item belongs in entries of a version, or the zero value.
+func ConvOf(item *logpb.ReplicationItem, version uint32) event.Conv {
+	if item.GetUserHome() != nil {
+		k, x := carriedBy(item.GetUserHome(), version)
+		return k.zone.convOf(x)
+	}
 	for _, id := range [...][]byte{
 		item.GetEvent().GetConv(), item.GetSnapshot().GetConv(), item.GetReadMark().GetConv(), item.GetLost().GetConv(),
-		item.GetUserHome().GetRecordSet().GetConv(),
 	} {
 		if len(id) == len(event.Conv{}) {
 			return event.Conv(id)

@@ -50,48 +50,11 @@ type MembersChanged struct {
 // ReadMarksRaised has new read marks in a conversation, one for each user.
 type ReadMarksRaised struct{ Marks []*logpb.ReadMark }
 
-// UserHomeChanged is a user's home region. The former home region sends the new homes of users who have moved to all
-// regions.
-type UserHomeChanged struct{ UserHome *logpb.UserHome }
+// RecordChanged has a replicated record that is new or has changed. Of sets and notices, it has only the changes.
+type RecordChanged struct{ Record ReplicatedRecord }
 
-// TokensRevoked makes tokens invalid.
-type TokensRevoked struct{ Revocation *logpb.Revocation }
-
-// ProfileChanged has a user's new profile.
-type ProfileChanged struct{ Profile *logpb.Profile }
-
-// RecordSetChanged has the changes of a set of signed records or, for a new replica, a part of the set.
-type RecordSetChanged struct{ Set *logpb.RecordSet }
-
-// BindingChanged has the new binding of an account.
-type BindingChanged struct{ Binding *logpb.Binding }
-
-// LoginChanged has a user's new login.
-type LoginChanged struct{ Login *logpb.Login }
-
-// NotificationsChanged has a user's new settings for notifications, for the user's clients and for another region that may
-// serve the user.
-type NotificationsChanged struct {
-	Settings *logpb.NotificationSettings
-}
-
-// NoticesChanged has changed notices of users whom another region may serve, for that region.
-type NoticesChanged struct{ Notices *logpb.Notices }
-
-// AuditChanged has a new entry of the audit log, or one that has its outcome now.
-type AuditChanged struct{ Entry *logpb.AuditEntry }
-
-// RetentionChanged has the new retention policy of the installation or of a room.
-type RetentionChanged struct{ Retention *logpb.Retention }
-
-// ReportChanged has a report of a message that is new, or was closed.
-type ReportChanged struct{ Report *logpb.Report }
-
-// BotChanged has a bot that was created or removed.
-type BotChanged struct{ Bot *logpb.Bot }
-
-// AccountChanged has the account of a user who was deactivated or reactivated.
-type AccountChanged struct{ Account *logpb.Account }
+// Nodes returns the nodes of this region that need the row for their clients.
+func (c *RecordChanged) Nodes() Audience { return kindOf(c.Record).nodes(c.Record) }
 
 // ReplicaDropped means that this region no longer has any events of a conversation, because no member's home is here
 // or the room was deleted.
@@ -106,19 +69,7 @@ func (*EventReplaced) isChange()           {}
 func (*SnapshotSent) isChange()            {}
 func (*MembersChanged) isChange()          {}
 func (*ReadMarksRaised) isChange()         {}
-func (*UserHomeChanged) isChange()         {}
-func (*TokensRevoked) isChange()           {}
-func (*ProfileChanged) isChange()          {}
-func (*RecordSetChanged) isChange()        {}
-func (*BindingChanged) isChange()          {}
-func (*LoginChanged) isChange()            {}
-func (*NotificationsChanged) isChange()    {}
-func (*NoticesChanged) isChange()          {}
-func (*RetentionChanged) isChange()        {}
-func (*ReportChanged) isChange()           {}
-func (*BotChanged) isChange()              {}
-func (*AuditChanged) isChange()            {}
-func (*AccountChanged) isChange()          {}
+func (*RecordChanged) isChange()           {}
 func (*ReplicaDropped) isChange()          {}
 func (*ReconciliationRequested) isChange() {}
 
@@ -152,20 +103,21 @@ func (r *Row) Event() *event.Event {
 	return nil
 }
 
+// Record returns the replicated record that the row changes, or nil.
+func (r *Row) Record() ReplicatedRecord {
+	if c, ok := r.Change.(*RecordChanged); ok {
+		return c.Record
+	}
+	return nil
+}
+
 // IsFor reports whether the row is to be sent to a region.
 func (r *Row) IsFor(region string) bool {
 	isForAll := false
 	switch c := r.Change.(type) {
-	case *UserHomeChanged:
-		isForAll = c.UserHome.GetMoves() > 0 && len(r.Destinations) == 0
-	case *TokensRevoked, *ProfileChanged, *BotChanged, *BindingChanged, *LoginChanged, *AccountChanged, *AuditChanged:
-		isForAll = len(r.Destinations) == 0
-	case *RecordSetChanged:
-		isForAll = len(r.Destinations) == 0 && c.Set.GetUser() != ""
-	case *RetentionChanged:
-		isForAll = len(r.Destinations) == 0 && c.Retention.GetZone().Allows(region)
-	case *ReportChanged:
-		isForAll = len(r.Destinations) == 0 && c.Report.GetZone().Allows(region)
+	case *RecordChanged:
+		k := kindOf(c.Record)
+		isForAll = len(r.Destinations) == 0 && k.regions(c.Record).IsAll && k.zone.zoneOf(c.Record).Allows(region)
 	case *ReconciliationRequested:
 		isForAll = true
 	}
@@ -192,32 +144,8 @@ func newRow(n uint64, change Change, destinations []string) *Row {
 		for _, m := range c.Marks {
 			r.size += m.SizeVT()
 		}
-	case *UserHomeChanged:
-		r.size = c.UserHome.SizeVT()
-	case *TokensRevoked:
-		r.size = c.Revocation.SizeVT()
-	case *ProfileChanged:
-		r.size = c.Profile.SizeVT()
-	case *RecordSetChanged:
-		r.size = c.Set.SizeVT()
-	case *BindingChanged:
-		r.size = c.Binding.SizeVT()
-	case *LoginChanged:
-		r.size = c.Login.SizeVT()
-	case *NotificationsChanged:
-		r.size = c.Settings.SizeVT()
-	case *NoticesChanged:
-		r.size = c.Notices.SizeVT()
-	case *RetentionChanged:
-		r.size = c.Retention.SizeVT()
-	case *ReportChanged:
-		r.size = c.Report.SizeVT()
-	case *BotChanged:
-		r.size = c.Bot.SizeVT()
-	case *AuditChanged:
-		r.size = c.Entry.SizeVT()
-	case *AccountChanged:
-		r.size = c.Account.SizeVT()
+	case *RecordChanged:
+		r.size = c.Record.SizeVT()
 	}
 	if info != nil {
 		r.size += event.MaxUser * (len(info.Joined) + len(info.Left))
@@ -243,32 +171,8 @@ func (r *Row) Encode() *logpb.Row {
 		} else {
 			x.ReadMarks = c.Marks
 		}
-	case *UserHomeChanged:
-		x.UserHome = c.UserHome
-	case *TokensRevoked:
-		x.UserHome = RevocationItem(c.Revocation).GetUserHome()
-	case *ProfileChanged:
-		x.UserHome = ProfileItem(c.Profile).GetUserHome()
-	case *RecordSetChanged:
-		x.UserHome = RecordSetItem(c.Set).GetUserHome()
-	case *BindingChanged:
-		x.UserHome = BindingItem(c.Binding).GetUserHome()
-	case *LoginChanged:
-		x.UserHome = LoginItem(c.Login).GetUserHome()
-	case *NotificationsChanged:
-		x.UserHome = NotificationsItem(c.Settings).GetUserHome()
-	case *NoticesChanged:
-		x.UserHome = NoticesItem(c.Notices).GetUserHome()
-	case *RetentionChanged:
-		x.UserHome = RetentionItem(c.Retention).GetUserHome()
-	case *ReportChanged:
-		x.UserHome = ReportItem(c.Report).GetUserHome()
-	case *BotChanged:
-		x.UserHome = BotItem(c.Bot).GetUserHome()
-	case *AuditChanged:
-		x.UserHome = AuditItem(c.Entry).GetUserHome()
-	case *AccountChanged:
-		x.UserHome = AccountItem(c.Account).GetUserHome()
+	case *RecordChanged:
+		x.UserHome = kindOf(c.Record).carrier.wrap(c.Record)
 	case *ReplicaDropped:
 		x.Conv, x.ReplicaDropped = c.Conv[:], true
 	case *ReconciliationRequested:
@@ -308,32 +212,9 @@ func decodeChange(x *logpb.Row, e *event.Event) Change {
 		return &ReadMarksRaised{[]*logpb.ReadMark{x.GetReadMark()}}
 	case len(x.GetReadMarks()) > 0:
 		return &ReadMarksRaised{x.GetReadMarks()}
-	case x.GetUserHome().GetRevocation() != nil:
-		return &TokensRevoked{x.GetUserHome().GetRevocation()}
-	case x.GetUserHome().GetProfile() != nil:
-		return &ProfileChanged{x.GetUserHome().GetProfile()}
-	case x.GetUserHome().GetRecordSet() != nil:
-		return &RecordSetChanged{x.GetUserHome().GetRecordSet()}
-	case x.GetUserHome().GetBinding() != nil:
-		return &BindingChanged{x.GetUserHome().GetBinding()}
-	case x.GetUserHome().GetLogin() != nil:
-		return &LoginChanged{x.GetUserHome().GetLogin()}
-	case x.GetUserHome().GetNotifications() != nil:
-		return &NotificationsChanged{x.GetUserHome().GetNotifications()}
-	case x.GetUserHome().GetNotices() != nil:
-		return &NoticesChanged{x.GetUserHome().GetNotices()}
-	case x.GetUserHome().GetRetention() != nil:
-		return &RetentionChanged{x.GetUserHome().GetRetention()}
-	case x.GetUserHome().GetReport() != nil:
-		return &ReportChanged{x.GetUserHome().GetReport()}
-	case x.GetUserHome().GetBot() != nil:
-		return &BotChanged{x.GetUserHome().GetBot()}
-	case x.GetUserHome().GetAudit() != nil:
-		return &AuditChanged{x.GetUserHome().GetAudit()}
-	case x.GetUserHome().GetAccount() != nil:
-		return &AccountChanged{x.GetUserHome().GetAccount()}
 	case x.GetUserHome() != nil:
-		return &UserHomeChanged{x.GetUserHome()}
+		_, record := carriedBy(x.GetUserHome(), Version)
+		return &RecordChanged{record}
 	case x.GetReplicaDropped():
 		return &ReplicaDropped{event.Conv(x.GetConv())}
 	case x.GetReconcile():

@@ -17,9 +17,9 @@ import (
 // invitationIDPrefix begins the token ID in the revocation of an invitation.
 const invitationIDPrefix = "invitation:"
 
-// IsForInvitation reports whether a revocation is that of an invitation, and so concerns no session.
-func IsForInvitation(x *logpb.Revocation) bool {
-	return x.GetUpto() > 0 && strings.HasPrefix(x.GetTokenId(), invitationIDPrefix)
+// nodesOfRevocation returns all nodes, unless a revocation is that of an invitation, and so concerns no session.
+func nodesOfRevocation(x *logpb.Revocation) Audience {
+	return Audience{IsAll: x.GetUpto() <= 0 || !strings.HasPrefix(x.GetTokenId(), invitationIDPrefix)}
 }
 
 // invitationRevocation returns the revocation of the first uses of an invitation.

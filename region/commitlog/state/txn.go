@@ -226,7 +226,7 @@ func (t *txn) addRow(change Change, destinations ...string) error {
 	x := r.Encode()
 	x.Bytes = t.s.meta.GetBytes()
 	if t.version >= versionPurge {
-		removeContent(x)
+		removeContent(x, r.Record())
 	}
 	return t.put(rowKey(r.N), x)
 }

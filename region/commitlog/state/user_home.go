@@ -41,7 +41,7 @@ func (t *txn) registerUser(u *logpb.UserHome) (Result, error) {
 	if err := t.put(userHomeKey(u.GetUser()), u); err != nil {
 		return Result{}, err
 	}
-	return Result{Home: u.GetHome()}, errors.Join(t.addRow(&UserHomeChanged{u}), t.addUserName(u))
+	return Result{Home: u.GetHome()}, errors.Join(t.addRow(&RecordChanged{u}), t.addUserName(u))
 }
 
 // setNewUsersHome sets the home of users who would otherwise be registered with this region. With this region as home,
@@ -83,18 +83,15 @@ func isNewerHome(a, b *logpb.UserHome) bool {
 	return cmp.Or(cmp.Compare(a.GetMoves(), b.GetMoves()), cmp.Compare(a.GetHome(), b.GetHome()), cmp.Compare(a.GetNextHome(), b.GetNextHome())) > 0
 }
 
-// planUserHome plans to apply a user's home from another region.
-func (p *itemPlan) planUserHome(x *logpb.UserHome) *Refusal {
-	if err := checkUserHome(x); err != nil {
-		return refuse(BadRequest, "%v", err).Refusal
+// audienceOfHome returns everyone for the home of a user who has moved. A first home concerns only its own log.
+func audienceOfHome(u *logpb.UserHome) Audience { return Audience{IsAll: u.GetMoves() > 0} }
+
+// mergeUserHome applies a user's home, unless the stored one is later.
+func (t *txn) mergeUserHome(u *logpb.UserHome, destinations ...string) error {
+	if old, err := t.UserHome(u.GetUser()); err != nil || !isNewerHome(u, old) {
+		return err
 	}
-	p.add(func() error {
-		if old, err := p.t.UserHome(x.GetUser()); err != nil || !isNewerHome(x, old) {
-			return err
-		}
-		return p.t.applyUserHome(x, p.destinations()...)
-	})
-	return nil
+	return t.applyUserHome(u, destinations...)
 }
 
 // UserHome returns a user's home and moves. Home is "" for an unknown user.

@@ -284,32 +284,8 @@ func (s *testRegion) pull(from *testRegion, limit int, live bool) bool {
 			for _, m := range c.Marks {
 				batch.Items = append(batch.Items, &logpb.ReplicationItem{ReadMark: m, Destinations: r.Destinations})
 			}
-		case *UserHomeChanged:
-			batch.Items = append(batch.Items, &logpb.ReplicationItem{UserHome: c.UserHome})
-		case *TokensRevoked:
-			batch.Items = append(batch.Items, RevocationItem(c.Revocation))
-		case *ProfileChanged:
-			batch.Items = append(batch.Items, ProfileItem(c.Profile))
-		case *RecordSetChanged:
-			batch.Items = append(batch.Items, RecordSetItem(c.Set))
-		case *BindingChanged:
-			batch.Items = append(batch.Items, BindingItem(c.Binding))
-		case *LoginChanged:
-			batch.Items = append(batch.Items, LoginItem(c.Login))
-		case *NotificationsChanged:
-			batch.Items = append(batch.Items, NotificationsItem(c.Settings))
-		case *NoticesChanged:
-			batch.Items = append(batch.Items, NoticesItem(c.Notices))
-		case *RetentionChanged:
-			batch.Items = append(batch.Items, RetentionItem(c.Retention))
-		case *ReportChanged:
-			batch.Items = append(batch.Items, ReportItem(c.Report))
-		case *BotChanged:
-			batch.Items = append(batch.Items, BotItem(c.Bot))
-		case *AuditChanged:
-			batch.Items = append(batch.Items, AuditItem(c.Entry))
-		case *AccountChanged:
-			batch.Items = append(batch.Items, AccountItem(c.Account))
+		case *RecordChanged:
+			batch.Items = append(batch.Items, RecordItem(c.Record))
 		case *ReconciliationRequested:
 			batch.Items = append(batch.Items, &logpb.ReplicationItem{Reconcile: true})
 		case *SnapshotSent:

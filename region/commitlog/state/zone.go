@@ -83,16 +83,19 @@ func OutsideZone(m *logpb.Member, zone *logpb.Zone) *Refusal {
 		m.GetUser(), zone.GetName(), m.GetHome()).Refusal
 }
 
-// noticesAllowedIn returns the changes of notices that a region may store.
-func (r Reader) noticesAllowedIn(region string, x *logpb.Notices) (allowed *logpb.Notices, err error) {
-	return FilterNotices(x, func(conv event.Conv) (bool, error) {
-		c, err := r.conversation(conv)
+// residencyOf returns the Residency of a region, by the zones that the rooms here have.
+func (r Reader) residencyOf(region string) Residency {
+	return func(room event.Conv, zone *logpb.Zone) (bool, error) {
+		if zone != nil {
+			return zone.Allows(region), nil
+		}
+		c, err := r.conversation(room)
 		return c != nil && c.zone.Allows(region), err
-	})
+	}
 }
 
-// FilterNotices returns changes of notices without those in pinned rooms for which isAllowed returns false.
-func FilterNotices(x *logpb.Notices, isAllowed func(pinned event.Conv) (bool, error)) (*logpb.Notices, error) {
+// noticesWithin is the filter of the zoneRule of notices.
+func noticesWithin(record ReplicatedRecord, allows Residency) (ReplicatedRecord, error) {
 	var failure error
 	filter := func(all []*logpb.Notice) []*logpb.Notice {
 		return slices.DeleteFunc(slices.Clone(all), func(n *logpb.Notice) bool {
@@ -101,31 +104,34 @@ func FilterNotices(x *logpb.Notices, isAllowed func(pinned event.Conv) (bool, er
 				return false // a digest has no conversation
 			}
 			var isKept bool
-			isKept, failure = isAllowed(conv)
+			isKept, failure = allows(conv, nil)
 			return !isKept
 		})
 	}
-	x = &logpb.Notices{Put: filter(x.GetPut()), Remove: filter(x.GetRemove()), Add: filter(x.GetAdd()), Mailed: filter(x.GetMailed())}
-	if failure != nil {
-		return nil, failure
+	x := record.(*logpb.Notices)
+	part := &logpb.Notices{
+		Put: filter(x.GetPut()), Remove: filter(x.GetRemove()), Add: filter(x.GetAdd()), Mailed: filter(x.GetMailed()),
 	}
-	return x, nil
+	switch size := part.SizeVT(); {
+	case failure != nil || size == 0:
+		return nil, failure
+	case size == x.SizeVT():
+		return x, nil
+	}
+	return part, nil
 }
 
 // addNoticesRow sends a region those changes of notices that it may store, if there are any.
 func (t *txn) addNoticesRow(x *logpb.Notices, region string) error {
-	if t.version >= VersionZones {
-		var err error
-		x, err = FilterNotices(x, func(conv event.Conv) (bool, error) {
-			c, err := t.loadConversation(conv)
-			return c != nil && c.zone.Allows(region), err
-		})
-		if err != nil {
-			return err
+	part, err := noticesWithin(x, func(room event.Conv, _ *logpb.Zone) (bool, error) {
+		if t.version < VersionZones {
+			return true, nil
 		}
+		c, err := t.loadConversation(room)
+		return c != nil && c.zone.Allows(region), err
+	})
+	if err != nil || part == nil {
+		return err
 	}
-	if x.SizeVT() == 0 {
-		return nil
-	}
-	return t.addRow(&NoticesChanged{x}, region)
+	return t.addRow(&RecordChanged{part}, region)
 }
