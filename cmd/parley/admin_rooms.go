@@ -50,7 +50,8 @@ func newUnarchiveRoom(api *admin.Client) *cobra.Command {
 func newDeleteRoom(api *admin.Client) *cobra.Command {
 	return newRoomCommand("delete", api.DeleteRoom, &cobra.Command{
 		Short: "Permanently delete a room with its messages and files",
-		Long: `Permanently delete a room with its messages and files in all regions. A region that is unreachable
+		Long: `Permanently delete a room with its messages and files in all regions. The room disappears at once.
+Destroying its content may wait up to 24 hours for a region that is unreachable, and that region
 follows when it is back. Existing backups still contain the room.`,
 	})
 }

@@ -69,6 +69,7 @@ func settingChange(who, setting string) string {
 		event.SettingArchived:     who + " archived this room",
 		event.SettingUnarchived:   who + " unarchived this room",
 		event.SettingDeleted:      who + " deleted this room",
+		event.SettingRestored:     "This room was restored because its deletion was no longer authorized",
 		event.SettingDefault:      "New users now join this room automatically",
 		event.SettingOptional:     "New users no longer join this room automatically",
 	}[setting]

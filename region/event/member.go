@@ -14,7 +14,7 @@ const (
 	RoleMember = "member" // can add members and leave
 )
 
-// The texts of events of KindSetting. Each pair turns one setting of a room on and off. A deletion is final.
+// The texts of events of KindSetting. Each pair turns one setting of a room on and off.
 const (
 	SettingPublic       = "public" // everybody can find and join the room
 	SettingPrivate      = "private"
@@ -25,6 +25,7 @@ const (
 	SettingDefault      = "default" // new users join the room while it is public
 	SettingOptional     = "optional"
 	SettingDeleted      = "deleted"
+	SettingRestored     = "restored" // the deletion was void; only a server decides that
 )
 
 // SelfJoin is the Data of a join whose users have joined a public room. Nobody has added them: the sender is the first.

@@ -23,6 +23,8 @@ type Query struct {
 	Limit    int          // maximum number of events
 	Bytes    int          // maximum size, but a page may have one larger event; 0 means no limit
 	Member   string       // the user who asks. The query fails if they are not a member; "" for no check
+	// IsForPerson makes a hidden room count as deleted, as Member does. Other regions and the database still read it.
+	IsForPerson bool
 
 	Thread       event.ID // selects only the events of the thread to which this event belongs
 	CountReplies bool     // sets Page.Replies and Page.Threads
@@ -63,10 +65,11 @@ func (h *History) Page(ctx context.Context, conv event.Conv, q Query) (Page, err
 	if c == nil && len(q.AskedRegions) > 0 {
 		return pageOfLostConversation(ctx, sh, q)
 	}
-	if c != nil && c.Settings.IsDeleted() && q.Member == "" {
+	isDeleted := c != nil && (c.Settings.IsDeleted() || c.Settings.IsHidden() && (q.Member != "" || q.IsForPerson))
+	if isDeleted && q.Member == "" {
 		return Page{IsDeleted: true}, nil // an error would stop readers that go through all conversations
 	}
-	if c == nil || c.Settings.IsDeleted() {
+	if c == nil || isDeleted {
 		return Page{}, &state.Refusal{Code: state.NotFound, Message: "conv: no such conversation"}
 	}
 	if len(q.Messages) > 0 {

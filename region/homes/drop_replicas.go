@@ -91,7 +91,7 @@ func (m *Moves) dropReplicasIn(ctx context.Context, sh shard.Shard, u *logpb.Use
 // unneededReplicas finds the conversations of a user that have events in a shard, although no member's home is this
 // region. It returns their heads.
 func unneededReplicas(ctx context.Context, sh shard.Shard, user string) (map[event.Conv]event.Cursor, error) {
-	views, err := sh.Conversations(ctx, user, 0)
+	views, err := sh.StoredConversations(ctx, user)
 	heads := make(map[event.Conv]event.Cursor)
 	for _, v := range views {
 		if !v.NeedsReplica && !v.HistoryStart.Covers(v.Head) {

@@ -217,7 +217,7 @@ func (m *Moves) revertMove(ctx context.Context, u *logpb.UserHome) (*logpb.UserH
 // commands are not delayed. The next attempt continues an interrupted preparation.
 func (m *Moves) prepareMove(ctx context.Context, u *logpb.UserHome) error {
 	for _, sh := range m.shards {
-		views, err := sh.Conversations(ctx, u.GetUser(), 0)
+		views, err := sh.StoredConversations(ctx, u.GetUser())
 		if err != nil {
 			return err
 		}
@@ -333,7 +333,7 @@ func (m *Moves) Progress(ctx context.Context, u *logpb.UserHome, convs []event.C
 		return a, err
 	}
 	for _, sh := range m.shards {
-		views, err := sh.Conversations(ctx, u.GetUser(), 0)
+		views, err := sh.StoredConversations(ctx, u.GetUser())
 		if err != nil {
 			return a, err
 		}

@@ -22,7 +22,7 @@ func (m *Moves) CheckMove(ctx context.Context, user, newHome string) error {
 	mayMove := func(v *state.View) bool { return m.zones.MayHold(newHome, v.Zone) }
 	var rooms []*state.View
 	for _, sh := range m.shards {
-		views, err := sh.Conversations(ctx, user, 0)
+		views, err := sh.StoredConversations(ctx, user)
 		if err != nil {
 			return err
 		}

@@ -192,10 +192,7 @@ func (w *lostWatcher) furtherPosition(ctx context.Context, p *peer, lost string,
 		return nil
 	}
 	own, err := r.Shards()[w.shard].LinkPosition(ctx, lost)
-	covers := func(at *logpb.LinkPosition) bool {
-		return state.SameLog(at.GetOrigin(), heard.GetOrigin()) && at.GetRow() >= heard.GetRow()
-	}
-	if err != nil || covers(own) || covers(covered) {
+	if err != nil || state.HasReached(own, heard) || state.HasReached(covered, heard) {
 		return nil
 	}
 	return heard

@@ -6,6 +6,7 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -53,6 +54,36 @@ func (s *Service) ChangeRoom(ctx context.Context, command *logpb.Command) (*link
 		return &linkpb.ChangeRoomReply{Code: string(refusal.Code), Message: refusal.Message}, nil
 	}
 	return &linkpb.ChangeRoomReply{}, toStatus(err)
+}
+
+// Confirm implements rooms.Remote.
+func (l *Links) Confirm(
+	ctx context.Context, name string, number, count int, upto *logpb.LinkPosition,
+) (end *logpb.LinkPosition, err error) {
+	q := &linkpb.ConfirmRequest{Region: event.RegionOf(upto.GetOrigin()), Origin: upto.GetOrigin(), Row: upto.GetRow()}
+	q.Shard, q.Shards = uint32(number), uint32(count) //nolint:gosec // small counts
+	err = l.callRegion(ctx, name, func(ctx context.Context, client linkpb.RegionClient) (err error) {
+		end, err = client.Confirm(ctx, q)
+		return err
+	})
+	return end, err
+}
+
+// Confirm implements the gRPC service.
+func (s *Service) Confirm(ctx context.Context, q *linkpb.ConfirmRequest) (*logpb.LinkPosition, error) {
+	if err := s.ready(); err != nil {
+		return nil, err
+	}
+	sh, err := s.shard(q)
+	if err != nil {
+		return nil, err
+	}
+	c, err := sh.Confirmation(ctx, q.GetRegion())
+	if err != nil || !state.HasReached(c.Read, &logpb.LinkPosition{Origin: q.GetOrigin(), Row: q.GetRow()}) {
+		return &logpb.LinkPosition{}, toStatus(err)
+	}
+	bootstrap, err := sh.Bootstrap(ctx)
+	return &logpb.LinkPosition{Origin: bootstrap.GetOrigin(), Row: c.LastRow}, toStatus(err)
 }
 
 // callRegion sends a request to a region, unless it is known to be unreachable.

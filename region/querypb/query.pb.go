@@ -137,6 +137,7 @@ type AskRequest struct {
 	//	*AskRequest_Bootstrap
 	//	*AskRequest_Home
 	//	*AskRequest_Link
+	//	*AskRequest_Confirmation
 	//	*AskRequest_Event
 	//	*AskRequest_Conversation
 	//	*AskRequest_Conversations
@@ -263,6 +264,15 @@ func (x *AskRequest) GetLink() string {
 	if x != nil {
 		if x, ok := x.Of.(*AskRequest_Link); ok {
 			return x.Link
+		}
+	}
+	return ""
+}
+
+func (x *AskRequest) GetConfirmation() string {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_Confirmation); ok {
+			return x.Confirmation
 		}
 	}
 	return ""
@@ -700,6 +710,10 @@ type AskRequest_Link struct {
 	Link string `protobuf:"bytes,5,opt,name=link,proto3,oneof"`
 }
 
+type AskRequest_Confirmation struct {
+	Confirmation string `protobuf:"bytes,2301,opt,name=confirmation,proto3,oneof"` // as link, and the reply also has last_row
+}
+
 type AskRequest_Event struct {
 	Event *EventQuery `protobuf:"bytes,6,opt,name=event,proto3,oneof"`
 }
@@ -887,6 +901,8 @@ func (*AskRequest_Bootstrap) isAskRequest_Of() {}
 func (*AskRequest_Home) isAskRequest_Of() {}
 
 func (*AskRequest_Link) isAskRequest_Of() {}
+
+func (*AskRequest_Confirmation) isAskRequest_Of() {}
 
 func (*AskRequest_Event) isAskRequest_Of() {}
 
@@ -2193,6 +2209,7 @@ type ConversationsQuery struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	Complete      uint32                 `protobuf:"varint,2,opt,name=complete,proto3" json:"complete,omitempty"`
+	WithHidden    bool                   `protobuf:"varint,2300,opt,name=with_hidden,json=withHidden,proto3" json:"with_hidden,omitempty"` // also rooms whose deletion is not final
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2239,6 +2256,13 @@ func (x *ConversationsQuery) GetComplete() uint32 {
 		return x.Complete
 	}
 	return 0
+}
+
+func (x *ConversationsQuery) GetWithHidden() bool {
+	if x != nil {
+		return x.WithHidden
+	}
+	return false
 }
 
 type MembersQuery struct {
@@ -3469,14 +3493,15 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xfc\x13\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xa3\x14\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
 	"\blast_row\x18\x02 \x01(\bH\x00R\alastRow\x12\x1e\n" +
 	"\tbootstrap\x18\x03 \x01(\bH\x00R\tbootstrap\x12\x14\n" +
 	"\x04home\x18\x04 \x01(\tH\x00R\x04home\x12\x14\n" +
-	"\x04link\x18\x05 \x01(\tH\x00R\x04link\x123\n" +
+	"\x04link\x18\x05 \x01(\tH\x00R\x04link\x12%\n" +
+	"\fconfirmation\x18\xfd\x11 \x01(\tH\x00R\fconfirmation\x123\n" +
 	"\x05event\x18\x06 \x01(\v2\x1b.parley.query.v1.EventQueryH\x00R\x05event\x12$\n" +
 	"\fconversation\x18\a \x01(\fH\x00R\fconversation\x12K\n" +
 	"\rconversations\x18\b \x01(\v2#.parley.query.v1.ConversationsQueryH\x00R\rconversations\x129\n" +
@@ -3629,10 +3654,12 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"EventQuery\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
-	"\x03seq\x18\x03 \x01(\x04R\x03seq\"D\n" +
+	"\x03seq\x18\x03 \x01(\x04R\x03seq\"f\n" +
 	"\x12ConversationsQuery\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1a\n" +
-	"\bcomplete\x18\x02 \x01(\rR\bcomplete\"N\n" +
+	"\bcomplete\x18\x02 \x01(\rR\bcomplete\x12 \n" +
+	"\vwith_hidden\x18\xfc\x11 \x01(\bR\n" +
+	"withHidden\"N\n" +
 	"\fMembersQuery\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\tR\x05after\x12\x14\n" +
@@ -3968,6 +3995,7 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_Bootstrap)(nil),
 		(*AskRequest_Home)(nil),
 		(*AskRequest_Link)(nil),
+		(*AskRequest_Confirmation)(nil),
 		(*AskRequest_Event)(nil),
 		(*AskRequest_Conversation)(nil),
 		(*AskRequest_Conversations)(nil),

@@ -1140,6 +1140,24 @@ func (m *AskRequest_RecordSets) MarshalToSizedBufferVT(dAtA []byte) (int, error)
 	}
 	return len(dAtA) - i, nil
 }
+func (m *AskRequest_Confirmation) MarshalToVT(dAtA []byte) (int, error) {
+	size := m.SizeVT()
+	return m.MarshalToSizedBufferVT(dAtA[:size])
+}
+
+func (m *AskRequest_Confirmation) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	i -= len(m.Confirmation)
+	copy(dAtA[i:], m.Confirmation)
+	i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.Confirmation)))
+	i--
+	dAtA[i] = 0x1
+	i--
+	dAtA[i] = 0x8f
+	i--
+	dAtA[i] = 0xea
+	return len(dAtA) - i, nil
+}
 func (m *SearchQuery) MarshalVT() (dAtA []byte, err error) {
 	if m == nil {
 		return nil, nil
@@ -2300,6 +2318,20 @@ func (m *ConversationsQuery) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 	if m.unknownFields != nil {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
+	}
+	if m.WithHidden {
+		i--
+		if m.WithHidden {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x8f
+		i--
+		dAtA[i] = 0xe0
 	}
 	if m.Complete != 0 {
 		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.Complete))
@@ -4349,6 +4381,16 @@ func (m *AskRequest_RecordSets) SizeVT() (n int) {
 	}
 	return n
 }
+func (m *AskRequest_Confirmation) SizeVT() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.Confirmation)
+	n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+	return n
+}
 func (m *SearchQuery) SizeVT() (n int) {
 	if m == nil {
 		return 0
@@ -4816,6 +4858,9 @@ func (m *ConversationsQuery) SizeVT() (n int) {
 	}
 	if m.Complete != 0 {
 		n += 1 + protohelpers.SizeOfVarint(uint64(m.Complete))
+	}
+	if m.WithHidden {
+		n += 4
 	}
 	n += len(m.unknownFields)
 	return n
@@ -7172,6 +7217,38 @@ func (m *AskRequest) UnmarshalVT(dAtA []byte) error {
 				}
 				m.Of = &AskRequest_RecordSets{RecordSets: v}
 			}
+			iNdEx = postIndex
+		case 2301:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Confirmation", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Of = &AskRequest_Confirmation{Confirmation: string(dAtA[iNdEx:postIndex])}
 			iNdEx = postIndex
 		default:
 			iNdEx = preIndex
@@ -10070,6 +10147,26 @@ func (m *ConversationsQuery) UnmarshalVT(dAtA []byte) error {
 					break
 				}
 			}
+		case 2300:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field WithHidden", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.WithHidden = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

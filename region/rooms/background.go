@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"sync"
 	"time"
 
 	"github.com/parley-chat/parley/region/clock"
@@ -22,14 +23,18 @@ const (
 	joinTimeout = 10 * time.Second
 )
 
-// Run adds new users to the default rooms, and removes the remaining events of deleted rooms. It works on the shards
-// that this node leads, until ctx is done.
+// Run adds new users to the default rooms, makes deletions final, and removes the remaining events of deleted rooms. It
+// works on the shards that this node leads, until ctx is done.
 func (r *Rooms) Run(ctx context.Context, leadership shard.LeadershipFunc, log *slog.Logger) {
 	leadership.RunPerShard(ctx, len(r.cfg.Shards), func(ctx context.Context, number int) {
 		log := log.With("shard", number)
+		finalizer := newFinalizer(r.cfg, number)
+		var running sync.WaitGroup
+		defer running.Wait()
+		running.Go(func() { finalizer.run(ctx, log) })
 		failures := retry.NewFailureLog(log, "cannot update default or deleted rooms: retrying")
 		for retry.Sleep(ctx, clock.UntilTick(workInterval)) {
-			if err := r.work(ctx, r.cfg.Shards[number], log); ctx.Err() == nil {
+			if err := r.work(ctx, r.cfg.Shards[number], finalizer, log); ctx.Err() == nil {
 				failures.Record(err)
 			}
 		}
@@ -37,13 +42,16 @@ func (r *Rooms) Run(ctx context.Context, leadership shard.LeadershipFunc, log *s
 }
 
 // work does all that is due in a shard. The two tasks take turns, so that a large room does not delay newcomers.
-func (r *Rooms) work(ctx context.Context, sh shard.Shard, log *slog.Logger) error {
+func (r *Rooms) work(ctx context.Context, sh shard.Shard, finalizer *finalizer, log *slog.Logger) error {
 	for {
 		var newcomers []*logpb.Newcomer
 		var deleted event.Conv
 		err := sh.ReadAsLeader(ctx, func(view commitlog.LeaderView) (err error) {
 			if newcomers, err = view.Newcomers(time.Now().UnixMilli()); err == nil {
 				deleted, err = view.DeletedRoom()
+			}
+			if err == nil {
+				err = finalizer.wakeIfNeeded(view)
 			}
 			return err
 		})

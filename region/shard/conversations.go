@@ -63,12 +63,20 @@ func (s Shard) Conversations(ctx context.Context, user string, detailed int) ([]
 	return conversationsQuery.ask(ctx, s, &querypb.ConversationsQuery{User: user, Complete: toUint32(detailed)})
 }
 
+// StoredConversations is Conversations including hidden rooms, and without the details.
+func (s Shard) StoredConversations(ctx context.Context, user string) ([]*state.View, error) {
+	return conversationsQuery.ask(ctx, s, &querypb.ConversationsQuery{User: user, WithHidden: true})
+}
+
 var conversationsQuery = register(query[*querypb.ConversationsQuery, []*state.View]{
 	encodeRequest: func(q *querypb.ConversationsQuery) *request {
 		return &request{Of: &querypb.AskRequest_Conversations{Conversations: q}}
 	},
 	decodeRequest: field((*request).GetConversations),
 	read: func(l leader, q *querypb.ConversationsQuery) ([]*state.View, error) {
+		if q.GetWithHidden() {
+			return l.StoredConversations(q.GetUser())
+		}
 		return l.Conversations(q.GetUser(), int(q.GetComplete()))
 	},
 	encodeReply: func(views []*state.View) *reply { return &reply{Views: querypb.FromViews(views)} },

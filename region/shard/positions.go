@@ -101,3 +101,31 @@ var linkPositionQuery = register(query[string, *logpb.LinkPosition]{
 	encodeReply:   func(p *logpb.LinkPosition) *reply { return &reply{Link: p} },
 	decodeReply:   field((*reply).GetLink),
 })
+
+// Confirmation is how far a shard had replicated another region's log, and written its own, at one moment.
+type Confirmation struct {
+	Read    *logpb.LinkPosition
+	LastRow uint64 // includes all that the shard wrote in reaction to the rows up to Read
+}
+
+// Confirmation returns the shard's LinkPosition for a region, together with its own last row.
+func (s Shard) Confirmation(ctx context.Context, region string) (Confirmation, error) {
+	return confirmationQuery.ask(ctx, s, region)
+}
+
+var confirmationQuery = register(query[string, Confirmation]{
+	encodeRequest: func(region string) *request {
+		return &request{Of: &querypb.AskRequest_Confirmation{Confirmation: region}}
+	},
+	decodeRequest: field((*request).GetConfirmation),
+	read: func(l leader, region string) (Confirmation, error) {
+		read, err := l.LinkPosition(region)
+		if err != nil {
+			return Confirmation{}, err
+		}
+		meta, err := l.Meta() // l.LastRow may lag behind the state
+		return Confirmation{read, meta.GetRows()}, err
+	},
+	encodeReply: func(c Confirmation) *reply { return &reply{Link: c.Read, LastRow: c.LastRow} },
+	decodeReply: func(a *reply) (Confirmation, error) { return Confirmation{a.GetLink(), a.GetLastRow()}, nil },
+})

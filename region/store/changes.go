@@ -111,7 +111,7 @@ func (c *changes) changeMembers(ctx context.Context, shard shard.Shard, conv eve
 	if hasOlderEvents && isNewReplica && !slices.Contains(c.withOlderEvents, conv) {
 		c.withOlderEvents = append(c.withOlderEvents, conv)
 	}
-	if isNewReplica {
+	if isNewReplica || e.Kind == event.KindSetting { // changeRoom finds no roles while a room is hidden
 		return c.addAllMembers(ctx, shard, conv)
 	}
 	for _, m := range e.Members {

@@ -111,7 +111,7 @@ func (b *Backend) bansHere(ctx context.Context, req MembersRequest) (*BanPage, e
 // followedHere returns a conversation if the asking region may see it, and no region has a more recent copy: it has a
 // member here, or none anywhere. Otherwise it returns nil.
 func (b *Backend) followedHere(ctx context.Context, conv event.Conv) (*state.View, error) {
-	v, err := b.Region.ShardOf(conv).Conversation(ctx, conv)
+	v, err := b.conversation(ctx, conv)
 	if err != nil || v == nil || !v.NeedsReplica && v.MemberCount > 0 ||
 		!b.Region.Zones.MayHold(askingRegion(ctx), v.Zone) {
 		return nil, err

@@ -62,7 +62,7 @@ func (b *Backend) replicasHere(ctx context.Context, req replicasRequest) (list r
 		return list, err
 	}
 	for _, conv := range convs {
-		v, err := b.Region.ShardOf(conv).Conversation(ctx, conv)
+		v, err := b.conversation(ctx, conv)
 		switch {
 		case err != nil:
 			return replicaList{}, err
@@ -171,7 +171,7 @@ func (b *Backend) eventsHere(ctx context.Context, req eventsRequest) (out eventP
 	if err := cmp.Or(convErr, afterErr, uptoErr); err != nil {
 		return out, err
 	}
-	v, err := b.Region.ShardOf(conv).Conversation(ctx, conv)
+	v, err := b.conversation(ctx, conv)
 	if err != nil {
 		return out, err
 	}
@@ -179,6 +179,7 @@ func (b *Backend) eventsHere(ctx context.Context, req eventsRequest) (out eventP
 		return out, refusef(wire.CodeNotFound, "%s has no replica for %s", b.RegionName, askingRegion(ctx))
 	}
 	q := history.Query{Forward: true, After: after, Upto: upto, Limit: exportPageEvents, Bytes: exportPageBytes}
+	q.IsForPerson = true
 	page, err := b.Region.History.Page(ctx, conv, q)
 	if err != nil {
 		return out, err

@@ -65,7 +65,7 @@ func (b *Backend) membersHere(ctx context.Context, req MembersRequest) (*MemberP
 		return nil, err
 	}
 	sh := b.Region.ShardOf(conv)
-	v, err := sh.Conversation(ctx, conv)
+	v, err := b.conversation(ctx, conv)
 	if err != nil || v == nil || v.Kind != event.ConvRoom || !v.NeedsReplica ||
 		!b.Region.Zones.MayHold(askingRegion(ctx), v.Zone) {
 		return nil, err

@@ -145,7 +145,7 @@ func (b *Backend) reportedHere(ctx context.Context, x *logpb.Report) (*ReportedM
 		return nil, err
 	}
 	sh := b.Region.ShardOf(conv)
-	v, err := sh.Conversation(ctx, conv)
+	v, err := b.conversation(ctx, conv)
 	if err != nil || v == nil || !b.Region.Zones.MayHold(askingRegion(ctx), v.Zone) {
 		return nil, err
 	}

@@ -75,7 +75,7 @@ func (b *Backend) retention(ctx context.Context, req RetentionRequest) (list Ret
 	list.Next = next
 	for _, policy := range policies {
 		conv, period := shard.ToConv(policy.GetConv()), b.periodOf(policy)
-		view, err := b.Region.ShardOf(conv).Conversation(ctx, conv)
+		view, err := b.conversation(ctx, conv)
 		if err != nil {
 			return list, err
 		}
@@ -238,7 +238,7 @@ func (b *Backend) previewRetentionHere(
 ) (preview retentionPreview, err error) {
 	if len(req.Room) > 0 {
 		conv := shard.ToConv(req.Room)
-		view, err := b.Region.ShardOf(conv).Conversation(ctx, conv)
+		view, err := b.conversation(ctx, conv)
 		isRoom := view != nil && view.Kind == event.ConvRoom && !view.Settings.IsDeleted()
 		if !isRoom || !b.Region.Zones.MayHold(askingRegion(ctx), view.Zone) {
 			return preview, err

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/rooms"
 )
@@ -63,6 +64,15 @@ func (b *Backend) rooms(ctx context.Context, req PageRequest) (RoomPage, error) 
 		})
 	}
 	return page, err
+}
+
+// conversation returns a conversation as administrators see it, or nil. A hidden room looks like its tombstone.
+func (b *Backend) conversation(ctx context.Context, conv event.Conv) (*state.View, error) {
+	v, err := b.Region.ShardOf(conv).Conversation(ctx, conv)
+	if v != nil && v.Settings.IsHidden() {
+		v = &state.View{ID: v.ID, Kind: v.Kind, Zone: v.Zone, Settings: logpb.TombstoneSettings()}
+	}
+	return v, err
 }
 
 // namedRoom is a request that only names a room.

@@ -62,6 +62,7 @@ func TestRoomsOfAllRegionsAreListedJoinedAndDeleted(t *testing.T) {
 		require.NoError(t, aa.nodes.Admin().DeleteRoom(w.ctx, tea.id.String()))
 		cc.start()
 		cc.waitForRole(tea, "cid", "")
+		aa.waitForSettings(tea, (*logpb.RoomSettings).IsDeleted)
 		page, err := aa.History.Page(w.ctx, tea.id, history.Query{Limit: 10, AskedRegions: []string{"cc"}})
 		require.NoError(t, err, "a region that still fetches events must not wait for them")
 		require.Empty(t, page.Events)

@@ -214,11 +214,11 @@ func (h *Hub) addConversationsLocked(shard int, a commitlog.UserConversations) {
 	}
 }
 
-// addMembersLocked announces a conversation to users on this node who have become members.
+// addMembersLocked announces a conversation to users on this node who have become members, unless it is hidden.
 func (h *Hub) addMembersLocked(shard int, id event.Conv, info *state.ConversationInfo) {
 	for _, name := range info.Joined {
 		u := h.users[name]
-		if u == nil || !u.isKnownTo(shard) || u.conversations[id] != nil {
+		if u == nil || !u.isKnownTo(shard) || u.conversations[id] != nil || info.Settings.IsHidden() {
 			continue
 		}
 		u.mu.Lock()
@@ -242,7 +242,7 @@ func (h *Hub) removeMembersLocked(id event.Conv, info *state.ConversationInfo) {
 	for _, name := range info.Left {
 		if u := h.users[name]; u != nil && u.conversations[lc.id] != nil {
 			for _, s := range u.sessions {
-				if s.endConversationLocked(lc); info.Settings.IsDeleted() {
+				if s.endConversationLocked(lc); info.Settings.IsDeleted() || info.Settings.IsHidden() {
 					s.announceDeletionLocked(id)
 				}
 				go s.watches.reviewAll() // ends with the session at the latest

@@ -134,11 +134,12 @@ func (s *Subscriber) replay() {
 		}
 		p.isReading = true
 		q := history.Query{
-			Forward: true,
-			After:   p.cursor,
-			Upto:    p.stopAt,
-			Limit:   maxStepEvents,
-			Bytes:   s.hub.cfg.Queues.PageBytes(),
+			Forward:     true,
+			After:       p.cursor,
+			Upto:        p.stopAt,
+			Limit:       maxStepEvents,
+			Bytes:       s.hub.cfg.Queues.PageBytes(),
+			IsForPerson: true,
 		}
 		if p.stopAt == nil {
 			q.Member = s.User // refuses a user who was removed; events up to stopAt need no such check

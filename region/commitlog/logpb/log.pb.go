@@ -2002,6 +2002,7 @@ type Command struct {
 	ConfigureRoom       *ConversationChange    `protobuf:"bytes,1400,opt,name=configure_room,json=configureRoom,proto3" json:"configure_room,omitempty"`                  // from version 4 on: an owner changes the settings of a room, or deletes it
 	AdministerRoom      *ConversationChange    `protobuf:"bytes,1401,opt,name=administer_room,json=administerRoom,proto3" json:"administer_room,omitempty"`               // from version 4 on: an administrator does
 	EmptyRoom           []byte                 `protobuf:"bytes,1402,opt,name=empty_room,json=emptyRoom,proto3" json:"empty_room,omitempty"`                              // from version 4 on: removes the next events of a deleted room
+	FinalizeDeletion    *HiddenRoom            `protobuf:"bytes,2300,opt,name=finalize_deletion,json=finalizeDeletion,proto3" json:"finalize_deletion,omitempty"`         // from version 5 on
 	JoinDefaultRoom     *Joins                 `protobuf:"bytes,1403,opt,name=join_default_room,json=joinDefaultRoom,proto3" json:"join_default_room,omitempty"`          // from version 4 on
 	Welcomed            *Newcomers             `protobuf:"bytes,1404,opt,name=welcomed,proto3" json:"welcomed,omitempty"`                                                 // from version 4 on
 	Compact             *Compact               `protobuf:"bytes,51,opt,name=compact,proto3" json:"compact,omitempty"`                                                     // from version 3 on
@@ -2325,6 +2326,13 @@ func (x *Command) GetAdministerRoom() *ConversationChange {
 func (x *Command) GetEmptyRoom() []byte {
 	if x != nil {
 		return x.EmptyRoom
+	}
+	return nil
+}
+
+func (x *Command) GetFinalizeDeletion() *HiddenRoom {
+	if x != nil {
+		return x.FinalizeDeletion
 	}
 	return nil
 }
@@ -6807,7 +6815,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\aversion\x18\x05 \x01(\rR\aversion\x12\x15\n" +
 	"\x06in_use\x18Z \x01(\rR\x05inUse\x12%\n" +
 	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12F\n" +
-	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\xca\x1d\n" +
+	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\x93\x1e\n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
@@ -6863,7 +6871,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	" \x01(\v2!.parley.log.v1.ConversationChangeR\x0eadministerRoom\x12\x1e\n" +
 	"\n" +
 	"empty_room\x18\xfa\n" +
-	" \x01(\fR\temptyRoom\x12A\n" +
+	" \x01(\fR\temptyRoom\x12G\n" +
+	"\x11finalize_deletion\x18\xfc\x11 \x01(\v2\x19.parley.log.v1.HiddenRoomR\x10finalizeDeletion\x12A\n" +
 	"\x11join_default_room\x18\xfb\n" +
 	" \x01(\v2\x14.parley.log.v1.JoinsR\x0fjoinDefaultRoom\x125\n" +
 	"\bwelcomed\x18\xfc\n" +
@@ -7394,12 +7403,13 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*Reservation)(nil),          // 77: parley.log.v1.Reservation
 	(*LoginChange)(nil),          // 78: parley.log.v1.LoginChange
 	(*Login)(nil),                // 79: parley.log.v1.Login
-	(*Newcomers)(nil),            // 80: parley.log.v1.Newcomers
-	(*Account)(nil),              // 81: parley.log.v1.Account
-	(*KeysInUse)(nil),            // 82: parley.log.v1.KeysInUse
-	(*Placement)(nil),            // 83: parley.log.v1.Placement
-	(*RecordSet)(nil),            // 84: parley.log.v1.RecordSet
-	(*DeliveryTrace)(nil),        // 85: parley.log.v1.DeliveryTrace
+	(*HiddenRoom)(nil),           // 80: parley.log.v1.HiddenRoom
+	(*Newcomers)(nil),            // 81: parley.log.v1.Newcomers
+	(*Account)(nil),              // 82: parley.log.v1.Account
+	(*KeysInUse)(nil),            // 83: parley.log.v1.KeysInUse
+	(*Placement)(nil),            // 84: parley.log.v1.Placement
+	(*RecordSet)(nil),            // 85: parley.log.v1.RecordSet
+	(*DeliveryTrace)(nil),        // 86: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	3,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
@@ -7468,111 +7478,112 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	36,  // 63: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
 	36,  // 64: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
 	36,  // 65: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	51,  // 66: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	80,  // 67: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
-	25,  // 68: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	30,  // 69: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
-	26,  // 70: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
-	27,  // 71: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
-	28,  // 72: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	81,  // 73: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
-	22,  // 74: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
-	31,  // 75: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	38,  // 76: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	40,  // 77: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
-	52,  // 78: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	46,  // 79: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	48,  // 80: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	37,  // 81: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	29,  // 82: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	50,  // 83: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	43,  // 84: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	51,  // 85: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	82,  // 86: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
-	83,  // 87: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
-	37,  // 88: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	37,  // 89: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	4,   // 90: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	8,   // 91: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	4,   // 92: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	0,   // 93: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	4,   // 94: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	3,   // 95: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	4,   // 96: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	68,  // 97: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	21,  // 98: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	38,  // 99: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	76,  // 100: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	79,  // 101: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
-	41,  // 102: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	22,  // 103: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	74,  // 104: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
-	72,  // 105: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
-	70,  // 106: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
-	84,  // 107: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
-	81,  // 108: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	48,  // 109: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	69,  // 110: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	39,  // 111: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	38,  // 112: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	39,  // 113: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	44,  // 114: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	45,  // 115: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	42,  // 116: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	69,  // 117: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	44,  // 118: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	45,  // 119: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	42,  // 120: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	4,   // 121: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	4,   // 122: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	4,   // 123: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	47,  // 124: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	47,  // 125: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	47,  // 126: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	47,  // 127: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	49,  // 128: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 129: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	49,  // 130: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 131: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	55,  // 132: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	54,  // 133: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 134: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	6,   // 135: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	56,  // 136: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	11,  // 137: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	85,  // 138: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	37,  // 139: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	4,   // 140: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	4,   // 141: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	4,   // 142: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	60,  // 143: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	59,  // 144: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	10,  // 145: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	4,   // 146: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	4,   // 147: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	8,   // 148: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	67,  // 149: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	68,  // 150: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	4,   // 151: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	19,  // 152: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	24,  // 153: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	29,  // 154: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	65,  // 155: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	6,   // 156: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	11,  // 157: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	85,  // 158: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	37,  // 159: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	11,  // 160: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	4,   // 161: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	3,   // 162: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	11,  // 163: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	67,  // 164: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	68,  // 165: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	166, // [166:166] is the sub-list for method output_type
-	166, // [166:166] is the sub-list for method input_type
-	166, // [166:166] is the sub-list for extension type_name
-	166, // [166:166] is the sub-list for extension extendee
-	0,   // [0:166] is the sub-list for field type_name
+	80,  // 66: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
+	51,  // 67: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	81,  // 68: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	25,  // 69: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
+	30,  // 70: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	26,  // 71: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
+	27,  // 72: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
+	28,  // 73: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
+	82,  // 74: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	22,  // 75: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
+	31,  // 76: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	38,  // 77: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	40,  // 78: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
+	52,  // 79: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	46,  // 80: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	48,  // 81: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	37,  // 82: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	29,  // 83: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
+	50,  // 84: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	43,  // 85: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	51,  // 86: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	83,  // 87: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
+	84,  // 88: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	37,  // 89: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	37,  // 90: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	4,   // 91: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	8,   // 92: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	4,   // 93: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	0,   // 94: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	4,   // 95: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	3,   // 96: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	4,   // 97: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	68,  // 98: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	21,  // 99: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	38,  // 100: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	76,  // 101: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	79,  // 102: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
+	41,  // 103: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	22,  // 104: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	74,  // 105: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
+	72,  // 106: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
+	70,  // 107: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
+	85,  // 108: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
+	82,  // 109: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	48,  // 110: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	69,  // 111: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	39,  // 112: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	38,  // 113: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	39,  // 114: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	44,  // 115: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	45,  // 116: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	42,  // 117: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	69,  // 118: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	44,  // 119: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	45,  // 120: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	42,  // 121: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	4,   // 122: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	4,   // 123: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	4,   // 124: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	47,  // 125: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	47,  // 126: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	47,  // 127: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	47,  // 128: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	49,  // 129: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 130: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	49,  // 131: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 132: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	55,  // 133: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	54,  // 134: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 135: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	6,   // 136: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	56,  // 137: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	11,  // 138: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	86,  // 139: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	37,  // 140: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	4,   // 141: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	4,   // 142: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	4,   // 143: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	60,  // 144: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	59,  // 145: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	10,  // 146: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	4,   // 147: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	4,   // 148: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	8,   // 149: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	67,  // 150: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	68,  // 151: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	4,   // 152: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	19,  // 153: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	24,  // 154: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	29,  // 155: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	65,  // 156: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	6,   // 157: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	11,  // 158: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	86,  // 159: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	37,  // 160: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	11,  // 161: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	4,   // 162: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	3,   // 163: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	11,  // 164: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	67,  // 165: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	68,  // 166: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	167, // [167:167] is the sub-list for method output_type
+	167, // [167:167] is the sub-list for method input_type
+	167, // [167:167] is the sub-list for extension type_name
+	167, // [167:167] is the sub-list for extension extendee
+	0,   // [0:167] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }

@@ -23,5 +23,17 @@ func (x *RoomSettings) IsArchived() bool { return x.Has(event.SettingArchived) }
 // IsDefault reports whether new users join the room while it is public.
 func (x *RoomSettings) IsDefault() bool { return x.Has(event.SettingDefault) }
 
-// IsDeleted reports whether the room was deleted.
+// SettingHidden is the text under which RoomSettings keeps an event of event.SettingDeleted. That text itself marks a
+// tombstone.
+const SettingHidden = "hidden"
+
+// IsHidden reports whether the room was deleted, but may still be restored.
+func (x *RoomSettings) IsHidden() bool { return x.Has(SettingHidden) }
+
+// IsDeleted reports whether the deletion of the room is final.
 func (x *RoomSettings) IsDeleted() bool { return x.Has(event.SettingDeleted) }
+
+// TombstoneSettings returns the settings of a room whose deletion is final.
+func TombstoneSettings() *RoomSettings {
+	return &RoomSettings{Latest: []*RoomSetting{{Text: event.SettingDeleted}}}
+}

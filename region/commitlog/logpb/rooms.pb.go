@@ -69,7 +69,7 @@ func (x RoomsQuery_Scope) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use RoomsQuery_Scope.Descriptor instead.
 func (RoomsQuery_Scope) EnumDescriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_rooms_proto_rawDescGZIP(), []int{2, 0}
+	return file_region_commitlog_logpb_rooms_proto_rawDescGZIP(), []int{3, 0}
 }
 
 // RoomSettings has the latest change of each setting of a room, sorted by text.
@@ -185,6 +185,67 @@ func (x *RoomSetting) GetOrigin() string {
 	return ""
 }
 
+// HiddenRoom is a room whose deletion is not final yet.
+type HiddenRoom struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Conv          []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
+	Deletion      *RoomSetting           `protobuf:"bytes,2,opt,name=deletion,proto3" json:"deletion,omitempty"` // the one in force
+	Since         int64                  `protobuf:"varint,3,opt,name=since,proto3" json:"since,omitempty"`      // when this log applied it, Unix milliseconds
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HiddenRoom) Reset() {
+	*x = HiddenRoom{}
+	mi := &file_region_commitlog_logpb_rooms_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HiddenRoom) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HiddenRoom) ProtoMessage() {}
+
+func (x *HiddenRoom) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_rooms_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HiddenRoom.ProtoReflect.Descriptor instead.
+func (*HiddenRoom) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_rooms_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *HiddenRoom) GetConv() []byte {
+	if x != nil {
+		return x.Conv
+	}
+	return nil
+}
+
+func (x *HiddenRoom) GetDeletion() *RoomSetting {
+	if x != nil {
+		return x.Deletion
+	}
+	return nil
+}
+
+func (x *HiddenRoom) GetSince() int64 {
+	if x != nil {
+		return x.Since
+	}
+	return 0
+}
+
 // RoomsQuery reads a page of the directory.
 type RoomsQuery struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -202,7 +263,7 @@ type RoomsQuery struct {
 
 func (x *RoomsQuery) Reset() {
 	*x = RoomsQuery{}
-	mi := &file_region_commitlog_logpb_rooms_proto_msgTypes[2]
+	mi := &file_region_commitlog_logpb_rooms_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -214,7 +275,7 @@ func (x *RoomsQuery) String() string {
 func (*RoomsQuery) ProtoMessage() {}
 
 func (x *RoomsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_rooms_proto_msgTypes[2]
+	mi := &file_region_commitlog_logpb_rooms_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -227,7 +288,7 @@ func (x *RoomsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomsQuery.ProtoReflect.Descriptor instead.
 func (*RoomsQuery) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_rooms_proto_rawDescGZIP(), []int{2}
+	return file_region_commitlog_logpb_rooms_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *RoomsQuery) GetScope() RoomsQuery_Scope {
@@ -298,7 +359,7 @@ type ListedRooms struct {
 
 func (x *ListedRooms) Reset() {
 	*x = ListedRooms{}
-	mi := &file_region_commitlog_logpb_rooms_proto_msgTypes[3]
+	mi := &file_region_commitlog_logpb_rooms_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -310,7 +371,7 @@ func (x *ListedRooms) String() string {
 func (*ListedRooms) ProtoMessage() {}
 
 func (x *ListedRooms) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_rooms_proto_msgTypes[3]
+	mi := &file_region_commitlog_logpb_rooms_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -323,7 +384,7 @@ func (x *ListedRooms) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListedRooms.ProtoReflect.Descriptor instead.
 func (*ListedRooms) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_rooms_proto_rawDescGZIP(), []int{3}
+	return file_region_commitlog_logpb_rooms_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *ListedRooms) GetRooms() []*ListedRoom {
@@ -365,7 +426,7 @@ type ListedRoom struct {
 
 func (x *ListedRoom) Reset() {
 	*x = ListedRoom{}
-	mi := &file_region_commitlog_logpb_rooms_proto_msgTypes[4]
+	mi := &file_region_commitlog_logpb_rooms_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -377,7 +438,7 @@ func (x *ListedRoom) String() string {
 func (*ListedRoom) ProtoMessage() {}
 
 func (x *ListedRoom) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_rooms_proto_msgTypes[4]
+	mi := &file_region_commitlog_logpb_rooms_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -390,7 +451,7 @@ func (x *ListedRoom) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListedRoom.ProtoReflect.Descriptor instead.
 func (*ListedRoom) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_rooms_proto_rawDescGZIP(), []int{4}
+	return file_region_commitlog_logpb_rooms_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *ListedRoom) GetConv() []byte {
@@ -476,7 +537,7 @@ type Newcomer struct {
 
 func (x *Newcomer) Reset() {
 	*x = Newcomer{}
-	mi := &file_region_commitlog_logpb_rooms_proto_msgTypes[5]
+	mi := &file_region_commitlog_logpb_rooms_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -488,7 +549,7 @@ func (x *Newcomer) String() string {
 func (*Newcomer) ProtoMessage() {}
 
 func (x *Newcomer) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_rooms_proto_msgTypes[5]
+	mi := &file_region_commitlog_logpb_rooms_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -501,7 +562,7 @@ func (x *Newcomer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Newcomer.ProtoReflect.Descriptor instead.
 func (*Newcomer) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_rooms_proto_rawDescGZIP(), []int{5}
+	return file_region_commitlog_logpb_rooms_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Newcomer) GetUser() string {
@@ -543,7 +604,7 @@ type Newcomers struct {
 
 func (x *Newcomers) Reset() {
 	*x = Newcomers{}
-	mi := &file_region_commitlog_logpb_rooms_proto_msgTypes[6]
+	mi := &file_region_commitlog_logpb_rooms_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -555,7 +616,7 @@ func (x *Newcomers) String() string {
 func (*Newcomers) ProtoMessage() {}
 
 func (x *Newcomers) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_rooms_proto_msgTypes[6]
+	mi := &file_region_commitlog_logpb_rooms_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -568,7 +629,7 @@ func (x *Newcomers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Newcomers.ProtoReflect.Descriptor instead.
 func (*Newcomers) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_rooms_proto_rawDescGZIP(), []int{6}
+	return file_region_commitlog_logpb_rooms_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Newcomers) GetUsers() []*Newcomer {
@@ -596,7 +657,12 @@ const file_region_commitlog_logpb_rooms_proto_rawDesc = "" +
 	"\x04text\x18\x01 \x01(\tR\x04text\x12\x0e\n" +
 	"\x02ts\x18\x02 \x01(\x03R\x02ts\x12\f\n" +
 	"\x01n\x18\x03 \x01(\rR\x01n\x12\x16\n" +
-	"\x06origin\x18\x04 \x01(\tR\x06origin\"\x84\x02\n" +
+	"\x06origin\x18\x04 \x01(\tR\x06origin\"n\n" +
+	"\n" +
+	"HiddenRoom\x12\x12\n" +
+	"\x04conv\x18\x01 \x01(\fR\x04conv\x126\n" +
+	"\bdeletion\x18\x02 \x01(\v2\x1a.parley.log.v1.RoomSettingR\bdeletion\x12\x14\n" +
+	"\x05since\x18\x03 \x01(\x03R\x05since\"\x84\x02\n" +
 	"\n" +
 	"RoomsQuery\x125\n" +
 	"\x05scope\x18\x01 \x01(\x0e2\x1f.parley.log.v1.RoomsQuery.ScopeR\x05scope\x12\x12\n" +
@@ -653,28 +719,30 @@ func file_region_commitlog_logpb_rooms_proto_rawDescGZIP() []byte {
 }
 
 var file_region_commitlog_logpb_rooms_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_region_commitlog_logpb_rooms_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
+var file_region_commitlog_logpb_rooms_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
 var file_region_commitlog_logpb_rooms_proto_goTypes = []any{
 	(RoomsQuery_Scope)(0), // 0: parley.log.v1.RoomsQuery.Scope
 	(*RoomSettings)(nil),  // 1: parley.log.v1.RoomSettings
 	(*RoomSetting)(nil),   // 2: parley.log.v1.RoomSetting
-	(*RoomsQuery)(nil),    // 3: parley.log.v1.RoomsQuery
-	(*ListedRooms)(nil),   // 4: parley.log.v1.ListedRooms
-	(*ListedRoom)(nil),    // 5: parley.log.v1.ListedRoom
-	(*Newcomer)(nil),      // 6: parley.log.v1.Newcomer
-	(*Newcomers)(nil),     // 7: parley.log.v1.Newcomers
+	(*HiddenRoom)(nil),    // 3: parley.log.v1.HiddenRoom
+	(*RoomsQuery)(nil),    // 4: parley.log.v1.RoomsQuery
+	(*ListedRooms)(nil),   // 5: parley.log.v1.ListedRooms
+	(*ListedRoom)(nil),    // 6: parley.log.v1.ListedRoom
+	(*Newcomer)(nil),      // 7: parley.log.v1.Newcomer
+	(*Newcomers)(nil),     // 8: parley.log.v1.Newcomers
 }
 var file_region_commitlog_logpb_rooms_proto_depIdxs = []int32{
 	2, // 0: parley.log.v1.RoomSettings.latest:type_name -> parley.log.v1.RoomSetting
-	0, // 1: parley.log.v1.RoomsQuery.scope:type_name -> parley.log.v1.RoomsQuery.Scope
-	5, // 2: parley.log.v1.ListedRooms.rooms:type_name -> parley.log.v1.ListedRoom
-	1, // 3: parley.log.v1.ListedRoom.settings:type_name -> parley.log.v1.RoomSettings
-	6, // 4: parley.log.v1.Newcomers.users:type_name -> parley.log.v1.Newcomer
-	5, // [5:5] is the sub-list for method output_type
-	5, // [5:5] is the sub-list for method input_type
-	5, // [5:5] is the sub-list for extension type_name
-	5, // [5:5] is the sub-list for extension extendee
-	0, // [0:5] is the sub-list for field type_name
+	2, // 1: parley.log.v1.HiddenRoom.deletion:type_name -> parley.log.v1.RoomSetting
+	0, // 2: parley.log.v1.RoomsQuery.scope:type_name -> parley.log.v1.RoomsQuery.Scope
+	6, // 3: parley.log.v1.ListedRooms.rooms:type_name -> parley.log.v1.ListedRoom
+	1, // 4: parley.log.v1.ListedRoom.settings:type_name -> parley.log.v1.RoomSettings
+	7, // 5: parley.log.v1.Newcomers.users:type_name -> parley.log.v1.Newcomer
+	6, // [6:6] is the sub-list for method output_type
+	6, // [6:6] is the sub-list for method input_type
+	6, // [6:6] is the sub-list for extension type_name
+	6, // [6:6] is the sub-list for extension extendee
+	0, // [0:6] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_rooms_proto_init() }
@@ -688,7 +756,7 @@ func file_region_commitlog_logpb_rooms_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_rooms_proto_rawDesc), len(file_region_commitlog_logpb_rooms_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   7,
+			NumMessages:   8,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

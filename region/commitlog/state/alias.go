@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -28,6 +29,11 @@ func Alias(origin string, now time.Time) string {
 // SameLog reports whether two origins name the same log. Each may be an alias.
 func SameLog(a, b string) bool {
 	return event.RegionOf(a) == event.RegionOf(b) && strings.TrimLeft(bootstrapSuffix(a), "0") == strings.TrimLeft(bootstrapSuffix(b), "0")
+}
+
+// HasReached reports whether a position is at or after another one in the same log. No position reaches an empty one.
+func HasReached(at, want *logpb.LinkPosition) bool {
+	return want.GetOrigin() != "" && SameLog(at.GetOrigin(), want.GetOrigin()) && at.GetRow() >= want.GetRow()
 }
 
 // bootstrapSuffix returns the part of an origin, or of an alias, that has the time of the bootstrap.

@@ -68,6 +68,7 @@ func TestBanClosesEveryWayIntoARoom(t *testing.T) {
 	require.Equal(t, []string{"a0", "a3"}, aa.banned(room))
 
 	aa.do(administer(room, event.SettingDeleted))
+	aa.finalizeDeletions()
 	require.Empty(t, aa.banned(room))
 }
 

@@ -33,6 +33,7 @@ var commands = []command{
 	field(VersionRooms, (*logpb.Command).GetConfigureRoom, (*txn).configureRoom),
 	field(VersionRooms, (*logpb.Command).GetAdministerRoom, (*txn).administerRoom),
 	list(VersionRooms, (*logpb.Command).GetEmptyRoom, (*txn).emptyRoom),
+	field(versionHiddenRooms, (*logpb.Command).GetFinalizeDeletion, (*txn).finalizeDeletion),
 	field(VersionRooms, (*logpb.Command).GetJoinDefaultRoom, (*txn).joinDefaultRoom),
 	field(VersionRooms, (*logpb.Command).GetWelcomed, (*txn).recordWelcome),
 	list(3, (*logpb.Command).GetReadMarks, (*txn).markReadAll),

@@ -63,7 +63,7 @@ func (r Reader) Contacts(user string, others []string) (contacts []Contact, err 
 	return contacts, nil
 }
 
-// currentConversations returns the conversations of a user, sorted by ID.
+// currentConversations returns the conversations of a user that are not hidden, sorted by ID.
 func (r Reader) currentConversations(user string) (convs []event.Conv, err error) {
 	prefix := joinedPrefix(user)
 	err = r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
@@ -71,6 +71,15 @@ func (r Reader) currentConversations(user string) (convs []event.Conv, err error
 		convs = append(convs, conv)
 		return true, err
 	})
+	if err != nil || len(convs) == 0 {
+		return nil, err
+	}
+	hidden, err := r.HiddenRooms() // usually none
+	for _, room := range hidden {
+		if i, ok := slices.BinarySearchFunc(convs, event.Conv(room.GetConv()), compareConvs); ok {
+			convs = slices.Delete(convs, i, i+1)
+		}
+	}
 	return convs, err
 }
 

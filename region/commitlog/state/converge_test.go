@@ -147,9 +147,15 @@ func (u *expectedConversation) locate(rs *testRegions) {
 	slices.Sort(u.homes)
 }
 
-// check compares each region with a replica with the expected state. All links must be idle.
+// check compares each region with a replica with the expected state. All links must be idle. It first makes all
+// deletions final.
 func (rs *testRegions) check() {
 	rs.t.Helper()
+	for _, s := range rs.sites {
+		if s.finalizeDeletions() {
+			rs.replicateAll(false)
+		}
+	}
 	for conv, said := range rs.said {
 		if slices.ContainsFunc(rs.sites, func(s *testRegion) bool { return s.isBuried(conv) }) {
 			for _, s := range rs.sites {

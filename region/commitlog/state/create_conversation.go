@@ -31,7 +31,7 @@ func (t *txn) createConversation(m *logpb.ConversationChange, zone *logpb.Zone) 
 	if err != nil {
 		return Result{}, err
 	}
-	if c != nil && c.memberCount() == 0 && c.kind == event.ConvRoom && t.version >= 3 {
+	if c != nil && (c.memberCount() == 0 || c.settings.IsHidden()) && c.kind == event.ConvRoom && t.version >= 3 {
 		// otherwise new members would see its earlier messages
 		return refuse(Forbidden, "key: it created a room that has no members left: want a new key"), nil
 	}

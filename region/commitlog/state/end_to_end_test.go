@@ -104,6 +104,7 @@ func TestReportedTextGoesWithItsMessageOrReport(t *testing.T) {
 		"closed": func(aa, _ *testRegion, room event.Conv, id event.ID) { aa.do(dismiss(room, id)) },
 		"room deleted": func(aa, _ *testRegion, room event.Conv, _ event.ID) {
 			aa.do(configure(room, "a0", event.SettingDeleted))
+			aa.finalizeDeletions()
 		},
 		"author erased": func(aa, _ *testRegion, room event.Conv, id event.ID) {
 			events := logpb.FromIDs([]event.ID{id})

@@ -27,12 +27,16 @@ func invitationKey(conv event.Conv, secret string) []byte {
 	return append(append([]byte{tableInvitation}, conv[:]...), secret...)
 }
 
-// Invitations returns the invitations to a conversation that this region has made, also those that have ended.
+// Invitations returns the invitations to a conversation that this region has made, also those that have ended. A
+// hidden room has none.
 func (r Reader) Invitations(conv event.Conv) ([]*logpb.Invitation, error) {
+	if isHidden, err := r.isHidden(conv); err != nil || isHidden {
+		return nil, err
+	}
 	return r.invitations(conv, r.countSpent)
 }
 
-// Invitations is Reader.Invitations by the rules of the entry's version.
+// Invitations is Reader.Invitations by the rules of the entry's version, and also for a hidden room.
 func (t *txn) Invitations(conv event.Conv) ([]*logpb.Invitation, error) {
 	return t.invitations(conv, t.countSpent)
 }

@@ -53,7 +53,7 @@ func (t *txn) adoptInvitation(conv event.Conv, x *logpb.Invitation) (Result, err
 	if event.CheckRegion(x.GetMadeIn()) != nil || x.GetUses() > event.MaxInvitationUses {
 		return refuse(BadRequest, "invitation: want a region and at most %d uses", event.MaxInvitationUses), nil
 	}
-	c, member, err := t.memberOf(conv, x.GetBy())
+	c, member, err := t.storedMemberOf(conv, x.GetBy())
 	if err != nil || member == nil || HasEnded(x, t.now) {
 		return Result{}, err
 	}

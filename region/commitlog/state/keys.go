@@ -51,6 +51,7 @@ const (
 
 	tableDirectory   = '*' // scope, folded name, 0, conversation -> folded topic; 'c', conversation -> the same position
 	tableDeletedRoom = '-' // conversation -> nothing: a deleted room that still has events
+	tableHiddenRoom  = '~' // conversation -> HiddenRoom: a room whose deletion is not final
 	tableNewcomer    = '+' // time, user -> Newcomer
 
 	tableBot = 'B' // bot -> Bot

@@ -91,7 +91,7 @@ func (t *txn) alreadyLeft(id event.Conv, m *logpb.ConversationChange) (Result, e
 		return refuseNotMember(id), nil
 	}
 	c, err := t.loadConversation(id)
-	if err != nil || c == nil {
+	if err != nil || c == nil || c.settings.IsHidden() {
 		return refuseNotMember(id), err
 	}
 	if membership, err := t.membership(c, m.GetBy()); err != nil || membership == nil {

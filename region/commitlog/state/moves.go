@@ -116,7 +116,7 @@ func (t *txn) prepareMove(x *logpb.PrepareMove) (Result, error) {
 		if err != nil {
 			return refuse(BadRequest, "conv: %v", err), nil
 		}
-		c, member, err := t.memberOf(id, u.GetUser())
+		c, member, err := t.storedMemberOf(id, u.GetUser())
 		if err == nil && member != nil {
 			err = t.alignMembership(c, u)
 		}

@@ -76,8 +76,11 @@ func (r Reader) SelectDueNotices(
 }
 
 // LocalMembers returns the memberships of the members of a conversation whose home or next home is this region.
-// It leaves out deactivated users, who are not notified.
+// It leaves out those who are not notified: deactivated users, and all members of a hidden room.
 func (r Reader) LocalMembers(conv event.Conv) (members []*logpb.Membership, err error) {
+	if isHidden, err := r.isHidden(conv); err != nil || isHidden {
+		return nil, err
+	}
 	var users []string
 	err = r.eachMembership(conv, "", func(m *logpb.Membership) bool {
 		if needsReplicaIn(m, r.region) {

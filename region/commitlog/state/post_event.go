@@ -100,8 +100,17 @@ func refuseNotMember(conv event.Conv) Result {
 }
 
 // memberOf returns a conversation, and the user as its member with the present role. Both are nil if the user is not a
-// member.
+// member, or if the room is hidden.
 func (t *txn) memberOf(conv event.Conv, user string) (*conversation, *logpb.Member, error) {
+	c, member, err := t.storedMemberOf(conv, user)
+	if c != nil && c.settings.IsHidden() {
+		return nil, nil, err
+	}
+	return c, member, err
+}
+
+// storedMemberOf is memberOf for work that continues in a hidden room.
+func (t *txn) storedMemberOf(conv event.Conv, user string) (*conversation, *logpb.Member, error) {
 	c, err := t.loadConversation(conv)
 	if err != nil || c == nil {
 		return nil, nil, err

@@ -137,6 +137,7 @@ func (r Reader) reconcileSnapshot(c *conversation, region string) (*logpb.Conver
 		return nil, nil
 	}
 	snapshot := &logpb.ConversationSnapshot{Conv: c.id[:], Kind: c.kind, Name: c.name, Zone: c.zone}
+	snapshot.Settings = c.visibilitySettings()
 	err := r.eachMembership(c.id, "", func(membership *logpb.Membership) bool {
 		if membership.GetLeft() || hasHomeIn(membership, region) {
 			snapshot.Memberships = append(snapshot.Memberships, membership)
@@ -240,7 +241,7 @@ func (t *txn) bootstrap(b *logpb.Bootstrap) error {
 	if former == nil || former.GetOrigin() == b.GetOrigin() {
 		return nil
 	}
-	return errors.Join(t.delete([]byte{tablePlacement}), t.holdRetention(), t.reconcileWithAll())
+	return errors.Join(t.delete([]byte{tablePlacement}), t.holdRetention(), t.holdDeletions(), t.reconcileWithAll())
 }
 
 // reconcileWithAll makes this region reconcile with all others before it reads on.

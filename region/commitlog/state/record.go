@@ -44,7 +44,8 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 		destinations = c.regionsWithEvents(t.s.region)
 	}
 	if t.isRoomChange(e) {
-		if err := cmp.Or(t.applyRoomEvent(c, e), t.trackPrivacy(c, e, source), t.trackBan(c, e, source)); err != nil {
+		err := cmp.Or(t.applyRoomEvent(c, e, row), t.trackPrivacy(c, e, source), t.trackBan(c, e, source))
+		if err != nil {
 			return err
 		}
 	}

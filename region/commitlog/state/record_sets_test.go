@@ -80,6 +80,7 @@ func TestRecordsOfARoomReachExactlyItsReplicas(t *testing.T) {
 
 	cc.do(upload("b0", room[:], "signed-4"))
 	aa.do(configure(room, "a0", event.SettingDeleted))
+	aa.finalizeDeletions()
 	aa.w.replicateAll(false)
 	requireSet(t, set, nil, aa, bb, cc)
 	aa.w.requireNowhere("signed-")

@@ -53,8 +53,8 @@ func (t *txn) changeRoom(m *logpb.ConversationChange) (Result, error) {
 		"kind: %q, want %s, %s or %s", m.GetKind(), event.KindRename, event.KindTopic, event.KindRole), nil
 }
 
-// applyRoomEvent applies a change of a room's name, topic, settings, roles or pinned messages.
-func (t *txn) applyRoomEvent(c *conversation, e *event.Event) error {
+// applyRoomEvent applies a change of a room's name, topic, settings, roles or pinned messages. row is the event's.
+func (t *txn) applyRoomEvent(c *conversation, e *event.Event, row *EventAdded) error {
 	if e.Kind == event.KindRename && e.Said == 0 {
 		t.setName(c, e.Text, e.Place())
 	}
@@ -66,6 +66,9 @@ func (t *txn) applyRoomEvent(c *conversation, e *event.Event) error {
 	}
 	if e.Kind == event.KindSetting {
 		c.setSetting(&logpb.RoomSetting{Text: e.Text, Ts: e.Stamp.Packed(), N: uint32(e.Stamp.N), Origin: e.Origin})
+		if err := t.applyVisibilityEvent(c, e, row); err != nil {
+			return err
+		}
 	}
 	if err := t.indexRoom(c); err != nil {
 		return err
@@ -121,6 +124,9 @@ func (t *txn) mergeAttributes(c *conversation, snapshot *logpb.ConversationSnaps
 		return err
 	}
 	t.mergeSettings(c, snapshot.GetSettings())
+	if err := t.mergeVisibility(c, snapshot.GetSettings()); err != nil {
+		return err
+	}
 	return t.indexRoom(c)
 }
 

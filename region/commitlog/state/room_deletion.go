@@ -10,10 +10,10 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A deleted room leaves a tombstone with its ID and zone. A deletion is final, and wins against all that other regions
-// wrote meanwhile. The tombstone travels as a snapshot without heads, so it needs none of the room's events. It goes to
-// every region in the zone, since none may know all that have a copy, and each passes it on around a cut link. The
-// event of the deletion only tells clients and export targets.
+// A deleted room is hidden at first (hidden_rooms.go). Once the deletion is final, the room leaves a tombstone with its
+// ID and zone, which wins against all that other regions wrote meanwhile. The tombstone travels as a snapshot without
+// heads, so it needs none of the room's events. It goes to every region in the zone, since none may know all that have
+// a copy, and each passes it on around a cut link.
 //
 // The members go at once. The events go in steps, like those of a dropped replica, and the same row then tells the
 // database and the search index.
@@ -22,7 +22,7 @@ import (
 var roomTables = []byte{
 	tableMembership, tableRole, tableReadMark, tablePin, tableRemovedPin, tableThread, tableEdit, tableDeletion,
 	tablePendingDeletion, tableAdmission, tableLapse, tableInvitation, tableBackfill, tableBan,
-	tableThreadMark, tableThreadReader, tableActivity, tableReportedText,
+	tableThreadMark, tableThreadReader, tableActivity, tableReportedText, tableHiddenRoom,
 }
 
 func deletedRoomKey(id event.Conv) []byte { return append([]byte{tableDeletedRoom}, id[:]...) }
@@ -38,7 +38,27 @@ func (t *txn) deleteRoom(c *conversation, by string) (Result, error) {
 	if err != nil || r.Refusal != nil {
 		return r, err
 	}
+	if isVoidable, err := t.isDeletionVoidable(c); err != nil || isVoidable {
+		return r, err
+	}
 	return r, t.buryRoom(c, t.s.region)
+}
+
+// isDeletionVoidable reports whether another region may void the deletion that this entry has written. Otherwise the
+// deletion is final at once.
+func (t *txn) isDeletionVoidable(c *conversation) (bool, error) {
+	regions, err := t.knownRegions(c)
+	return t.version >= versionHiddenRooms && len(regions) > 0, err
+}
+
+// knownRegions returns the other regions that this shard has read, or that may have events of a room.
+func (t *txn) knownRegions(c *conversation) ([]string, error) {
+	regions := c.regionsWithEvents(t.s.region)
+	err := t.scan([]byte{tableLink}, []byte{tableLink + 1}, func(key, _ []byte) (bool, error) {
+		regions = union(regions, []string{string(key[1:])})
+		return true, nil
+	})
+	return regions, err
 }
 
 // buryRoom replaces a room with its tombstone. It tells the other regions, except one that knows.
@@ -51,15 +71,12 @@ func (t *txn) buryRoom(c *conversation, informed string) error {
 		}
 		return true
 	})
-	regions := c.regionsWithEvents(t.s.region)
-	errs = append(errs, err, t.scan([]byte{tableLink}, []byte{tableLink + 1}, func(key, _ []byte) (bool, error) {
-		regions = union(regions, []string{string(key[1:])})
-		return true, nil
-	}))
-	if err := errors.Join(append(errs, t.clearRoomTables(c.id), t.deleteRecordSet(c.id))...); err != nil {
+	regions, regionsErr := t.knownRegions(c)
+	errs = append(errs, err, regionsErr, t.clearRoomTables(c.id), t.deleteRecordSet(c.id))
+	if err := errors.Join(errs...); err != nil {
 		return err
 	}
-	info.Settings = &logpb.RoomSettings{Latest: []*logpb.RoomSetting{{Text: event.SettingDeleted}}}
+	info.Settings = logpb.TombstoneSettings()
 	*c = conversation{id: c.id, kind: c.kind, zone: c.zone, settings: info.Settings, dirty: c.dirty}
 	t.markDirty(c)
 	t.recordDeletion()

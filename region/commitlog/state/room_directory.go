@@ -49,6 +49,9 @@ func fold(text string) []byte {
 
 // matchesScope reports whether the settings of a room put it in a scope.
 func (c *conversation) matchesScope(scope logpb.RoomsQuery_Scope) bool {
+	if c.settings.IsHidden() {
+		return false
+	}
 	if scope == logpb.RoomsQuery_ALL {
 		return c.kind == event.ConvRoom && !c.settings.IsDeleted()
 	}

@@ -167,20 +167,24 @@ func (t *txn) createRoom(c *conversation, m *logpb.ConversationChange, members [
 // setSetting applies a change, unless there is a later one of the same setting. It ignores unknown settings. The caller
 // marks c as dirty.
 func (c *conversation) setSetting(s *logpb.RoomSetting) {
-	pair := pairOf(s.GetText())
-	if pair[0] == "" {
-		return
+	if pair := pairOf(s.GetText()); pair[0] != "" {
+		c.replaceSetting(pair, s)
 	}
+}
+
+// replaceSetting is setSetting for a change with one of the texts in pair. It reports whether the change is the latest.
+func (c *conversation) replaceSetting(pair [2]string, s *logpb.RoomSetting) bool {
 	latest := []*logpb.RoomSetting{s}
 	for _, old := range c.settings.GetLatest() {
-		if pairOf(old.GetText()) != pair {
+		if !slices.Contains(pair[:], old.GetText()) {
 			latest = append(latest, old)
 		} else if !settingPlace(old).Before(settingPlace(s)) {
-			return
+			return false
 		}
 	}
 	slices.SortFunc(latest, func(a, b *logpb.RoomSetting) int { return strings.Compare(a.GetText(), b.GetText()) })
 	c.settings = &logpb.RoomSettings{Latest: latest}
+	return true
 }
 
 func settingPlace(s *logpb.RoomSetting) event.Place {

@@ -236,6 +236,7 @@ func TestDeletionReachesEveryRegionAndWinsAgainstLaterWrites(t *testing.T) {
 		bb.save()
 		aa.say(room, "a0", "secret two")
 		aa.do(configure(room, "a0", event.SettingDeleted))
+		aa.finalizeDeletions()
 
 		bb.add(room, "b0", "c0") // aa doesn't know of this replica
 		file := []event.File{{ID: "bb.file", Name: "secret.txt", Type: "text/plain", Size: 1}}
@@ -264,6 +265,7 @@ func TestDeletionReachesEveryRegionAndWinsAgainstLaterWrites(t *testing.T) {
 func TestNameOfADeletedRoomIsPurgedAfterCompaction(t *testing.T) {
 	aa, _, _ := newRoomRegions(t)
 	aa.do(configure(aa.publicRoom("secret plans", "a0"), "a0", event.SettingDeleted))
+	aa.finalizeDeletions()
 	require.True(t, aa.recordsDeletion(func() { aa.do(&logpb.Command{Compact: &logpb.Compact{Upto: math.MaxUint64}}) }))
 	require.False(t, aa.stores("secret plans"))
 }
@@ -276,6 +278,7 @@ func TestRegionThatFinalizesLateGetsSettingsAndDeletions(t *testing.T) {
 	aa.say(deleted, "a0", "secret")
 	aa.do(configure(archived, "a0", event.SettingArchived))
 	aa.do(configure(deleted, "a0", event.SettingDeleted))
+	aa.finalizeDeletions()
 	aa.w.replicateAll(true)
 	bb.say(archived, "b0", "still allowed")
 	require.False(t, bb.isBuried(deleted))
@@ -297,6 +300,7 @@ func TestLargeRoomIsEmptiedInSteps(t *testing.T) {
 	}
 	aa.apply(posts)
 	aa.do(configure(room, "a0", event.SettingDeleted))
+	aa.finalizeDeletions()
 	pending, err := aa.DeletedRoom()
 	require.NoError(t, err)
 	require.Equal(t, room, pending)

@@ -25,7 +25,7 @@ type Change interface{ isChange() }
 // EventAdded is a new event.
 type EventAdded struct {
 	Event *event.Event
-	Info  *ConversationInfo // of a join or leave; otherwise nil
+	Info  *ConversationInfo // of a join or leave, or of an event that hides or restores a room; otherwise nil
 	// Trace holds the times of the event's delivery, or nil if they are not measured. Rows that are read from disk do
 	// not say how long the region took to write them.
 	Trace *logpb.DeliveryTrace
@@ -41,7 +41,7 @@ type SnapshotSent struct {
 }
 
 // MembersChanged means that the members of a conversation have changed without an event that has a row here: this
-// region has started a replica, or has learned of earlier joins and leaves.
+// region has started a replica, or has learned of earlier joins and leaves, or that the room was deleted or restored.
 type MembersChanged struct {
 	Info     *ConversationInfo
 	Snapshot *logpb.ConversationSnapshot // the source of the change
@@ -73,7 +73,8 @@ func (*RecordChanged) isChange()           {}
 func (*ReplicaDropped) isChange()          {}
 func (*ReconciliationRequested) isChange() {}
 
-// ConversationInfo describes a conversation to the users who join it.
+// ConversationInfo describes a conversation to the users who join it. When a room is hidden, all its members are in
+// Left. When it is restored, those in this region are in Joined. In between, readers must announce it to nobody.
 type ConversationInfo struct {
 	Kind          string
 	Name          string

@@ -329,6 +329,7 @@ func TestThreadMarksEndWithTheirThreadUserOrRoom(t *testing.T) {
 	}
 	requireMarks(1)
 	aa.do(configure(room, "a0", event.SettingDeleted))
+	aa.finalizeDeletions()
 	requireMarks(0)
 }
 

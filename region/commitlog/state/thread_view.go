@@ -271,7 +271,7 @@ func (r Reader) followedThreads(q *logpb.ThreadsQuery) (found []followedThread, 
 		}
 		c, err := r.conversation(conv)
 		for _, m := range marks {
-			if m.GetFollowing() && c != nil {
+			if m.GetFollowing() && c != nil && !c.settings.IsHidden() {
 				found = append(found, followedThread{conv: c, mark: m})
 			}
 		}

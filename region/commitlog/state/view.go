@@ -70,7 +70,7 @@ func (r Reader) viewFor(id event.Conv, user string, limit *countLimit) (*View, e
 	if err := r.complete(v, c, user, limit); err != nil {
 		return nil, err
 	}
-	if isMember, err := r.has(joinedKey(user, id)); err != nil || !isMember {
+	if isMember, err := r.isMember(id, user); err != nil || !isMember {
 		return nil, err
 	}
 	return v, nil
@@ -109,11 +109,20 @@ func (r Reader) addUserFields(v *View, c *conversation, user string, limit *coun
 // CheckMember refuses a user who is not in a conversation. Callers must read the data first and check afterwards, so
 // that a removal in between counts. A member may read everything, so a user who is added in between does no harm.
 func (r Reader) CheckMember(conv event.Conv, user string) error {
-	isMember, err := r.has(joinedKey(user, conv))
+	isMember, err := r.isMember(conv, user)
 	if err != nil || isMember {
 		return err
 	}
 	return NotMember(conv)
+}
+
+// isMember reports whether a user is in a conversation that is not hidden.
+func (r Reader) isMember(conv event.Conv, user string) (bool, error) {
+	if hasJoined, err := r.has(joinedKey(user, conv)); err != nil || !hasJoined {
+		return false, err
+	}
+	isHidden, err := r.isHidden(conv)
+	return !isHidden, err
 }
 
 func (c *conversation) view(region string) *View {
@@ -168,7 +177,16 @@ func (r Reader) withLatestEdit(conv event.Conv, id event.ID) (*event.Event, erro
 
 // Conversations returns all conversations of a user, the latest active first. Only the first maxComplete conversations
 // have Last, DirectMembers, Read and Role.
-func (r Reader) Conversations(user string, maxComplete int) (views []*View, err error) {
+func (r Reader) Conversations(user string, maxComplete int) ([]*View, error) {
+	return r.conversations(user, maxComplete, false)
+}
+
+// StoredConversations is Conversations including hidden rooms, and without the details.
+func (r Reader) StoredConversations(user string) ([]*View, error) {
+	return r.conversations(user, 0, true)
+}
+
+func (r Reader) conversations(user string, maxComplete int, withHidden bool) (views []*View, err error) {
 	r, done := r.pinned() // otherwise the result could include messages from after the user was removed
 	defer func() { err = errors.Join(err, done()) }()
 	type listed struct {
@@ -199,8 +217,9 @@ func (r Reader) Conversations(user string, maxComplete int) (views []*View, err 
 		if err != nil {
 			return false, fmt.Errorf("read key %x: %w", dbKey, err)
 		}
-		c := decodeConversation(id, &x)
-		convs = append(convs, listed{c.view(r.region), c})
+		if c := decodeConversation(id, &x); withHidden || !c.settings.IsHidden() {
+			convs = append(convs, listed{c.view(r.region), c})
+		}
 		return true, nil
 	})
 	if all != nil {
@@ -236,7 +255,7 @@ func (r Reader) UpdateConversations(user string, views []*View, changed map[even
 	})
 	limit := newCountLimit()
 	for id := range changed {
-		if isMember, err := r.has(joinedKey(user, id)); err != nil {
+		if isMember, err := r.isMember(id, user); err != nil {
 			return nil, err
 		} else if !isMember {
 			continue

@@ -110,6 +110,9 @@ func (rs *testRegions) step(t *rapid.T, kinds int) {
 	}
 	if rapid.IntRange(0, 299).Draw(t, "deletes") == 150 { // rapid prefers the ends of a range
 		s.append(administer(rapid.SampledFrom(rs.rooms).Draw(t, "deleted"), event.SettingDeleted))
+		if rapid.Bool().Draw(t, "final") {
+			s.finalizeDeletions()
+		}
 	}
 	if rs.rooms[0].IsPinned() {
 		s.drawAroundZones(t)

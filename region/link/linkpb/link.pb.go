@@ -25,6 +25,82 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+type ConfirmRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Region        string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"` // the region that asks
+	Shard         uint32                 `protobuf:"varint,2,opt,name=shard,proto3" json:"shard,omitempty"`
+	Shards        uint32                 `protobuf:"varint,3,opt,name=shards,proto3" json:"shards,omitempty"`
+	Origin        string                 `protobuf:"bytes,4,opt,name=origin,proto3" json:"origin,omitempty"` // of its log
+	Row           uint64                 `protobuf:"varint,5,opt,name=row,proto3" json:"row,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConfirmRequest) Reset() {
+	*x = ConfirmRequest{}
+	mi := &file_region_link_linkpb_link_proto_msgTypes[0]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfirmRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfirmRequest) ProtoMessage() {}
+
+func (x *ConfirmRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_region_link_linkpb_link_proto_msgTypes[0]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfirmRequest.ProtoReflect.Descriptor instead.
+func (*ConfirmRequest) Descriptor() ([]byte, []int) {
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{0}
+}
+
+func (x *ConfirmRequest) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+func (x *ConfirmRequest) GetShard() uint32 {
+	if x != nil {
+		return x.Shard
+	}
+	return 0
+}
+
+func (x *ConfirmRequest) GetShards() uint32 {
+	if x != nil {
+		return x.Shards
+	}
+	return 0
+}
+
+func (x *ConfirmRequest) GetOrigin() string {
+	if x != nil {
+		return x.Origin
+	}
+	return ""
+}
+
+func (x *ConfirmRequest) GetRow() uint64 {
+	if x != nil {
+		return x.Row
+	}
+	return 0
+}
+
 type HeardRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Region        string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"` // the region that asks
@@ -37,7 +113,7 @@ type HeardRequest struct {
 
 func (x *HeardRequest) Reset() {
 	*x = HeardRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[0]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -49,7 +125,7 @@ func (x *HeardRequest) String() string {
 func (*HeardRequest) ProtoMessage() {}
 
 func (x *HeardRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[0]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -62,7 +138,7 @@ func (x *HeardRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeardRequest.ProtoReflect.Descriptor instead.
 func (*HeardRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{0}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{1}
 }
 
 func (x *HeardRequest) GetRegion() string {
@@ -103,7 +179,7 @@ type InviteRequest struct {
 
 func (x *InviteRequest) Reset() {
 	*x = InviteRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[1]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -115,7 +191,7 @@ func (x *InviteRequest) String() string {
 func (*InviteRequest) ProtoMessage() {}
 
 func (x *InviteRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[1]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -128,7 +204,7 @@ func (x *InviteRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteRequest.ProtoReflect.Descriptor instead.
 func (*InviteRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{1}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *InviteRequest) GetChange() *logpb.InvitationChange {
@@ -156,7 +232,7 @@ type InviteReply struct {
 
 func (x *InviteReply) Reset() {
 	*x = InviteReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[2]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -168,7 +244,7 @@ func (x *InviteReply) String() string {
 func (*InviteReply) ProtoMessage() {}
 
 func (x *InviteReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[2]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -181,7 +257,7 @@ func (x *InviteReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteReply.ProtoReflect.Descriptor instead.
 func (*InviteReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{2}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *InviteReply) GetInvitations() []*logpb.Invitation {
@@ -215,7 +291,7 @@ type ChangeRoomReply struct {
 
 func (x *ChangeRoomReply) Reset() {
 	*x = ChangeRoomReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[3]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -227,7 +303,7 @@ func (x *ChangeRoomReply) String() string {
 func (*ChangeRoomReply) ProtoMessage() {}
 
 func (x *ChangeRoomReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[3]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -240,7 +316,7 @@ func (x *ChangeRoomReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeRoomReply.ProtoReflect.Descriptor instead.
 func (*ChangeRoomReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{3}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *ChangeRoomReply) GetCode() string {
@@ -271,7 +347,7 @@ type ReadRequest struct {
 
 func (x *ReadRequest) Reset() {
 	*x = ReadRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[4]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -283,7 +359,7 @@ func (x *ReadRequest) String() string {
 func (*ReadRequest) ProtoMessage() {}
 
 func (x *ReadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[4]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -296,7 +372,7 @@ func (x *ReadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadRequest.ProtoReflect.Descriptor instead.
 func (*ReadRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{4}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *ReadRequest) GetRegion() string {
@@ -354,7 +430,7 @@ type Rows struct {
 
 func (x *Rows) Reset() {
 	*x = Rows{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[5]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -366,7 +442,7 @@ func (x *Rows) String() string {
 func (*Rows) ProtoMessage() {}
 
 func (x *Rows) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[5]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -379,7 +455,7 @@ func (x *Rows) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rows.ProtoReflect.Descriptor instead.
 func (*Rows) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{5}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Rows) GetOrigin() string {
@@ -430,7 +506,7 @@ type ClockSample struct {
 
 func (x *ClockSample) Reset() {
 	*x = ClockSample{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[6]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -442,7 +518,7 @@ func (x *ClockSample) String() string {
 func (*ClockSample) ProtoMessage() {}
 
 func (x *ClockSample) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[6]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -455,7 +531,7 @@ func (x *ClockSample) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockSample.ProtoReflect.Descriptor instead.
 func (*ClockSample) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{6}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *ClockSample) GetNode() string {
@@ -499,7 +575,7 @@ type ReachedRequest struct {
 
 func (x *ReachedRequest) Reset() {
 	*x = ReachedRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[7]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -511,7 +587,7 @@ func (x *ReachedRequest) String() string {
 func (*ReachedRequest) ProtoMessage() {}
 
 func (x *ReachedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[7]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -524,7 +600,7 @@ func (x *ReachedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReachedRequest.ProtoReflect.Descriptor instead.
 func (*ReachedRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{7}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *ReachedRequest) GetRegion() string {
@@ -570,7 +646,7 @@ type ReachedReply struct {
 
 func (x *ReachedReply) Reset() {
 	*x = ReachedReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[8]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -582,7 +658,7 @@ func (x *ReachedReply) String() string {
 func (*ReachedReply) ProtoMessage() {}
 
 func (x *ReachedReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[8]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -595,7 +671,7 @@ func (x *ReachedReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReachedReply.ProtoReflect.Descriptor instead.
 func (*ReachedReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{8}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{9}
 }
 
 type CompareRequest struct {
@@ -612,7 +688,7 @@ type CompareRequest struct {
 
 func (x *CompareRequest) Reset() {
 	*x = CompareRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[9]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -624,7 +700,7 @@ func (x *CompareRequest) String() string {
 func (*CompareRequest) ProtoMessage() {}
 
 func (x *CompareRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[9]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -637,7 +713,7 @@ func (x *CompareRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompareRequest.ProtoReflect.Descriptor instead.
 func (*CompareRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{9}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *CompareRequest) GetRegion() string {
@@ -694,7 +770,7 @@ type ReconcileBatch struct {
 
 func (x *ReconcileBatch) Reset() {
 	*x = ReconcileBatch{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[10]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -706,7 +782,7 @@ func (x *ReconcileBatch) String() string {
 func (*ReconcileBatch) ProtoMessage() {}
 
 func (x *ReconcileBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[10]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -719,7 +795,7 @@ func (x *ReconcileBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconcileBatch.ProtoReflect.Descriptor instead.
 func (*ReconcileBatch) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{10}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ReconcileBatch) GetOrigin() string {
@@ -754,7 +830,7 @@ type GreetRequest struct {
 
 func (x *GreetRequest) Reset() {
 	*x = GreetRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[11]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -766,7 +842,7 @@ func (x *GreetRequest) String() string {
 func (*GreetRequest) ProtoMessage() {}
 
 func (x *GreetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[11]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -779,7 +855,7 @@ func (x *GreetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GreetRequest.ProtoReflect.Descriptor instead.
 func (*GreetRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{11}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *GreetRequest) GetLastRows() bool {
@@ -823,7 +899,7 @@ type GreetReply struct {
 
 func (x *GreetReply) Reset() {
 	*x = GreetReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[12]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -835,7 +911,7 @@ func (x *GreetReply) String() string {
 func (*GreetReply) ProtoMessage() {}
 
 func (x *GreetReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[12]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -848,7 +924,7 @@ func (x *GreetReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GreetReply.ProtoReflect.Descriptor instead.
 func (*GreetReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{12}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *GreetReply) GetRegion() string {
@@ -946,7 +1022,7 @@ type ReachableRegion struct {
 
 func (x *ReachableRegion) Reset() {
 	*x = ReachableRegion{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[13]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -958,7 +1034,7 @@ func (x *ReachableRegion) String() string {
 func (*ReachableRegion) ProtoMessage() {}
 
 func (x *ReachableRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[13]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -971,7 +1047,7 @@ func (x *ReachableRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReachableRegion.ProtoReflect.Descriptor instead.
 func (*ReachableRegion) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{13}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ReachableRegion) GetRegion() string {
@@ -998,7 +1074,7 @@ type HomeRequest struct {
 
 func (x *HomeRequest) Reset() {
 	*x = HomeRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[14]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1010,7 +1086,7 @@ func (x *HomeRequest) String() string {
 func (*HomeRequest) ProtoMessage() {}
 
 func (x *HomeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[14]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1023,7 +1099,7 @@ func (x *HomeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HomeRequest.ProtoReflect.Descriptor instead.
 func (*HomeRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{14}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *HomeRequest) GetUser() string {
@@ -1049,7 +1125,7 @@ type HomeReply struct {
 
 func (x *HomeReply) Reset() {
 	*x = HomeReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[15]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1061,7 +1137,7 @@ func (x *HomeReply) String() string {
 func (*HomeReply) ProtoMessage() {}
 
 func (x *HomeReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[15]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1074,7 +1150,7 @@ func (x *HomeReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HomeReply.ProtoReflect.Descriptor instead.
 func (*HomeReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{15}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *HomeReply) GetHome() string {
@@ -1111,7 +1187,7 @@ type PageRequest struct {
 
 func (x *PageRequest) Reset() {
 	*x = PageRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1123,7 +1199,7 @@ func (x *PageRequest) String() string {
 func (*PageRequest) ProtoMessage() {}
 
 func (x *PageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1136,7 +1212,7 @@ func (x *PageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PageRequest.ProtoReflect.Descriptor instead.
 func (*PageRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{16}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *PageRequest) GetConv() []byte {
@@ -1289,7 +1365,7 @@ type PageReply struct {
 
 func (x *PageReply) Reset() {
 	*x = PageReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[17]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1301,7 +1377,7 @@ func (x *PageReply) String() string {
 func (*PageReply) ProtoMessage() {}
 
 func (x *PageReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[17]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1314,7 +1390,7 @@ func (x *PageReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PageReply.ProtoReflect.Descriptor instead.
 func (*PageReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{17}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *PageReply) GetEvents() []*logpb.Event {
@@ -1391,7 +1467,7 @@ type IntroduceRequest struct {
 
 func (x *IntroduceRequest) Reset() {
 	*x = IntroduceRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[18]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1403,7 +1479,7 @@ func (x *IntroduceRequest) String() string {
 func (*IntroduceRequest) ProtoMessage() {}
 
 func (x *IntroduceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[18]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1416,7 +1492,7 @@ func (x *IntroduceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IntroduceRequest.ProtoReflect.Descriptor instead.
 func (*IntroduceRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{18}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *IntroduceRequest) GetConv() []byte {
@@ -1450,7 +1526,7 @@ type EraseRequest struct {
 
 func (x *EraseRequest) Reset() {
 	*x = EraseRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[19]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1462,7 +1538,7 @@ func (x *EraseRequest) String() string {
 func (*EraseRequest) ProtoMessage() {}
 
 func (x *EraseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[19]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1475,7 +1551,7 @@ func (x *EraseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseRequest.ProtoReflect.Descriptor instead.
 func (*EraseRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{19}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *EraseRequest) GetUser() string {
@@ -1501,7 +1577,7 @@ type EraseReply struct {
 
 func (x *EraseReply) Reset() {
 	*x = EraseReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[20]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1513,7 +1589,7 @@ func (x *EraseReply) String() string {
 func (*EraseReply) ProtoMessage() {}
 
 func (x *EraseReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[20]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1526,7 +1602,7 @@ func (x *EraseReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseReply.ProtoReflect.Descriptor instead.
 func (*EraseReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{20}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *EraseReply) GetEvents() uint64 {
@@ -1546,7 +1622,7 @@ type ArrivedRequest struct {
 
 func (x *ArrivedRequest) Reset() {
 	*x = ArrivedRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[21]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1558,7 +1634,7 @@ func (x *ArrivedRequest) String() string {
 func (*ArrivedRequest) ProtoMessage() {}
 
 func (x *ArrivedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[21]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1571,7 +1647,7 @@ func (x *ArrivedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArrivedRequest.ProtoReflect.Descriptor instead.
 func (*ArrivedRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{21}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ArrivedRequest) GetUserHome() *logpb.UserHome {
@@ -1599,7 +1675,7 @@ type ArrivedReply struct {
 
 func (x *ArrivedReply) Reset() {
 	*x = ArrivedReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1611,7 +1687,7 @@ func (x *ArrivedReply) String() string {
 func (*ArrivedReply) ProtoMessage() {}
 
 func (x *ArrivedReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1624,7 +1700,7 @@ func (x *ArrivedReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArrivedReply.ProtoReflect.Descriptor instead.
 func (*ArrivedReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{22}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ArrivedReply) GetHomeApplied() bool {
@@ -1659,7 +1735,7 @@ type CompleteConversation struct {
 
 func (x *CompleteConversation) Reset() {
 	*x = CompleteConversation{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1671,7 +1747,7 @@ func (x *CompleteConversation) String() string {
 func (*CompleteConversation) ProtoMessage() {}
 
 func (x *CompleteConversation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1684,7 +1760,7 @@ func (x *CompleteConversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompleteConversation.ProtoReflect.Descriptor instead.
 func (*CompleteConversation) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{23}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *CompleteConversation) GetConv() []byte {
@@ -1716,7 +1792,7 @@ type RelayedFrames struct {
 
 func (x *RelayedFrames) Reset() {
 	*x = RelayedFrames{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1728,7 +1804,7 @@ func (x *RelayedFrames) String() string {
 func (*RelayedFrames) ProtoMessage() {}
 
 func (x *RelayedFrames) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1741,7 +1817,7 @@ func (x *RelayedFrames) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RelayedFrames.ProtoReflect.Descriptor instead.
 func (*RelayedFrames) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{24}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *RelayedFrames) GetEntryPoint() *EntryPoint {
@@ -1791,7 +1867,7 @@ type EntryPoint struct {
 
 func (x *EntryPoint) Reset() {
 	*x = EntryPoint{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[25]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1803,7 +1879,7 @@ func (x *EntryPoint) String() string {
 func (*EntryPoint) ProtoMessage() {}
 
 func (x *EntryPoint) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[25]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1816,7 +1892,7 @@ func (x *EntryPoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EntryPoint.ProtoReflect.Descriptor instead.
 func (*EntryPoint) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{25}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *EntryPoint) GetRegion() string {
@@ -1844,7 +1920,13 @@ var File_region_link_linkpb_link_proto protoreflect.FileDescriptor
 
 const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\n" +
-	"\x1dregion/link/linkpb/link.proto\x12\x0eparley.link.v1\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a\x1aregion/querypb/query.proto\x1a\x1eregion/querypb/recipient.proto\"h\n" +
+	"\x1dregion/link/linkpb/link.proto\x12\x0eparley.link.v1\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a\x1aregion/querypb/query.proto\x1a\x1eregion/querypb/recipient.proto\"\x80\x01\n" +
+	"\x0eConfirmRequest\x12\x16\n" +
+	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
+	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
+	"\x06shards\x18\x03 \x01(\rR\x06shards\x12\x16\n" +
+	"\x06origin\x18\x04 \x01(\tR\x06origin\x12\x10\n" +
+	"\x03row\x18\x05 \x01(\x04R\x03row\"h\n" +
 	"\fHeardRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
@@ -1989,7 +2071,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"EntryPoint\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x12\n" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x19\n" +
-	"\anearest\x18\xe8\x02 \x01(\tR\anearest2\x8d\v\n" +
+	"\anearest\x18\xe8\x02 \x01(\tR\anearest2\xd5\v\n" +
 	"\x06Region\x12;\n" +
 	"\x04Read\x12\x1b.parley.link.v1.ReadRequest\x1a\x14.parley.link.v1.Rows0\x01\x12G\n" +
 	"\aReached\x12\x1e.parley.link.v1.ReachedRequest\x1a\x1c.parley.link.v1.ReachedReply\x12K\n" +
@@ -2006,7 +2088,8 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x06Invite\x12\x1d.parley.link.v1.InviteRequest\x1a\x1b.parley.link.v1.InviteReply\x12B\n" +
 	"\tListRooms\x12\x19.parley.log.v1.RoomsQuery\x1a\x1a.parley.log.v1.ListedRooms\x12E\n" +
 	"\n" +
-	"ChangeRoom\x12\x16.parley.log.v1.Command\x1a\x1f.parley.link.v1.ChangeRoomReply\x12B\n" +
+	"ChangeRoom\x12\x16.parley.log.v1.Command\x1a\x1f.parley.link.v1.ChangeRoomReply\x12F\n" +
+	"\aConfirm\x12\x1e.parley.link.v1.ConfirmRequest\x1a\x1b.parley.log.v1.LinkPosition\x12B\n" +
 	"\x05Heard\x12\x1c.parley.link.v1.HeardRequest\x1a\x1b.parley.log.v1.LinkPosition\x12H\n" +
 	"\x06Remove\x12\x1f.parley.query.v1.RemovalRequest\x1a\x1d.parley.query.v1.RemovalReply\x12?\n" +
 	"\x05Adopt\x12\x19.parley.log.v1.Invitation\x1a\x1b.parley.link.v1.InviteReply\x12>\n" +
@@ -2026,119 +2109,122 @@ func file_region_link_linkpb_link_proto_rawDescGZIP() []byte {
 	return file_region_link_linkpb_link_proto_rawDescData
 }
 
-var file_region_link_linkpb_link_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
+var file_region_link_linkpb_link_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
 var file_region_link_linkpb_link_proto_goTypes = []any{
-	(*HeardRequest)(nil),               // 0: parley.link.v1.HeardRequest
-	(*InviteRequest)(nil),              // 1: parley.link.v1.InviteRequest
-	(*InviteReply)(nil),                // 2: parley.link.v1.InviteReply
-	(*ChangeRoomReply)(nil),            // 3: parley.link.v1.ChangeRoomReply
-	(*ReadRequest)(nil),                // 4: parley.link.v1.ReadRequest
-	(*Rows)(nil),                       // 5: parley.link.v1.Rows
-	(*ClockSample)(nil),                // 6: parley.link.v1.ClockSample
-	(*ReachedRequest)(nil),             // 7: parley.link.v1.ReachedRequest
-	(*ReachedReply)(nil),               // 8: parley.link.v1.ReachedReply
-	(*CompareRequest)(nil),             // 9: parley.link.v1.CompareRequest
-	(*ReconcileBatch)(nil),             // 10: parley.link.v1.ReconcileBatch
-	(*GreetRequest)(nil),               // 11: parley.link.v1.GreetRequest
-	(*GreetReply)(nil),                 // 12: parley.link.v1.GreetReply
-	(*ReachableRegion)(nil),            // 13: parley.link.v1.ReachableRegion
-	(*HomeRequest)(nil),                // 14: parley.link.v1.HomeRequest
-	(*HomeReply)(nil),                  // 15: parley.link.v1.HomeReply
-	(*PageRequest)(nil),                // 16: parley.link.v1.PageRequest
-	(*PageReply)(nil),                  // 17: parley.link.v1.PageReply
-	(*IntroduceRequest)(nil),           // 18: parley.link.v1.IntroduceRequest
-	(*EraseRequest)(nil),               // 19: parley.link.v1.EraseRequest
-	(*EraseReply)(nil),                 // 20: parley.link.v1.EraseReply
-	(*ArrivedRequest)(nil),             // 21: parley.link.v1.ArrivedRequest
-	(*ArrivedReply)(nil),               // 22: parley.link.v1.ArrivedReply
-	(*CompleteConversation)(nil),       // 23: parley.link.v1.CompleteConversation
-	(*RelayedFrames)(nil),              // 24: parley.link.v1.RelayedFrames
-	(*EntryPoint)(nil),                 // 25: parley.link.v1.EntryPoint
-	(*logpb.InvitationChange)(nil),     // 26: parley.log.v1.InvitationChange
-	(*logpb.Invitation)(nil),           // 27: parley.log.v1.Invitation
-	(*logpb.ReplicationItem)(nil),      // 28: parley.log.v1.ReplicationItem
-	(*logpb.Failover)(nil),             // 29: parley.log.v1.Failover
-	(*logpb.Pos)(nil),                  // 30: parley.log.v1.Pos
-	(*logpb.Event)(nil),                // 31: parley.log.v1.Event
-	(*logpb.ThreadView)(nil),           // 32: parley.log.v1.ThreadView
-	(*logpb.UserHome)(nil),             // 33: parley.log.v1.UserHome
-	(*logpb.BindingsQuery)(nil),        // 34: parley.log.v1.BindingsQuery
-	(*logpb.LoginRequest)(nil),         // 35: parley.log.v1.LoginRequest
-	(*logpb.RoomsQuery)(nil),           // 36: parley.log.v1.RoomsQuery
-	(*logpb.Command)(nil),              // 37: parley.log.v1.Command
-	(*querypb.RemovalRequest)(nil),     // 38: parley.query.v1.RemovalRequest
-	(*querypb.SearchQuery)(nil),        // 39: parley.query.v1.SearchQuery
-	(*querypb.RecipientRequest)(nil),   // 40: parley.query.v1.RecipientRequest
-	(*logpb.Bindings)(nil),             // 41: parley.log.v1.Bindings
-	(*logpb.LoginReply)(nil),           // 42: parley.log.v1.LoginReply
-	(*logpb.ConversationSnapshot)(nil), // 43: parley.log.v1.ConversationSnapshot
-	(*logpb.ListedRooms)(nil),          // 44: parley.log.v1.ListedRooms
-	(*logpb.LinkPosition)(nil),         // 45: parley.log.v1.LinkPosition
-	(*querypb.RemovalReply)(nil),       // 46: parley.query.v1.RemovalReply
-	(*querypb.Found)(nil),              // 47: parley.query.v1.Found
-	(*querypb.RecipientReply)(nil),     // 48: parley.query.v1.RecipientReply
+	(*ConfirmRequest)(nil),             // 0: parley.link.v1.ConfirmRequest
+	(*HeardRequest)(nil),               // 1: parley.link.v1.HeardRequest
+	(*InviteRequest)(nil),              // 2: parley.link.v1.InviteRequest
+	(*InviteReply)(nil),                // 3: parley.link.v1.InviteReply
+	(*ChangeRoomReply)(nil),            // 4: parley.link.v1.ChangeRoomReply
+	(*ReadRequest)(nil),                // 5: parley.link.v1.ReadRequest
+	(*Rows)(nil),                       // 6: parley.link.v1.Rows
+	(*ClockSample)(nil),                // 7: parley.link.v1.ClockSample
+	(*ReachedRequest)(nil),             // 8: parley.link.v1.ReachedRequest
+	(*ReachedReply)(nil),               // 9: parley.link.v1.ReachedReply
+	(*CompareRequest)(nil),             // 10: parley.link.v1.CompareRequest
+	(*ReconcileBatch)(nil),             // 11: parley.link.v1.ReconcileBatch
+	(*GreetRequest)(nil),               // 12: parley.link.v1.GreetRequest
+	(*GreetReply)(nil),                 // 13: parley.link.v1.GreetReply
+	(*ReachableRegion)(nil),            // 14: parley.link.v1.ReachableRegion
+	(*HomeRequest)(nil),                // 15: parley.link.v1.HomeRequest
+	(*HomeReply)(nil),                  // 16: parley.link.v1.HomeReply
+	(*PageRequest)(nil),                // 17: parley.link.v1.PageRequest
+	(*PageReply)(nil),                  // 18: parley.link.v1.PageReply
+	(*IntroduceRequest)(nil),           // 19: parley.link.v1.IntroduceRequest
+	(*EraseRequest)(nil),               // 20: parley.link.v1.EraseRequest
+	(*EraseReply)(nil),                 // 21: parley.link.v1.EraseReply
+	(*ArrivedRequest)(nil),             // 22: parley.link.v1.ArrivedRequest
+	(*ArrivedReply)(nil),               // 23: parley.link.v1.ArrivedReply
+	(*CompleteConversation)(nil),       // 24: parley.link.v1.CompleteConversation
+	(*RelayedFrames)(nil),              // 25: parley.link.v1.RelayedFrames
+	(*EntryPoint)(nil),                 // 26: parley.link.v1.EntryPoint
+	(*logpb.InvitationChange)(nil),     // 27: parley.log.v1.InvitationChange
+	(*logpb.Invitation)(nil),           // 28: parley.log.v1.Invitation
+	(*logpb.ReplicationItem)(nil),      // 29: parley.log.v1.ReplicationItem
+	(*logpb.Failover)(nil),             // 30: parley.log.v1.Failover
+	(*logpb.Pos)(nil),                  // 31: parley.log.v1.Pos
+	(*logpb.Event)(nil),                // 32: parley.log.v1.Event
+	(*logpb.ThreadView)(nil),           // 33: parley.log.v1.ThreadView
+	(*logpb.UserHome)(nil),             // 34: parley.log.v1.UserHome
+	(*logpb.BindingsQuery)(nil),        // 35: parley.log.v1.BindingsQuery
+	(*logpb.LoginRequest)(nil),         // 36: parley.log.v1.LoginRequest
+	(*logpb.RoomsQuery)(nil),           // 37: parley.log.v1.RoomsQuery
+	(*logpb.Command)(nil),              // 38: parley.log.v1.Command
+	(*querypb.RemovalRequest)(nil),     // 39: parley.query.v1.RemovalRequest
+	(*querypb.SearchQuery)(nil),        // 40: parley.query.v1.SearchQuery
+	(*querypb.RecipientRequest)(nil),   // 41: parley.query.v1.RecipientRequest
+	(*logpb.Bindings)(nil),             // 42: parley.log.v1.Bindings
+	(*logpb.LoginReply)(nil),           // 43: parley.log.v1.LoginReply
+	(*logpb.ConversationSnapshot)(nil), // 44: parley.log.v1.ConversationSnapshot
+	(*logpb.ListedRooms)(nil),          // 45: parley.log.v1.ListedRooms
+	(*logpb.LinkPosition)(nil),         // 46: parley.log.v1.LinkPosition
+	(*querypb.RemovalReply)(nil),       // 47: parley.query.v1.RemovalReply
+	(*querypb.Found)(nil),              // 48: parley.query.v1.Found
+	(*querypb.RecipientReply)(nil),     // 49: parley.query.v1.RecipientReply
 }
 var file_region_link_linkpb_link_proto_depIdxs = []int32{
-	26, // 0: parley.link.v1.InviteRequest.change:type_name -> parley.log.v1.InvitationChange
-	27, // 1: parley.link.v1.InviteReply.invitations:type_name -> parley.log.v1.Invitation
-	28, // 2: parley.link.v1.Rows.items:type_name -> parley.log.v1.ReplicationItem
-	6,  // 3: parley.link.v1.Rows.clock:type_name -> parley.link.v1.ClockSample
-	28, // 4: parley.link.v1.ReconcileBatch.items:type_name -> parley.log.v1.ReplicationItem
-	6,  // 5: parley.link.v1.GreetReply.clock:type_name -> parley.link.v1.ClockSample
-	29, // 6: parley.link.v1.GreetReply.failovers:type_name -> parley.log.v1.Failover
-	13, // 7: parley.link.v1.GreetReply.reachable:type_name -> parley.link.v1.ReachableRegion
-	30, // 8: parley.link.v1.PageRequest.after:type_name -> parley.log.v1.Pos
-	30, // 9: parley.link.v1.PageRequest.before:type_name -> parley.log.v1.Pos
-	30, // 10: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
-	30, // 11: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
-	31, // 12: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
-	32, // 13: parley.link.v1.PageReply.threads:type_name -> parley.log.v1.ThreadView
-	33, // 14: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
-	23, // 15: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
-	30, // 16: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
-	25, // 17: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
-	4,  // 18: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
-	7,  // 19: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
-	9,  // 20: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
-	11, // 21: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
-	14, // 22: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
-	34, // 23: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
-	35, // 24: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
-	16, // 25: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
-	18, // 26: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
-	21, // 27: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
-	19, // 28: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
-	1,  // 29: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
-	36, // 30: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
-	37, // 31: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
-	0,  // 32: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
-	38, // 33: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
-	27, // 34: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
-	39, // 35: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
-	40, // 36: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
-	24, // 37: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
-	5,  // 38: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
-	8,  // 39: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
-	10, // 40: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
-	12, // 41: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
-	15, // 42: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
-	41, // 43: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
-	42, // 44: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
-	17, // 45: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
-	43, // 46: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
-	22, // 47: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
-	20, // 48: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
-	2,  // 49: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
-	44, // 50: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
-	3,  // 51: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
-	45, // 52: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
-	46, // 53: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
-	2,  // 54: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
-	47, // 55: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
-	48, // 56: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
-	24, // 57: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
-	38, // [38:58] is the sub-list for method output_type
-	18, // [18:38] is the sub-list for method input_type
+	27, // 0: parley.link.v1.InviteRequest.change:type_name -> parley.log.v1.InvitationChange
+	28, // 1: parley.link.v1.InviteReply.invitations:type_name -> parley.log.v1.Invitation
+	29, // 2: parley.link.v1.Rows.items:type_name -> parley.log.v1.ReplicationItem
+	7,  // 3: parley.link.v1.Rows.clock:type_name -> parley.link.v1.ClockSample
+	29, // 4: parley.link.v1.ReconcileBatch.items:type_name -> parley.log.v1.ReplicationItem
+	7,  // 5: parley.link.v1.GreetReply.clock:type_name -> parley.link.v1.ClockSample
+	30, // 6: parley.link.v1.GreetReply.failovers:type_name -> parley.log.v1.Failover
+	14, // 7: parley.link.v1.GreetReply.reachable:type_name -> parley.link.v1.ReachableRegion
+	31, // 8: parley.link.v1.PageRequest.after:type_name -> parley.log.v1.Pos
+	31, // 9: parley.link.v1.PageRequest.before:type_name -> parley.log.v1.Pos
+	31, // 10: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
+	31, // 11: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
+	32, // 12: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
+	33, // 13: parley.link.v1.PageReply.threads:type_name -> parley.log.v1.ThreadView
+	34, // 14: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
+	24, // 15: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
+	31, // 16: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
+	26, // 17: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
+	5,  // 18: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
+	8,  // 19: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
+	10, // 20: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
+	12, // 21: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
+	15, // 22: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
+	35, // 23: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
+	36, // 24: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
+	17, // 25: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
+	19, // 26: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
+	22, // 27: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
+	20, // 28: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
+	2,  // 29: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
+	37, // 30: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
+	38, // 31: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
+	0,  // 32: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
+	1,  // 33: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
+	39, // 34: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
+	28, // 35: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
+	40, // 36: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
+	41, // 37: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
+	25, // 38: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
+	6,  // 39: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
+	9,  // 40: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
+	11, // 41: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
+	13, // 42: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
+	16, // 43: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
+	42, // 44: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
+	43, // 45: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
+	18, // 46: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
+	44, // 47: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
+	23, // 48: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
+	21, // 49: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
+	3,  // 50: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
+	45, // 51: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
+	4,  // 52: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
+	46, // 53: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
+	46, // 54: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
+	47, // 55: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
+	3,  // 56: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
+	48, // 57: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
+	49, // 58: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
+	25, // 59: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
+	39, // [39:60] is the sub-list for method output_type
+	18, // [18:39] is the sub-list for method input_type
 	18, // [18:18] is the sub-list for extension type_name
 	18, // [18:18] is the sub-list for extension extendee
 	0,  // [0:18] is the sub-list for field type_name
@@ -2149,14 +2235,14 @@ func file_region_link_linkpb_link_proto_init() {
 	if File_region_link_linkpb_link_proto != nil {
 		return
 	}
-	file_region_link_linkpb_link_proto_msgTypes[9].OneofWrappers = []any{}
+	file_region_link_linkpb_link_proto_msgTypes[10].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_link_linkpb_link_proto_rawDesc), len(file_region_link_linkpb_link_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   26,
+			NumMessages:   27,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

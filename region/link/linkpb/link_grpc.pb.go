@@ -37,6 +37,7 @@ const (
 	Region_Invite_FullMethodName         = "/parley.link.v1.Region/Invite"
 	Region_ListRooms_FullMethodName      = "/parley.link.v1.Region/ListRooms"
 	Region_ChangeRoom_FullMethodName     = "/parley.link.v1.Region/ChangeRoom"
+	Region_Confirm_FullMethodName        = "/parley.link.v1.Region/Confirm"
 	Region_Heard_FullMethodName          = "/parley.link.v1.Region/Heard"
 	Region_Remove_FullMethodName         = "/parley.link.v1.Region/Remove"
 	Region_Adopt_FullMethodName          = "/parley.link.v1.Region/Adopt"
@@ -78,6 +79,9 @@ type RegionClient interface {
 	ListRooms(ctx context.Context, in *logpb.RoomsQuery, opts ...grpc.CallOption) (*logpb.ListedRooms, error)
 	// ChangeRoom runs administer_room or join_default_room, and no other command.
 	ChangeRoom(ctx context.Context, in *logpb.Command, opts ...grpc.CallOption) (*ChangeRoomReply, error)
+	// Confirm returns the origin and the last row of a shard's log, once that has replicated a row of the caller's log.
+	// Until then the answer is empty.
+	Confirm(ctx context.Context, in *ConfirmRequest, opts ...grpc.CallOption) (*logpb.LinkPosition, error)
 	// Heard returns how far a shard has read the log of a third region, if that log does not answer here either.
 	Heard(ctx context.Context, in *HeardRequest, opts ...grpc.CallOption) (*logpb.LinkPosition, error)
 	// Remove does this region's part in a step of the removal of a region.
@@ -258,6 +262,16 @@ func (c *regionClient) ChangeRoom(ctx context.Context, in *logpb.Command, opts .
 	return out, nil
 }
 
+func (c *regionClient) Confirm(ctx context.Context, in *ConfirmRequest, opts ...grpc.CallOption) (*logpb.LinkPosition, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(logpb.LinkPosition)
+	err := c.cc.Invoke(ctx, Region_Confirm_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *regionClient) Heard(ctx context.Context, in *HeardRequest, opts ...grpc.CallOption) (*logpb.LinkPosition, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(logpb.LinkPosition)
@@ -354,6 +368,9 @@ type RegionServer interface {
 	ListRooms(context.Context, *logpb.RoomsQuery) (*logpb.ListedRooms, error)
 	// ChangeRoom runs administer_room or join_default_room, and no other command.
 	ChangeRoom(context.Context, *logpb.Command) (*ChangeRoomReply, error)
+	// Confirm returns the origin and the last row of a shard's log, once that has replicated a row of the caller's log.
+	// Until then the answer is empty.
+	Confirm(context.Context, *ConfirmRequest) (*logpb.LinkPosition, error)
 	// Heard returns how far a shard has read the log of a third region, if that log does not answer here either.
 	Heard(context.Context, *HeardRequest) (*logpb.LinkPosition, error)
 	// Remove does this region's part in a step of the removal of a region.
@@ -417,6 +434,9 @@ func (UnimplementedRegionServer) ListRooms(context.Context, *logpb.RoomsQuery) (
 }
 func (UnimplementedRegionServer) ChangeRoom(context.Context, *logpb.Command) (*ChangeRoomReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method ChangeRoom not implemented")
+}
+func (UnimplementedRegionServer) Confirm(context.Context, *ConfirmRequest) (*logpb.LinkPosition, error) {
+	return nil, status.Error(codes.Unimplemented, "method Confirm not implemented")
 }
 func (UnimplementedRegionServer) Heard(context.Context, *HeardRequest) (*logpb.LinkPosition, error) {
 	return nil, status.Error(codes.Unimplemented, "method Heard not implemented")
@@ -695,6 +715,24 @@ func _Region_ChangeRoom_Handler(srv interface{}, ctx context.Context, dec func(i
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Region_Confirm_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ConfirmRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RegionServer).Confirm(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Region_Confirm_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RegionServer).Confirm(ctx, req.(*ConfirmRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Region_Heard_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(HeardRequest)
 	if err := dec(in); err != nil {
@@ -846,6 +884,10 @@ var Region_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ChangeRoom",
 			Handler:    _Region_ChangeRoom_Handler,
+		},
+		{
+			MethodName: "Confirm",
+			Handler:    _Region_Confirm_Handler,
 		},
 		{
 			MethodName: "Heard",

@@ -1,0 +1,159 @@
+package rooms
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/region/shard"
+)
+
+// The region that wrote a deletion makes it final when all linked regions have confirmed it. A region confirms in two
+// steps: it replicates this log past the deletion, and this region then replicates that region's log up to where it
+// ended at that moment. All that the region wrote without knowing of the deletion is then applied here. Regions outside
+// a pinned room's zone can deactivate its owner too, so the question names only rows.
+
+const (
+	// maxHidden is how long a deletion waits for confirmations. After that, any region makes it final.
+	maxHidden = 24 * time.Hour
+	// catchUpTime is how long a new leader treats no deletion as overdue. Its region may have been down, and may have
+	// yet to learn that the room was restored.
+	catchUpTime = 10 * time.Minute
+	// confirmTimeout bounds one question to another region.
+	confirmTimeout = 5 * time.Second
+)
+
+// finalizer makes the deletions in one shard final while this node leads it. It has a goroutine of its own, so that an
+// unresponsive region delays no other work.
+type finalizer struct {
+	cfg       Config
+	number    int // of the shard
+	shard     shard.Shard
+	startedAt time.Time
+	hidden    chan []*logpb.HiddenRoom // holds one list; later ones are dropped until run takes it
+	round     *round                   // nil unless a deletion of this region is waiting
+}
+
+// round collects the confirmations of some deletions. Later deletions wait for the next round.
+type round struct {
+	rooms []*logpb.HiddenRoom
+	upto  *logpb.LinkPosition            // a position in this region's log after all of the deletions
+	ends  map[string]*logpb.LinkPosition // by region: where its log ended once it had reached upto
+}
+
+func newFinalizer(cfg Config, number int) *finalizer {
+	return &finalizer{
+		cfg:       cfg,
+		number:    number,
+		shard:     cfg.Shards[number],
+		startedAt: time.Now(),
+		hidden:    make(chan []*logpb.HiddenRoom, 1),
+	}
+}
+
+// wakeIfNeeded passes the shard's hidden rooms to run, if there are any. It never waits.
+func (f *finalizer) wakeIfNeeded(view commitlog.LeaderView) error {
+	rooms, err := view.HiddenRooms()
+	if err == nil && len(rooms) > 0 {
+		select {
+		case f.hidden <- rooms:
+		default:
+		}
+	}
+	return err
+}
+
+// run takes a step for each call of wakeIfNeeded, until ctx is done.
+func (f *finalizer) run(ctx context.Context, log *slog.Logger) {
+	failures := retry.NewFailureLog(log, "cannot finalize the deletion of a room yet: retrying")
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case rooms := <-f.hidden:
+			if err := f.step(ctx, rooms, time.Now()); ctx.Err() == nil {
+				failures.Record(err)
+			}
+		}
+	}
+}
+
+// step finalizes the deletions that are overdue or confirmed. hidden may be out of date.
+func (f *finalizer) step(ctx context.Context, hidden []*logpb.HiddenRoom, now time.Time) error {
+	var overdue, own []*logpb.HiddenRoom
+	for _, x := range hidden {
+		if now.Sub(time.UnixMilli(x.GetSince())) >= maxHidden && now.Sub(f.startedAt) >= catchUpTime {
+			overdue = append(overdue, x)
+		} else if event.RegionOf(x.GetDeletion().GetOrigin()) == f.cfg.Region {
+			own = append(own, x)
+		}
+	}
+	if err := f.finalize(ctx, overdue); err != nil || len(own) == 0 {
+		return err
+	}
+	if f.round == nil {
+		if err := f.startRound(ctx, own); err != nil {
+			return err
+		}
+	}
+	isComplete := true
+	for _, region := range f.cfg.Peers.Names() {
+		isConfirmed, err := f.hasConfirmed(ctx, region)
+		if err != nil {
+			return fmt.Errorf("wait for %s to confirm it: %w", region, err)
+		}
+		isComplete = isComplete && isConfirmed
+	}
+	if !isComplete {
+		return nil
+	}
+	confirmed := f.round.rooms
+	f.round = nil
+	return f.finalize(ctx, confirmed)
+}
+
+func (f *finalizer) startRound(ctx context.Context, rooms []*logpb.HiddenRoom) error {
+	return f.shard.ReadAsLeader(ctx, func(view commitlog.LeaderView) error {
+		meta, err := view.Meta()
+		if err == nil {
+			upto := &logpb.LinkPosition{Origin: meta.GetBootstrap().GetOrigin(), Row: meta.GetRows()}
+			f.round = &round{rooms: rooms, upto: upto, ends: make(map[string]*logpb.LinkPosition)}
+		}
+		return err
+	})
+}
+
+// hasConfirmed reports whether a region has confirmed the current round. A release that can't be asked has.
+func (f *finalizer) hasConfirmed(ctx context.Context, region string) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
+	defer cancel()
+	read, err := f.shard.LinkPosition(ctx, region)
+	if err != nil {
+		return false, err
+	}
+	end := f.round.ends[region]
+	if end.GetOrigin() == "" || !state.SameLog(end.GetOrigin(), read.GetOrigin()) { // it may have been recovered since
+		end, err = f.cfg.Remote.Confirm(ctx, region, f.number, len(f.cfg.Shards), f.round.upto)
+		if errors.Is(err, shard.ErrUnsupported) {
+			return true, nil
+		}
+		f.round.ends[region] = end
+	}
+	return state.HasReached(read, end), err
+}
+
+func (f *finalizer) finalize(ctx context.Context, rooms []*logpb.HiddenRoom) error {
+	for _, x := range rooms {
+		if _, err := f.shard.Execute(ctx, &logpb.Command{FinalizeDeletion: x}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
