@@ -220,8 +220,8 @@ func (m *model) handle(msg tea.Msg) tea.Cmd {
 func (m *model) handleClientMsg(msg tea.Msg) tea.Cmd {
 	switch msg := msg.(type) {
 	case *event.Event:
-		if m.deleted[msg.Conv] || msg.Kind == event.KindSetting && msg.Text == event.SettingDeleted {
-			return m.forgetRoom(msg.Conv, msg.From)
+		if m.deleted[msg.Conv] {
+			return nil
 		}
 		m.people.want(namedIn(msg)...)
 		m.handleEvent(msg)
@@ -241,8 +241,11 @@ func (m *model) handleClientMsg(msg tea.Msg) tea.Cmd {
 	case client.Violation:
 		m.showError(errViolation)
 	case *wire.Error:
-		if t := m.threads[msg.Conv]; t != nil && msg.Code == wire.CodeNotFound { // the user was removed while disconnected
-			t.hasLeft = true
+		if t := m.threads[msg.Conv]; t != nil && msg.Code == wire.CodeNotFound {
+			if t.deletedBy != "" {
+				return m.forgetRoom(t.conv, t.deletedBy)
+			}
+			t.hasLeft = true // the user was removed while disconnected
 			m.showNote("You're no longer a member of %s.", m.title(t.conv))
 			return nil
 		}
@@ -270,6 +273,7 @@ func (m *model) handleClientMsg(msg tea.Msg) tea.Cmd {
 func (m *model) handleEvent(e *event.Event) {
 	t := m.threadOf(e.Conv)
 	t.addDelivered(e, m.user)
+	t.noteDeletion(e)
 	m.noteArrival(t, e)
 	m.moveInOrder(e.Conv)
 	if e.ServerMade() {
@@ -324,9 +328,7 @@ func (m *model) threadOf(conv event.Conv) *thread {
 
 // updateConversation applies the server's description of a conversation.
 func (m *model) updateConversation(about *wire.Conversation) {
-	if m.deleted[about.ID] {
-		return
-	}
+	delete(m.deleted, about.ID) // it was restored
 	m.threadOf(about.ID).describe(about)
 	m.moveInOrder(about.ID)
 	m.people.want(m.directPartner(m.threads[about.ID]))

@@ -63,6 +63,18 @@ func (m *model) deleteRoom(words []string) (tea.Cmd, error) {
 	}), nil
 }
 
+// noteDeletion records who has deleted the room. The room stays until the server says that it is gone, because a
+// replay may continue with the event that restored it.
+func (t *thread) noteDeletion(e *event.Event) {
+	switch {
+	case e.Kind != event.KindSetting:
+	case e.Text == event.SettingDeleted:
+		t.deletedBy = e.From
+	case e.Text == event.SettingRestored:
+		t.deletedBy = ""
+	}
+}
+
 // forgetRoom drops a deleted room with its messages and unsent text, and says who has deleted it.
 func (m *model) forgetRoom(conv event.Conv, by string) tea.Cmd {
 	if m.deleted[conv] {

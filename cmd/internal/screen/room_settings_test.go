@@ -84,19 +84,33 @@ func TestDeletingARoomTakesItsName(t *testing.T) {
 	})
 }
 
-func TestDeletedRoomDoesNotComeBack(t *testing.T) {
+func TestDeletedRoomComesBackOnlyWhenItIsRestored(t *testing.T) {
 	perform(t, Config{}, func(t *testing.T, p *play) {
 		p.join(room)
 		p.enter("in flight")
 		p.write("a draft")
-		p.deliver(setting(1, event.SettingDeleted), by(bob(room.ID, 2, "alice"), "bob", event.KindLeave, event.ID{}))
+		p.deliver(setting(1, event.SettingDeleted))
 		gone := &wire.Error{Code: wire.CodeNotFound, Conv: room.ID, Message: "conv: no such conversation"}
+		p.in.put(gone)
+		p.deliver(by(bob(room.ID, 2, "alice"), "bob", event.KindLeave, event.ID{}))
 		p.takePosts()[0].answer(nil, gone)
 		p.in.put(gone)
-		p.in.put(room)
 		require.Contains(t, p.screen(), "bob deleted #plans.")
 		for _, text := range []string{"# plans", "in flight", "a draft"} {
 			require.NotContains(t, p.screen(), text)
+		}
+		p.in.put(room)
+		require.Contains(t, p.screen(), "# plans")
+	})
+}
+
+func TestReplayOfAVoidDeletionKeepsTheRoom(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		p.join(room)
+		p.write("a draft")
+		p.deliver(setting(1, event.SettingDeleted), setting(2, event.SettingRestored))
+		for _, text := range []string{"bob deleted this room", "This room was restored", "a draft"} {
+			require.Contains(t, p.screen(), text)
 		}
 	})
 }

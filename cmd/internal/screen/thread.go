@@ -28,6 +28,7 @@ type thread struct {
 	last             event.Stamp        // stamp of the latest event
 	lastArrived      event.Stamp        // the highest stamp of a delivered event
 	hasLeft          bool               // this user is no longer a member
+	deletedBy        string             // see noteDeletion
 	hasMemberChanges bool               // members have changed since the server sent their number
 	lastOwnChange    *event.Event       // the last join or leave that names this user, in order
 

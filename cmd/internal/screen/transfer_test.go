@@ -181,6 +181,7 @@ func TestTransfersShowProgressAndCanBeCanceled(t *testing.T) {
 
 		p.enter("/upload ab.txt")
 		p.deliver(by(bob(room.ID, 2, event.SettingDeleted), "bob", event.KindSetting, event.ID{}))
+		p.in.put(&wire.Error{Code: wire.CodeNotFound, Conv: room.ID})
 		require.NotContains(t, p.screen(), "ploading")
 		require.Empty(t, p.takePosts())
 	})

@@ -196,7 +196,10 @@ export class Scripted {
       case 'configure': this.configure(session.user, conv.id, frame); answer({ t: 'ok' }); break;
       case 'delete_room':
         this.send(session.user, conv.id, { kind: 'setting', text: 'deleted' });
-        this.remove(session.user, conv.id, conv.users);
+        for (const s of this.sessions) {
+          if (conv.users.includes(s.user)) s.send({ t: 'error', code: 'not_found', conv: conv.id, message: 'deleted' });
+        }
+        conv.users = [];
         conv.settings = {};
         answer({ t: 'ok' });
         break;

@@ -94,6 +94,25 @@ test('nothing of a deleted room stays in the browser, and the user is told once'
   assert.deepEqual(t.notices, ['bob deleted “Plans”.']);
 });
 
+test('a restored room comes back, and its history says what happened', async () => {
+  const t = await Tab.start({ conversations: [room()] });
+  await t.socket.frame(setting(4, 'deleted'));
+  await t.socket.frame({ t: 'error', code: 'not_found', conv: CONV, message: 'This room was deleted.' });
+  await t.socket.frame({ ...room(), t: 'conversation' });
+  assert.equal(t.client.get(CONV).member, true);
+  assert.deepEqual(itemsOf([setting(4, 'deleted'), setting(5, 'restored')], (user) => user).map(({ text }) => text),
+    ['bob deleted this room', 'This room was restored because its deletion was no longer authorized']);
+});
+
+test('the replay of a void deletion keeps the room and its unsent messages', async () => {
+  const t = await Tab.start({ conversations: [room()] });
+  t.client.send(CONV, { text: 'unsent' });
+  await t.socket.frame(setting(4, 'deleted'));
+  await t.socket.frame(setting(5, 'restored'));
+  assert.equal(t.client.outbox.of(CONV).length, 1);
+  assert.deepEqual(t.notices, []);
+});
+
 test('the server says whether a room is archived or for announcements', () => {
   for (const [request, message] of [
     [{ t: 'send' }, 'Only owners can post in this room.'],

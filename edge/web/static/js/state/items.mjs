@@ -21,11 +21,13 @@ const SETTINGS = new Map([
   ['discussion', 'allowed all members to post'],
   ['archived', 'archived this room'],
   ['unarchived', 'unarchived this room'],
+  ['deleted', 'deleted this room'],
 ]);
-/** Likewise for the settings that operators change. */
+/** Likewise for the settings that operators or the server change. */
 const OPERATOR_SETTINGS = new Map([
   ['default', 'New users now join this room automatically'],
   ['optional', 'New users no longer join this room automatically'],
+  ['restored', 'This room was restored because its deletion was no longer authorized'],
 ]);
 const SELF_JOIN = btoa('public'); // the data of a join whose users have added themselves
 const NONE = new Map(); // what most messages have of reactions

@@ -19,11 +19,14 @@ import { actorOf } from './items.mjs';
 
 export class Rooms {
   #client;
+  /** @type {Map<string, string>} who has deleted each room that the server hasn't reported as gone yet */
+  #deletedBy = new Map();
 
   /** @param {Client} client */
   constructor(client) {
     this.#client = client;
     client.onFrame('event', this.#onEvent.bind(this));
+    client.onFrame('error', this.#onError.bind(this));
   }
 
   /**
@@ -75,11 +78,23 @@ export class Rooms {
   }
 
   /**
+   * A deleted room stays until the server says that it is gone, because a replay may continue with its restoration.
    * @param {{kind: string, from: string, text?: string}} event
    * @param {Conversation | null} c
    */
   #onEvent({ kind, from, text }, c) {
-    if (c && kind === 'setting' && text === 'deleted') this.#forget(c, from);
+    if (!c || kind !== 'setting') return;
+    if (text === 'deleted') this.#deletedBy.set(c.id, from);
+    if (text === 'restored') this.#deletedBy.delete(c.id);
+  }
+
+  /**
+   * @param {{code: string}} error
+   * @param {Conversation | null} c
+   */
+  #onError({ code }, c) {
+    const by = c && this.#deletedBy.get(c.id);
+    if (c && by && code === 'not_found') this.#forget(c, by);
   }
 
   /**
@@ -90,6 +105,7 @@ export class Rooms {
   #forget(c, by) {
     const client = this.#client;
     const { me, outbox, search } = client;
+    this.#deletedBy.delete(c.id);
     if (!client.conversations.delete(c.id)) return;
     c.member = false; // for requests that are still to be sent
     for (const { key } of outbox.of(c.id)) outbox.settle(key);
