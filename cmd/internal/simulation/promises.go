@@ -129,7 +129,7 @@ func (r *run) checkQuiet(ctx context.Context) error {
 		}
 	}
 	for _, region := range r.world.Regions {
-		if err := r.checkIdle(ctx, region); err != nil {
+		if err := errors.Join(r.checkIdle(ctx, region), checkDeletionsAreFinal(ctx, region)); err != nil {
 			return fmt.Errorf("%s: %w", region.Name, err)
 		}
 	}
@@ -142,6 +142,25 @@ func (r *run) checkQuiet(ctx context.Context) error {
 	}
 	if count() != before {
 		return errors.New("the commit logs keep getting commands")
+	}
+	return nil
+}
+
+// checkDeletionsAreFinal returns an error while a region has a room that is deleted, but may still be restored.
+func checkDeletionsAreFinal(ctx context.Context, region *worldtest.Region) error {
+	for _, sh := range region.Node().Region().Shards() {
+		for start, more := []byte(nil), true; more; more = len(start) > 0 {
+			items, next, err := sh.Reconcile(ctx, region.Name, start)
+			if err != nil {
+				return err
+			}
+			for _, item := range items {
+				if snapshot := item.GetSnapshot(); snapshot.GetSettings().IsHidden() {
+					return fmt.Errorf("the deletion of %q isn't final", snapshot.GetName())
+				}
+			}
+			start = next
+		}
 	}
 	return nil
 }
