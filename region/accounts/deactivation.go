@@ -20,22 +20,24 @@ import (
 //
 // now is the region's time. tokensExpire is when all tokens issued until now have expired, or zero if some never do.
 func (a *Accounts) Deactivate(ctx context.Context, user string, now, tokensExpire time.Time) error {
-	account, err := a.shards.OfUser(user).Account(ctx, user)
+	login, err := readLogin(ctx, a.shards.OfUser(user), user)
 	if errors.Is(err, shard.ErrLost) { // nobody can sign in as the user, and any other shard ends their sessions
-		account = &logpb.Account{User: user, Deactivated: now.UnixMilli()}
-		_ = a.inOtherShards(user, func(sh shard.Shard) error { return putAccount(ctx, sh, account) }) // fails anyway
+		_ = a.inOtherShards(user, func(sh shard.Shard) error { // fails anyway
+			return putAccount(ctx, sh, &logpb.Account{User: user, Deactivated: now.UnixMilli()})
+		})
 	}
 	if err != nil {
 		return fmt.Errorf("deactivate %s: %w", user, err)
 	}
-	logins, err := a.shards.OfUser(user).Logins(ctx, &logpb.LoginsQuery{User: user})
+	lockOut := &logpb.RightChange{Right: logpb.Right_ACTIVE_ACCOUNT}
+	account, err := a.decide(ctx, a.shards.OfUser(user), user, now, lockOut, roleChange(login, false))
 	if err != nil {
 		return fmt.Errorf("deactivate %s: %w", user, err)
 	}
-	account.Deactivated = max(now.UnixMilli(), account.GetReactivated(), account.GetDeactivated())
-	for _, l := range logins.GetLogins() { // the grants that it must end may have stamps that are ahead of this clock
-		account.Deactivated = max(account.GetDeactivated(), state.LatestLoginStamp(l))
-	}
+	// The grants that it must end may have stamps that are ahead of this clock.
+	account.Deactivated = max(
+		now.UnixMilli(), account.GetReactivated(), account.GetDeactivated(), state.LatestLoginStamp(login),
+	)
 	if err := putAccount(ctx, a.shards.OfUser(user), account); err != nil { // this ends the user's access
 		return err
 	}
@@ -60,7 +62,8 @@ func (a *Accounts) Deactivate(ctx context.Context, user string, now, tokensExpir
 // Reactivate lets a deactivated user sign in again with a new token, in all regions, and reports whether this region
 // knew of a deactivation. After an error it must be called again. now is the region's time.
 func (a *Accounts) Reactivate(ctx context.Context, user string, now time.Time) (wasDeactivated bool, err error) {
-	account, err := a.shards.OfUser(user).Account(ctx, user)
+	letIn := &logpb.RightChange{Right: logpb.Right_ACTIVE_ACCOUNT, IsGrant: true}
+	account, err := a.decide(ctx, a.shards.OfUser(user), user, now, letIn)
 	if err != nil {
 		return false, fmt.Errorf("reactivate %s: %w", user, err)
 	}

@@ -103,6 +103,9 @@ type Event struct {
 	// Before covers the events before a join or a change of the room. For users who join, these events count
 	// as read.
 	Before Cursor
+	// Basis is the authority on which a join, leave, role or setting rests, in a form that only servers read. Clients
+	// don't receive it.
+	Basis []byte
 	// Said is the hash of the original content. It is 0 while the event has its content.
 	Said uint64
 	// Stored is true if Text and Data are only in the region's database. Said then contains their hash.

@@ -31,6 +31,9 @@ const (
 // SelfJoin is the Data of a join whose users have joined a public room. Nobody has added them: the sender is the first.
 const SelfJoin = "public"
 
+// Undo is the Data of a join, leave, role or setting by which a server reverses a change that has lost a conflict.
+const Undo = "undo"
+
 // MentionRoom is a mention of all members of a conversation.
 const MentionRoom = "@room"
 

@@ -80,6 +80,7 @@ func (r *Rooms) SetRole(ctx context.Context, conv event.Conv, user, role string)
 }
 
 func (r *Rooms) administer(ctx context.Context, conv event.Conv, change *logpb.ConversationChange) error {
+	change.Administrator = shard.AdministratorOf(ctx)
 	region, err := r.locate(ctx, logpb.RoomsQuery_ALL, conv)
 	if err != nil {
 		return err

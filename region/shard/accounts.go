@@ -20,7 +20,7 @@ func (s Shard) Account(ctx context.Context, user string) (*logpb.Account, error)
 var accountQuery = register(query[string, *logpb.Account]{
 	encodeRequest: func(user string) *request { return &request{Of: &querypb.AskRequest_Account{Account: user}} },
 	decodeRequest: field((*request).GetAccount),
-	read:          leader.Account,
+	read:          leader.AccountToChange,
 	encodeReply:   func(a *logpb.Account) *reply { return &reply{Account: a} },
 	decodeReply:   field((*reply).GetAccount),
 })

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 // sharedRoutes are the commands that administrators may send too, on the client port. None of them may let its caller
@@ -62,7 +63,11 @@ type caller struct {
 type callerKey struct{}
 
 func withCaller(r *http.Request, c caller) *http.Request {
-	return r.WithContext(context.WithValue(r.Context(), callerKey{}, c))
+	ctx := context.WithValue(r.Context(), callerKey{}, c)
+	if c.isAdministrator {
+		ctx = shard.AsAdministrator(ctx, c.name)
+	}
+	return r.WithContext(ctx)
 }
 
 // callerOf returns the sender of the command that ctx belongs to.

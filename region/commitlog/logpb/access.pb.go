@@ -31,6 +31,8 @@ type Account struct {
 	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	Deactivated   int64                  `protobuf:"varint,2,opt,name=deactivated,proto3" json:"deactivated,omitempty"` // Unix milliseconds; 0 for never
 	Reactivated   int64                  `protobuf:"varint,3,opt,name=reactivated,proto3" json:"reactivated,omitempty"`
+	Decisions     []*Decision            `protobuf:"bytes,2400,rep,name=decisions,proto3" json:"decisions,omitempty"` // from version 5 on, merged by union. They move the times
+	Known         []*Pos                 `protobuf:"bytes,2401,rep,name=known,proto3" json:"known,omitempty"`         // only in answers to a query: Meta.account_decisions
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -84,6 +86,20 @@ func (x *Account) GetReactivated() int64 {
 		return x.Reactivated
 	}
 	return 0
+}
+
+func (x *Account) GetDecisions() []*Decision {
+	if x != nil {
+		return x.Decisions
+	}
+	return nil
+}
+
+func (x *Account) GetKnown() []*Pos {
+	if x != nil {
+		return x.Known
+	}
+	return nil
 }
 
 // Lapse records that a user had no right to be in a room from some place in its events on.
@@ -175,11 +191,13 @@ var File_region_commitlog_logpb_access_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_access_proto_rawDesc = "" +
 	"\n" +
-	"#region/commitlog/logpb/access.proto\x12\rparley.log.v1\"a\n" +
+	"#region/commitlog/logpb/access.proto\x12\rparley.log.v1\x1a%region/commitlog/logpb/decision.proto\x1a%region/commitlog/logpb/position.proto\"\xc4\x01\n" +
 	"\aAccount\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12 \n" +
 	"\vdeactivated\x18\x02 \x01(\x03R\vdeactivated\x12 \n" +
-	"\vreactivated\x18\x03 \x01(\x03R\vreactivated\"\x8d\x01\n" +
+	"\vreactivated\x18\x03 \x01(\x03R\vreactivated\x126\n" +
+	"\tdecisions\x18\xe0\x12 \x03(\v2\x17.parley.log.v1.DecisionR\tdecisions\x12)\n" +
+	"\x05known\x18\xe1\x12 \x03(\v2\x12.parley.log.v1.PosR\x05known\"\x8d\x01\n" +
 	"\x05Lapse\x12\x0e\n" +
 	"\x02ts\x18\x01 \x01(\x03R\x02ts\x12\f\n" +
 	"\x01n\x18\x02 \x01(\rR\x01n\x12\x16\n" +
@@ -202,15 +220,19 @@ func file_region_commitlog_logpb_access_proto_rawDescGZIP() []byte {
 
 var file_region_commitlog_logpb_access_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
 var file_region_commitlog_logpb_access_proto_goTypes = []any{
-	(*Account)(nil), // 0: parley.log.v1.Account
-	(*Lapse)(nil),   // 1: parley.log.v1.Lapse
+	(*Account)(nil),  // 0: parley.log.v1.Account
+	(*Lapse)(nil),    // 1: parley.log.v1.Lapse
+	(*Decision)(nil), // 2: parley.log.v1.Decision
+	(*Pos)(nil),      // 3: parley.log.v1.Pos
 }
 var file_region_commitlog_logpb_access_proto_depIdxs = []int32{
-	0, // [0:0] is the sub-list for method output_type
-	0, // [0:0] is the sub-list for method input_type
-	0, // [0:0] is the sub-list for extension type_name
-	0, // [0:0] is the sub-list for extension extendee
-	0, // [0:0] is the sub-list for field type_name
+	2, // 0: parley.log.v1.Account.decisions:type_name -> parley.log.v1.Decision
+	3, // 1: parley.log.v1.Account.known:type_name -> parley.log.v1.Pos
+	2, // [2:2] is the sub-list for method output_type
+	2, // [2:2] is the sub-list for method input_type
+	2, // [2:2] is the sub-list for extension type_name
+	2, // [2:2] is the sub-list for extension extendee
+	0, // [0:2] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_access_proto_init() }
@@ -218,6 +240,8 @@ func file_region_commitlog_logpb_access_proto_init() {
 	if File_region_commitlog_logpb_access_proto != nil {
 		return
 	}
+	file_region_commitlog_logpb_decision_proto_init()
+	file_region_commitlog_logpb_position_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

@@ -40,6 +40,7 @@ type Event struct {
 	Members       []*Member              `protobuf:"bytes,13,rep,name=members,proto3" json:"members,omitempty"`                                // of a join or leave
 	ContentHash   uint64                 `protobuf:"fixed64,14,opt,name=content_hash,json=contentHash,proto3" json:"content_hash,omitempty"`   // hash of the content that was trimmed or deleted
 	Before        []*Pos                 `protobuf:"bytes,15,rep,name=before,proto3" json:"before,omitempty"`                                  // of a join, or a change of the conversation: the heads before it
+	Basis         []byte                 `protobuf:"bytes,2400,opt,name=basis,proto3" json:"basis,omitempty"`                                  // an encoded Basis; from version 5 on
 	InThread      bool                   `protobuf:"varint,17,opt,name=in_thread,json=inThread,proto3" json:"in_thread,omitempty"`             // from version 4 on
 	Stored        bool                   `protobuf:"varint,16,opt,name=stored,proto3" json:"stored,omitempty"`                                 // text, data and files are only in the database, except for the IDs of the files
 	Files         []*File                `protobuf:"bytes,370,rep,name=files,proto3" json:"files,omitempty"`                                   // of a message; from version 3 on
@@ -182,6 +183,13 @@ func (x *Event) GetContentHash() uint64 {
 func (x *Event) GetBefore() []*Pos {
 	if x != nil {
 		return x.Before
+	}
+	return nil
+}
+
+func (x *Event) GetBasis() []byte {
+	if x != nil {
+		return x.Basis
 	}
 	return nil
 }
@@ -490,59 +498,6 @@ func (x *Member) GetRole() string {
 	return ""
 }
 
-// Pos is the part of a cursor for one origin.
-type Pos struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Origin        string                 `protobuf:"bytes,1,opt,name=origin,proto3" json:"origin,omitempty"`
-	Seq           uint64                 `protobuf:"varint,2,opt,name=seq,proto3" json:"seq,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *Pos) Reset() {
-	*x = Pos{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[4]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *Pos) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*Pos) ProtoMessage() {}
-
-func (x *Pos) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[4]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use Pos.ProtoReflect.Descriptor instead.
-func (*Pos) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{4}
-}
-
-func (x *Pos) GetOrigin() string {
-	if x != nil {
-		return x.Origin
-	}
-	return ""
-}
-
-func (x *Pos) GetSeq() uint64 {
-	if x != nil {
-		return x.Seq
-	}
-	return 0
-}
-
 // Membership is the latest known membership of a user in a conversation.
 type Membership struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -559,7 +514,7 @@ type Membership struct {
 
 func (x *Membership) Reset() {
 	*x = Membership{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[5]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -571,7 +526,7 @@ func (x *Membership) String() string {
 func (*Membership) ProtoMessage() {}
 
 func (x *Membership) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[5]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -584,7 +539,7 @@ func (x *Membership) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Membership.ProtoReflect.Descriptor instead.
 func (*Membership) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{5}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Membership) GetMember() *Member {
@@ -655,7 +610,8 @@ type ConversationSnapshot struct {
 	NameOrigin    string                 `protobuf:"bytes,62,opt,name=name_origin,json=nameOrigin,proto3" json:"name_origin,omitempty"`
 	Roles         []*Role                `protobuf:"bytes,63,rep,name=roles,proto3" json:"roles,omitempty"`
 	Bans          []*Ban                 `protobuf:"bytes,1600,rep,name=bans,proto3" json:"bans,omitempty"`
-	Topic         *Topic                 `protobuf:"bytes,830,opt,name=topic,proto3" json:"topic,omitempty"` // none if it was never set
+	Decisions     []*Decision            `protobuf:"bytes,2400,rep,name=decisions,proto3" json:"decisions,omitempty"` // the latest; from version 5 on
+	Topic         *Topic                 `protobuf:"bytes,830,opt,name=topic,proto3" json:"topic,omitempty"`          // none if it was never set
 	Pins          []*Pin                 `protobuf:"bytes,831,rep,name=pins,proto3" json:"pins,omitempty"`
 	Settings      *RoomSettings          `protobuf:"bytes,1400,opt,name=settings,proto3" json:"settings,omitempty"`
 	Zone          *Zone                  `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"` // of a pinned room, in every snapshot of it
@@ -665,7 +621,7 @@ type ConversationSnapshot struct {
 
 func (x *ConversationSnapshot) Reset() {
 	*x = ConversationSnapshot{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[6]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -677,7 +633,7 @@ func (x *ConversationSnapshot) String() string {
 func (*ConversationSnapshot) ProtoMessage() {}
 
 func (x *ConversationSnapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[6]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -690,7 +646,7 @@ func (x *ConversationSnapshot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSnapshot.ProtoReflect.Descriptor instead.
 func (*ConversationSnapshot) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{6}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *ConversationSnapshot) GetConv() []byte {
@@ -805,6 +761,13 @@ func (x *ConversationSnapshot) GetBans() []*Ban {
 	return nil
 }
 
+func (x *ConversationSnapshot) GetDecisions() []*Decision {
+	if x != nil {
+		return x.Decisions
+	}
+	return nil
+}
+
 func (x *ConversationSnapshot) GetTopic() *Topic {
 	if x != nil {
 		return x.Topic
@@ -847,7 +810,7 @@ type Pin struct {
 
 func (x *Pin) Reset() {
 	*x = Pin{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[7]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -859,7 +822,7 @@ func (x *Pin) String() string {
 func (*Pin) ProtoMessage() {}
 
 func (x *Pin) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[7]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -872,7 +835,7 @@ func (x *Pin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pin.ProtoReflect.Descriptor instead.
 func (*Pin) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{7}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Pin) GetEvent() *Pos {
@@ -924,7 +887,7 @@ type Topic struct {
 
 func (x *Topic) Reset() {
 	*x = Topic{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[8]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -936,7 +899,7 @@ func (x *Topic) String() string {
 func (*Topic) ProtoMessage() {}
 
 func (x *Topic) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[8]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -949,7 +912,7 @@ func (x *Topic) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Topic.ProtoReflect.Descriptor instead.
 func (*Topic) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{8}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Topic) GetText() string {
@@ -1001,7 +964,7 @@ type Role struct {
 
 func (x *Role) Reset() {
 	*x = Role{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[9]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1013,7 +976,7 @@ func (x *Role) String() string {
 func (*Role) ProtoMessage() {}
 
 func (x *Role) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[9]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1026,7 +989,7 @@ func (x *Role) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Role.ProtoReflect.Descriptor instead.
 func (*Role) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{9}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Role) GetUser() string {
@@ -1076,7 +1039,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[10]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1088,7 +1051,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[10]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1101,7 +1064,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{10}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Gap) GetOrigin() string {
@@ -1144,7 +1107,7 @@ type ReadMark struct {
 
 func (x *ReadMark) Reset() {
 	*x = ReadMark{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[11]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1156,7 +1119,7 @@ func (x *ReadMark) String() string {
 func (*ReadMark) ProtoMessage() {}
 
 func (x *ReadMark) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[11]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1169,7 +1132,7 @@ func (x *ReadMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadMark.ProtoReflect.Descriptor instead.
 func (*ReadMark) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{11}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *ReadMark) GetConv() []byte {
@@ -1257,7 +1220,7 @@ type ThreadMark struct {
 
 func (x *ThreadMark) Reset() {
 	*x = ThreadMark{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[12]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1269,7 +1232,7 @@ func (x *ThreadMark) String() string {
 func (*ThreadMark) ProtoMessage() {}
 
 func (x *ThreadMark) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[12]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1282,7 +1245,7 @@ func (x *ThreadMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadMark.ProtoReflect.Descriptor instead.
 func (*ThreadMark) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{12}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ThreadMark) GetRoot() *Pos {
@@ -1341,7 +1304,7 @@ type MarkThread struct {
 
 func (x *MarkThread) Reset() {
 	*x = MarkThread{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[13]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1353,7 +1316,7 @@ func (x *MarkThread) String() string {
 func (*MarkThread) ProtoMessage() {}
 
 func (x *MarkThread) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[13]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1366,7 +1329,7 @@ func (x *MarkThread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MarkThread.ProtoReflect.Descriptor instead.
 func (*MarkThread) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{13}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *MarkThread) GetConv() []byte {
@@ -1420,7 +1383,7 @@ type ThreadsQuery struct {
 
 func (x *ThreadsQuery) Reset() {
 	*x = ThreadsQuery{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[14]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1432,7 +1395,7 @@ func (x *ThreadsQuery) String() string {
 func (*ThreadsQuery) ProtoMessage() {}
 
 func (x *ThreadsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[14]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1445,7 +1408,7 @@ func (x *ThreadsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadsQuery.ProtoReflect.Descriptor instead.
 func (*ThreadsQuery) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{14}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ThreadsQuery) GetUser() string {
@@ -1518,7 +1481,7 @@ type ThreadView struct {
 
 func (x *ThreadView) Reset() {
 	*x = ThreadView{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[15]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1530,7 +1493,7 @@ func (x *ThreadView) String() string {
 func (*ThreadView) ProtoMessage() {}
 
 func (x *ThreadView) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[15]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1543,7 +1506,7 @@ func (x *ThreadView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadView.ProtoReflect.Descriptor instead.
 func (*ThreadView) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{15}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ThreadView) GetConv() []byte {
@@ -1643,7 +1606,7 @@ type Preview struct {
 
 func (x *Preview) Reset() {
 	*x = Preview{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[16]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1655,7 +1618,7 @@ func (x *Preview) String() string {
 func (*Preview) ProtoMessage() {}
 
 func (x *Preview) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[16]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1668,7 +1631,7 @@ func (x *Preview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Preview.ProtoReflect.Descriptor instead.
 func (*Preview) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{16}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Preview) GetId() *Pos {
@@ -1713,7 +1676,7 @@ type DMSettings struct {
 
 func (x *DMSettings) Reset() {
 	*x = DMSettings{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[17]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1725,7 +1688,7 @@ func (x *DMSettings) String() string {
 func (*DMSettings) ProtoMessage() {}
 
 func (x *DMSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[17]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1738,7 +1701,7 @@ func (x *DMSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DMSettings.ProtoReflect.Descriptor instead.
 func (*DMSettings) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{17}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *DMSettings) GetBlocks() bool {
@@ -1790,7 +1753,7 @@ type Entry struct {
 
 func (x *Entry) Reset() {
 	*x = Entry{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[18]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1802,7 +1765,7 @@ func (x *Entry) String() string {
 func (*Entry) ProtoMessage() {}
 
 func (x *Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[18]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1815,7 +1778,7 @@ func (x *Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entry.ProtoReflect.Descriptor instead.
 func (*Entry) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{18}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Entry) GetVersion() uint32 {
@@ -1877,7 +1840,7 @@ type Bootstrap struct {
 
 func (x *Bootstrap) Reset() {
 	*x = Bootstrap{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[19]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1889,7 +1852,7 @@ func (x *Bootstrap) String() string {
 func (*Bootstrap) ProtoMessage() {}
 
 func (x *Bootstrap) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[19]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1902,7 +1865,7 @@ func (x *Bootstrap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bootstrap.ProtoReflect.Descriptor instead.
 func (*Bootstrap) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{19}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Bootstrap) GetOrigin() string {
@@ -2036,7 +1999,7 @@ type Command struct {
 
 func (x *Command) Reset() {
 	*x = Command{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[20]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2048,7 +2011,7 @@ func (x *Command) String() string {
 func (*Command) ProtoMessage() {}
 
 func (x *Command) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[20]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2061,7 +2024,7 @@ func (x *Command) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Command.ProtoReflect.Descriptor instead.
 func (*Command) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{20}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Command) GetPostEvent() *Event {
@@ -2542,7 +2505,7 @@ type Revocation struct {
 
 func (x *Revocation) Reset() {
 	*x = Revocation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[21]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2554,7 +2517,7 @@ func (x *Revocation) String() string {
 func (*Revocation) ProtoMessage() {}
 
 func (x *Revocation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[21]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2567,7 +2530,7 @@ func (x *Revocation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revocation.ProtoReflect.Descriptor instead.
 func (*Revocation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{21}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Revocation) GetUser() string {
@@ -2629,7 +2592,7 @@ type Bot struct {
 
 func (x *Bot) Reset() {
 	*x = Bot{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[22]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2641,7 +2604,7 @@ func (x *Bot) String() string {
 func (*Bot) ProtoMessage() {}
 
 func (x *Bot) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[22]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2654,7 +2617,7 @@ func (x *Bot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bot.ProtoReflect.Descriptor instead.
 func (*Bot) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{22}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Bot) GetUser() string {
@@ -2731,7 +2694,7 @@ type Outcome struct {
 
 func (x *Outcome) Reset() {
 	*x = Outcome{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[23]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2743,7 +2706,7 @@ func (x *Outcome) String() string {
 func (*Outcome) ProtoMessage() {}
 
 func (x *Outcome) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[23]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2756,7 +2719,7 @@ func (x *Outcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outcome.ProtoReflect.Descriptor instead.
 func (*Outcome) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{23}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Outcome) GetCode() string {
@@ -2834,7 +2797,7 @@ type Outcomes struct {
 
 func (x *Outcomes) Reset() {
 	*x = Outcomes{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[24]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2846,7 +2809,7 @@ func (x *Outcomes) String() string {
 func (*Outcomes) ProtoMessage() {}
 
 func (x *Outcomes) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[24]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2859,7 +2822,7 @@ func (x *Outcomes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outcomes.ProtoReflect.Descriptor instead.
 func (*Outcomes) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{24}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Outcomes) GetGeneration() uint64 {
@@ -2898,7 +2861,7 @@ type Compact struct {
 
 func (x *Compact) Reset() {
 	*x = Compact{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[25]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2910,7 +2873,7 @@ func (x *Compact) String() string {
 func (*Compact) ProtoMessage() {}
 
 func (x *Compact) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[25]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2923,7 +2886,7 @@ func (x *Compact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Compact.ProtoReflect.Descriptor instead.
 func (*Compact) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{25}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Compact) GetRegions() []string {
@@ -2979,7 +2942,7 @@ type PrepareMove struct {
 
 func (x *PrepareMove) Reset() {
 	*x = PrepareMove{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[26]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2991,7 +2954,7 @@ func (x *PrepareMove) String() string {
 func (*PrepareMove) ProtoMessage() {}
 
 func (x *PrepareMove) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[26]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3004,7 +2967,7 @@ func (x *PrepareMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrepareMove.ProtoReflect.Descriptor instead.
 func (*PrepareMove) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{26}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *PrepareMove) GetUserHome() *UserHome {
@@ -3035,7 +2998,7 @@ type Moving struct {
 
 func (x *Moving) Reset() {
 	*x = Moving{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[27]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3047,7 +3010,7 @@ func (x *Moving) String() string {
 func (*Moving) ProtoMessage() {}
 
 func (x *Moving) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[27]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3060,7 +3023,7 @@ func (x *Moving) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Moving.ProtoReflect.Descriptor instead.
 func (*Moving) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{27}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Moving) GetUser() string {
@@ -3105,7 +3068,7 @@ type Failover struct {
 
 func (x *Failover) Reset() {
 	*x = Failover{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[28]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3117,7 +3080,7 @@ func (x *Failover) String() string {
 func (*Failover) ProtoMessage() {}
 
 func (x *Failover) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[28]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3130,7 +3093,7 @@ func (x *Failover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Failover.ProtoReflect.Descriptor instead.
 func (*Failover) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{28}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Failover) GetRegion() string {
@@ -3180,7 +3143,7 @@ type RemovedRegion struct {
 
 func (x *RemovedRegion) Reset() {
 	*x = RemovedRegion{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[29]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3192,7 +3155,7 @@ func (x *RemovedRegion) String() string {
 func (*RemovedRegion) ProtoMessage() {}
 
 func (x *RemovedRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[29]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3205,7 +3168,7 @@ func (x *RemovedRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovedRegion.ProtoReflect.Descriptor instead.
 func (*RemovedRegion) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{29}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *RemovedRegion) GetRegion() string {
@@ -3242,7 +3205,7 @@ type ReaderPosition struct {
 
 func (x *ReaderPosition) Reset() {
 	*x = ReaderPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[30]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3254,7 +3217,7 @@ func (x *ReaderPosition) String() string {
 func (*ReaderPosition) ProtoMessage() {}
 
 func (x *ReaderPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[30]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3267,7 +3230,7 @@ func (x *ReaderPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReaderPosition.ProtoReflect.Descriptor instead.
 func (*ReaderPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{30}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *ReaderPosition) GetRegion() string {
@@ -3310,7 +3273,7 @@ type ExportPosition struct {
 
 func (x *ExportPosition) Reset() {
 	*x = ExportPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3322,7 +3285,7 @@ func (x *ExportPosition) String() string {
 func (*ExportPosition) ProtoMessage() {}
 
 func (x *ExportPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3335,7 +3298,7 @@ func (x *ExportPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportPosition.ProtoReflect.Descriptor instead.
 func (*ExportPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{31}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *ExportPosition) GetTarget() string {
@@ -3372,7 +3335,7 @@ type EraseEvents struct {
 
 func (x *EraseEvents) Reset() {
 	*x = EraseEvents{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3384,7 +3347,7 @@ func (x *EraseEvents) String() string {
 func (*EraseEvents) ProtoMessage() {}
 
 func (x *EraseEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3397,7 +3360,7 @@ func (x *EraseEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseEvents.ProtoReflect.Descriptor instead.
 func (*EraseEvents) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{32}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *EraseEvents) GetConv() []byte {
@@ -3441,7 +3404,7 @@ type Backfill struct {
 
 func (x *Backfill) Reset() {
 	*x = Backfill{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3453,7 +3416,7 @@ func (x *Backfill) String() string {
 func (*Backfill) ProtoMessage() {}
 
 func (x *Backfill) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3466,7 +3429,7 @@ func (x *Backfill) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backfill.ProtoReflect.Descriptor instead.
 func (*Backfill) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{33}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Backfill) GetConv() []byte {
@@ -3509,7 +3472,7 @@ type DropReplica struct {
 
 func (x *DropReplica) Reset() {
 	*x = DropReplica{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3521,7 +3484,7 @@ func (x *DropReplica) String() string {
 func (*DropReplica) ProtoMessage() {}
 
 func (x *DropReplica) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3534,7 +3497,7 @@ func (x *DropReplica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DropReplica.ProtoReflect.Descriptor instead.
 func (*DropReplica) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{34}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *DropReplica) GetConv() []byte {
@@ -3569,7 +3532,7 @@ type TrimContent struct {
 
 func (x *TrimContent) Reset() {
 	*x = TrimContent{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3581,7 +3544,7 @@ func (x *TrimContent) String() string {
 func (*TrimContent) ProtoMessage() {}
 
 func (x *TrimContent) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3594,7 +3557,7 @@ func (x *TrimContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimContent.ProtoReflect.Descriptor instead.
 func (*TrimContent) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{35}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *TrimContent) GetUpto() uint64 {
@@ -3619,16 +3582,17 @@ type ConversationChange struct {
 	Name          string                 `protobuf:"bytes,4,opt,name=name,proto3" json:"name,omitempty"` // with create
 	Members       []*Member              `protobuf:"bytes,5,rep,name=members,proto3" json:"members,omitempty"`
 	Topic         string                 `protobuf:"bytes,830,opt,name=topic,proto3" json:"topic,omitempty"`
-	Event         *Pos                   `protobuf:"bytes,831,opt,name=event,proto3" json:"event,omitempty"`        // to pin, unpin or delete
-	Settings      []string               `protobuf:"bytes,1400,rep,name=settings,proto3" json:"settings,omitempty"` // the texts of their events; with create from version 4 on
-	Zone          *Zone                  `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"`         // with create_pinned_room
+	Event         *Pos                   `protobuf:"bytes,831,opt,name=event,proto3" json:"event,omitempty"`                  // to pin, unpin or delete
+	Administrator string                 `protobuf:"bytes,2400,opt,name=administrator,proto3" json:"administrator,omitempty"` // with administer_room, unless an operator has sent it
+	Settings      []string               `protobuf:"bytes,1400,rep,name=settings,proto3" json:"settings,omitempty"`           // the texts of their events; with create from version 4 on
+	Zone          *Zone                  `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"`                   // with create_pinned_room
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ConversationChange) Reset() {
 	*x = ConversationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3640,7 +3604,7 @@ func (x *ConversationChange) String() string {
 func (*ConversationChange) ProtoMessage() {}
 
 func (x *ConversationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3653,7 +3617,7 @@ func (x *ConversationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationChange.ProtoReflect.Descriptor instead.
 func (*ConversationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{36}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ConversationChange) GetConv() []byte {
@@ -3705,6 +3669,13 @@ func (x *ConversationChange) GetEvent() *Pos {
 	return nil
 }
 
+func (x *ConversationChange) GetAdministrator() string {
+	if x != nil {
+		return x.Administrator
+	}
+	return ""
+}
+
 func (x *ConversationChange) GetSettings() []string {
 	if x != nil {
 		return x.Settings
@@ -3747,7 +3718,7 @@ type UserHome struct {
 
 func (x *UserHome) Reset() {
 	*x = UserHome{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3759,7 +3730,7 @@ func (x *UserHome) String() string {
 func (*UserHome) ProtoMessage() {}
 
 func (x *UserHome) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3772,7 +3743,7 @@ func (x *UserHome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserHome.ProtoReflect.Descriptor instead.
 func (*UserHome) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{37}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *UserHome) GetUser() string {
@@ -3917,7 +3888,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3929,7 +3900,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3942,7 +3913,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{38}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Profile) GetUser() string {
@@ -4047,7 +4018,7 @@ type UserStatus struct {
 
 func (x *UserStatus) Reset() {
 	*x = UserStatus{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4059,7 +4030,7 @@ func (x *UserStatus) String() string {
 func (*UserStatus) ProtoMessage() {}
 
 func (x *UserStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4072,7 +4043,7 @@ func (x *UserStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserStatus.ProtoReflect.Descriptor instead.
 func (*UserStatus) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{39}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *UserStatus) GetText() string {
@@ -4102,7 +4073,7 @@ type ProfileChange struct {
 
 func (x *ProfileChange) Reset() {
 	*x = ProfileChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4114,7 +4085,7 @@ func (x *ProfileChange) String() string {
 func (*ProfileChange) ProtoMessage() {}
 
 func (x *ProfileChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4127,7 +4098,7 @@ func (x *ProfileChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileChange.ProtoReflect.Descriptor instead.
 func (*ProfileChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{40}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ProfileChange) GetProfile() *Profile {
@@ -4183,7 +4154,7 @@ type NotificationSettings struct {
 
 func (x *NotificationSettings) Reset() {
 	*x = NotificationSettings{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4195,7 +4166,7 @@ func (x *NotificationSettings) String() string {
 func (*NotificationSettings) ProtoMessage() {}
 
 func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4208,7 +4179,7 @@ func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationSettings.ProtoReflect.Descriptor instead.
 func (*NotificationSettings) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{41}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *NotificationSettings) GetUser() string {
@@ -4328,7 +4299,7 @@ type EmailCode struct {
 
 func (x *EmailCode) Reset() {
 	*x = EmailCode{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4340,7 +4311,7 @@ func (x *EmailCode) String() string {
 func (*EmailCode) ProtoMessage() {}
 
 func (x *EmailCode) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4353,7 +4324,7 @@ func (x *EmailCode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EmailCode.ProtoReflect.Descriptor instead.
 func (*EmailCode) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *EmailCode) GetCode() string {
@@ -4389,7 +4360,7 @@ type MailQuota struct {
 
 func (x *MailQuota) Reset() {
 	*x = MailQuota{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4401,7 +4372,7 @@ func (x *MailQuota) String() string {
 func (*MailQuota) ProtoMessage() {}
 
 func (x *MailQuota) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4414,7 +4385,7 @@ func (x *MailQuota) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailQuota.ProtoReflect.Descriptor instead.
 func (*MailQuota) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *MailQuota) GetSubject() []byte {
@@ -4453,7 +4424,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4465,7 +4436,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4478,7 +4449,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -4535,7 +4506,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4547,7 +4518,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4560,7 +4531,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *QuietHours) GetFrom() uint32 {
@@ -4607,7 +4578,7 @@ type NotificationChange struct {
 
 func (x *NotificationChange) Reset() {
 	*x = NotificationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4619,7 +4590,7 @@ func (x *NotificationChange) String() string {
 func (*NotificationChange) ProtoMessage() {}
 
 func (x *NotificationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4632,7 +4603,7 @@ func (x *NotificationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationChange.ProtoReflect.Descriptor instead.
 func (*NotificationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *NotificationChange) GetUser() string {
@@ -4757,7 +4728,7 @@ type Notice struct {
 
 func (x *Notice) Reset() {
 	*x = Notice{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4769,7 +4740,7 @@ func (x *Notice) String() string {
 func (*Notice) ProtoMessage() {}
 
 func (x *Notice) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4782,7 +4753,7 @@ func (x *Notice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notice.ProtoReflect.Descriptor instead.
 func (*Notice) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Notice) GetUser() string {
@@ -4889,7 +4860,7 @@ type Notices struct {
 
 func (x *Notices) Reset() {
 	*x = Notices{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4901,7 +4872,7 @@ func (x *Notices) String() string {
 func (*Notices) ProtoMessage() {}
 
 func (x *Notices) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4914,7 +4885,7 @@ func (x *Notices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notices.ProtoReflect.Descriptor instead.
 func (*Notices) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Notices) GetPut() []*Notice {
@@ -4964,7 +4935,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4976,7 +4947,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4989,7 +4960,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Invitation) GetConv() []byte {
@@ -5075,7 +5046,7 @@ type InvitationMove struct {
 
 func (x *InvitationMove) Reset() {
 	*x = InvitationMove{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5087,7 +5058,7 @@ func (x *InvitationMove) String() string {
 func (*InvitationMove) ProtoMessage() {}
 
 func (x *InvitationMove) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5100,7 +5071,7 @@ func (x *InvitationMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationMove.ProtoReflect.Descriptor instead.
 func (*InvitationMove) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *InvitationMove) GetInvitation() *Invitation {
@@ -5143,7 +5114,7 @@ type Joins struct {
 
 func (x *Joins) Reset() {
 	*x = Joins{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5155,7 +5126,7 @@ func (x *Joins) String() string {
 func (*Joins) ProtoMessage() {}
 
 func (x *Joins) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5168,7 +5139,7 @@ func (x *Joins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Joins.ProtoReflect.Descriptor instead.
 func (*Joins) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Joins) GetConv() []byte {
@@ -5204,7 +5175,7 @@ type InvitationChange struct {
 
 func (x *InvitationChange) Reset() {
 	*x = InvitationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5216,7 +5187,7 @@ func (x *InvitationChange) String() string {
 func (*InvitationChange) ProtoMessage() {}
 
 func (x *InvitationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5229,7 +5200,7 @@ func (x *InvitationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationChange.ProtoReflect.Descriptor instead.
 func (*InvitationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *InvitationChange) GetInvitation() *Invitation {
@@ -5269,7 +5240,7 @@ type ReplicationBatch struct {
 
 func (x *ReplicationBatch) Reset() {
 	*x = ReplicationBatch{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5281,7 +5252,7 @@ func (x *ReplicationBatch) String() string {
 func (*ReplicationBatch) ProtoMessage() {}
 
 func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5294,7 +5265,7 @@ func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationBatch.ProtoReflect.Descriptor instead.
 func (*ReplicationBatch) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *ReplicationBatch) GetOrigin() string {
@@ -5358,7 +5329,7 @@ type Reconciliation struct {
 
 func (x *Reconciliation) Reset() {
 	*x = Reconciliation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5370,7 +5341,7 @@ func (x *Reconciliation) String() string {
 func (*Reconciliation) ProtoMessage() {}
 
 func (x *Reconciliation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5383,7 +5354,7 @@ func (x *Reconciliation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reconciliation.ProtoReflect.Descriptor instead.
 func (*Reconciliation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Reconciliation) GetDone() bool {
@@ -5423,7 +5394,7 @@ type ReplicationItem struct {
 
 func (x *ReplicationItem) Reset() {
 	*x = ReplicationItem{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5435,7 +5406,7 @@ func (x *ReplicationItem) String() string {
 func (*ReplicationItem) ProtoMessage() {}
 
 func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5448,7 +5419,7 @@ func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationItem.ProtoReflect.Descriptor instead.
 func (*ReplicationItem) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *ReplicationItem) GetEvent() *Event {
@@ -5518,7 +5489,7 @@ type LostEvents struct {
 
 func (x *LostEvents) Reset() {
 	*x = LostEvents{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5530,7 +5501,7 @@ func (x *LostEvents) String() string {
 func (*LostEvents) ProtoMessage() {}
 
 func (x *LostEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5543,7 +5514,7 @@ func (x *LostEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostEvents.ProtoReflect.Descriptor instead.
 func (*LostEvents) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *LostEvents) GetConv() []byte {
@@ -5594,7 +5565,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5606,7 +5577,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5619,7 +5590,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Conversation) GetKind() string {
@@ -5814,7 +5785,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5826,7 +5797,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5839,7 +5810,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Thread) GetReplies() uint32 {
@@ -5862,7 +5833,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5874,7 +5845,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5887,7 +5858,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *EventRef) GetOrigin() string {
@@ -5931,7 +5902,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5943,7 +5914,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5956,7 +5927,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Replica) GetRegion() string {
@@ -6003,7 +5974,7 @@ type IdempotencyKey struct {
 
 func (x *IdempotencyKey) Reset() {
 	*x = IdempotencyKey{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6015,7 +5986,7 @@ func (x *IdempotencyKey) String() string {
 func (*IdempotencyKey) ProtoMessage() {}
 
 func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6028,7 +5999,7 @@ func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdempotencyKey.ProtoReflect.Descriptor instead.
 func (*IdempotencyKey) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *IdempotencyKey) GetOrigin() string {
@@ -6093,6 +6064,7 @@ type Meta struct {
 	Compacted          uint64                 `protobuf:"varint,50,opt,name=compacted,proto3" json:"compacted,omitempty"`                                 // number of the last row that was removed
 	CompactedBytes     uint64                 `protobuf:"varint,51,opt,name=compacted_bytes,json=compactedBytes,proto3" json:"compacted_bytes,omitempty"` // of all rows up to that one
 	Outcomes           *Outcomes              `protobuf:"bytes,60,opt,name=outcomes,proto3" json:"outcomes,omitempty"`
+	AccountDecisions   []*Pos                 `protobuf:"bytes,2400,rep,name=account_decisions,json=accountDecisions,proto3" json:"account_decisions,omitempty"`           // covers the decisions of all accounts
 	AuditEntries       uint64                 `protobuf:"varint,1500,opt,name=audit_entries,json=auditEntries,proto3" json:"audit_entries,omitempty"`                      // how many are stored
 	Unindexed          []byte                 `protobuf:"bytes,380,opt,name=unindexed,proto3" json:"unindexed,omitempty"`                                                  // where the index of threads continues; empty if it is complete
 	NewUsersHome       string                 `protobuf:"bytes,720,opt,name=new_users_home,json=newUsersHome,proto3" json:"new_users_home,omitempty"`                      // the home of users who would be registered with this region; empty means this region
@@ -6105,7 +6077,7 @@ type Meta struct {
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6117,7 +6089,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6130,7 +6102,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Meta) GetApplied() uint64 {
@@ -6210,6 +6182,13 @@ func (x *Meta) GetOutcomes() *Outcomes {
 	return nil
 }
 
+func (x *Meta) GetAccountDecisions() []*Pos {
+	if x != nil {
+		return x.AccountDecisions
+	}
+	return nil
+}
+
 func (x *Meta) GetAuditEntries() uint64 {
 	if x != nil {
 		return x.AuditEntries
@@ -6265,7 +6244,7 @@ type LinkPosition struct {
 
 func (x *LinkPosition) Reset() {
 	*x = LinkPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6277,7 +6256,7 @@ func (x *LinkPosition) String() string {
 func (*LinkPosition) ProtoMessage() {}
 
 func (x *LinkPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6290,7 +6269,7 @@ func (x *LinkPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPosition.ProtoReflect.Descriptor instead.
 func (*LinkPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *LinkPosition) GetOrigin() string {
@@ -6346,7 +6325,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6358,7 +6337,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6371,7 +6350,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{64}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Row) GetConv() []byte {
@@ -6507,7 +6486,7 @@ type ConversationInfo struct {
 
 func (x *ConversationInfo) Reset() {
 	*x = ConversationInfo{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6519,7 +6498,7 @@ func (x *ConversationInfo) String() string {
 func (*ConversationInfo) ProtoMessage() {}
 
 func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6532,7 +6511,7 @@ func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationInfo.ProtoReflect.Descriptor instead.
 func (*ConversationInfo) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{65}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *ConversationInfo) GetKind() string {
@@ -6623,7 +6602,7 @@ var File_region_commitlog_logpb_log_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
-	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a#region/commitlog/logpb/fields.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/placement.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xe0\x04\n" +
+	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a%region/commitlog/logpb/decision.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a#region/commitlog/logpb/fields.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xf7\x04\n" +
 	"\x05Event\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -6641,7 +6620,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\aref_seq\x18\f \x01(\x04R\x06refSeq\x12/\n" +
 	"\amembers\x18\r \x03(\v2\x15.parley.log.v1.MemberR\amembers\x12!\n" +
 	"\fcontent_hash\x18\x0e \x01(\x06R\vcontentHash\x12*\n" +
-	"\x06before\x18\x0f \x03(\v2\x12.parley.log.v1.PosR\x06before\x12\x1b\n" +
+	"\x06before\x18\x0f \x03(\v2\x12.parley.log.v1.PosR\x06before\x12\x15\n" +
+	"\x05basis\x18\xe0\x12 \x01(\fR\x05basis\x12\x1b\n" +
 	"\tin_thread\x18\x11 \x01(\bR\binThread\x12\x16\n" +
 	"\x06stored\x18\x10 \x01(\bR\x06stored\x12*\n" +
 	"\x05files\x18\xf2\x02 \x03(\v2\x13.parley.log.v1.FileR\x05files\x12\x1b\n" +
@@ -6671,10 +6651,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x06Member\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x12\x12\n" +
-	"\x04role\x18\x03 \x01(\tR\x04role\"/\n" +
-	"\x03Pos\x12\x16\n" +
-	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x10\n" +
-	"\x03seq\x18\x02 \x01(\x04R\x03seq\"\xb8\x01\n" +
+	"\x04role\x18\x03 \x01(\tR\x04role\"\xb8\x01\n" +
 	"\n" +
 	"Membership\x12-\n" +
 	"\x06member\x18\x01 \x01(\v2\x15.parley.log.v1.MemberR\x06member\x12\x12\n" +
@@ -6683,7 +6660,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x01n\x18\x04 \x01(\rR\x01n\x12\x16\n" +
 	"\x06origin\x18\x05 \x01(\tR\x06origin\x12\x1b\n" +
 	"\tnext_home\x18\x06 \x01(\tR\bnextHome\x12\x14\n" +
-	"\x05moves\x18\a \x01(\rR\x05moves\"\xc8\x05\n" +
+	"\x05moves\x18\a \x01(\rR\x05moves\"\x80\x06\n" +
 	"\x14ConversationSnapshot\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -6703,7 +6680,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\vname_origin\x18> \x01(\tR\n" +
 	"nameOrigin\x12)\n" +
 	"\x05roles\x18? \x03(\v2\x13.parley.log.v1.RoleR\x05roles\x12'\n" +
-	"\x04bans\x18\xc0\f \x03(\v2\x12.parley.log.v1.BanR\x04bans\x12+\n" +
+	"\x04bans\x18\xc0\f \x03(\v2\x12.parley.log.v1.BanR\x04bans\x126\n" +
+	"\tdecisions\x18\xe0\x12 \x03(\v2\x17.parley.log.v1.DecisionR\tdecisions\x12+\n" +
 	"\x05topic\x18\xbe\x06 \x01(\v2\x14.parley.log.v1.TopicR\x05topic\x12'\n" +
 	"\x04pins\x18\xbf\x06 \x03(\v2\x12.parley.log.v1.PinR\x04pins\x128\n" +
 	"\bsettings\x18\xf8\n" +
@@ -7001,7 +6979,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x04upto\x18\x03 \x03(\v2\x12.parley.log.v1.PosR\x04upto\"9\n" +
 	"\vTrimContent\x12\x12\n" +
 	"\x04upto\x18\x01 \x01(\x04R\x04upto\x12\x16\n" +
-	"\x06before\x18\x02 \x01(\x03R\x06before\"\x9a\x02\n" +
+	"\x06before\x18\x02 \x01(\x03R\x06before\"\xc1\x02\n" +
 	"\x12ConversationChange\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x0e\n" +
 	"\x02by\x18\x02 \x01(\tR\x02by\x12\x12\n" +
@@ -7009,7 +6987,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x04name\x18\x04 \x01(\tR\x04name\x12/\n" +
 	"\amembers\x18\x05 \x03(\v2\x15.parley.log.v1.MemberR\amembers\x12\x15\n" +
 	"\x05topic\x18\xbe\x06 \x01(\tR\x05topic\x12)\n" +
-	"\x05event\x18\xbf\x06 \x01(\v2\x12.parley.log.v1.PosR\x05event\x12\x1b\n" +
+	"\x05event\x18\xbf\x06 \x01(\v2\x12.parley.log.v1.PosR\x05event\x12%\n" +
+	"\radministrator\x18\xe0\x12 \x01(\tR\radministrator\x12\x1b\n" +
 	"\bsettings\x18\xf8\n" +
 	" \x03(\tR\bsettings\x12(\n" +
 	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\xfe\x05\n" +
@@ -7249,7 +7228,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"duplicates\x18\x06 \x03(\v2\x12.parley.log.v1.PosR\n" +
 	"duplicates\x12\x18\n" +
-	"\adeleted\x18\a \x01(\bR\adeleted\"\xf4\x04\n" +
+	"\adeleted\x18\a \x01(\bR\adeleted\"\xb6\x05\n" +
 	"\x04Meta\x12\x18\n" +
 	"\aapplied\x18\x01 \x01(\x04R\aapplied\x12\x12\n" +
 	"\x04rows\x18\x02 \x01(\x04R\x04rows\x126\n" +
@@ -7261,7 +7240,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\aversion\x18\x1f \x01(\rR\aversion\x12\x1c\n" +
 	"\tcompacted\x182 \x01(\x04R\tcompacted\x12'\n" +
 	"\x0fcompacted_bytes\x183 \x01(\x04R\x0ecompactedBytes\x123\n" +
-	"\boutcomes\x18< \x01(\v2\x17.parley.log.v1.OutcomesR\boutcomes\x12$\n" +
+	"\boutcomes\x18< \x01(\v2\x17.parley.log.v1.OutcomesR\boutcomes\x12@\n" +
+	"\x11account_decisions\x18\xe0\x12 \x03(\v2\x12.parley.log.v1.PosR\x10accountDecisions\x12$\n" +
 	"\raudit_entries\x18\xdc\v \x01(\x04R\fauditEntries\x12\x1d\n" +
 	"\tunindexed\x18\xfc\x02 \x01(\fR\tunindexed\x12%\n" +
 	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12F\n" +
@@ -7307,7 +7287,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x05topic\x18\xbe\x06 \x01(\tR\x05topic\x128\n" +
 	"\bsettings\x18\xf8\n" +
 	" \x01(\v2\x1b.parley.log.v1.RoomSettingsR\bsettings\x12(\n" +
-	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zoneB6Z4github.com/parley-chat/parley/region/commitlog/logpbb\x06proto3"
+	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zoneB6Z4github.com/parley-chat/parley/region/commitlog/logpbP\vb\x06proto3"
 
 var (
 	file_region_commitlog_logpb_log_proto_rawDescOnce sync.Once
@@ -7321,269 +7301,272 @@ func file_region_commitlog_logpb_log_proto_rawDescGZIP() []byte {
 	return file_region_commitlog_logpb_log_proto_rawDescData
 }
 
-var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 66)
+var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 65)
 var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*Event)(nil),                // 0: parley.log.v1.Event
 	(*File)(nil),                 // 1: parley.log.v1.File
 	(*FileUse)(nil),              // 2: parley.log.v1.FileUse
 	(*Member)(nil),               // 3: parley.log.v1.Member
-	(*Pos)(nil),                  // 4: parley.log.v1.Pos
-	(*Membership)(nil),           // 5: parley.log.v1.Membership
-	(*ConversationSnapshot)(nil), // 6: parley.log.v1.ConversationSnapshot
-	(*Pin)(nil),                  // 7: parley.log.v1.Pin
-	(*Topic)(nil),                // 8: parley.log.v1.Topic
-	(*Role)(nil),                 // 9: parley.log.v1.Role
-	(*Gap)(nil),                  // 10: parley.log.v1.Gap
-	(*ReadMark)(nil),             // 11: parley.log.v1.ReadMark
-	(*ThreadMark)(nil),           // 12: parley.log.v1.ThreadMark
-	(*MarkThread)(nil),           // 13: parley.log.v1.MarkThread
-	(*ThreadsQuery)(nil),         // 14: parley.log.v1.ThreadsQuery
-	(*ThreadView)(nil),           // 15: parley.log.v1.ThreadView
-	(*Preview)(nil),              // 16: parley.log.v1.Preview
-	(*DMSettings)(nil),           // 17: parley.log.v1.DMSettings
-	(*Entry)(nil),                // 18: parley.log.v1.Entry
-	(*Bootstrap)(nil),            // 19: parley.log.v1.Bootstrap
-	(*Command)(nil),              // 20: parley.log.v1.Command
-	(*Revocation)(nil),           // 21: parley.log.v1.Revocation
-	(*Bot)(nil),                  // 22: parley.log.v1.Bot
-	(*Outcome)(nil),              // 23: parley.log.v1.Outcome
-	(*Outcomes)(nil),             // 24: parley.log.v1.Outcomes
-	(*Compact)(nil),              // 25: parley.log.v1.Compact
-	(*PrepareMove)(nil),          // 26: parley.log.v1.PrepareMove
-	(*Moving)(nil),               // 27: parley.log.v1.Moving
-	(*Failover)(nil),             // 28: parley.log.v1.Failover
-	(*RemovedRegion)(nil),        // 29: parley.log.v1.RemovedRegion
-	(*ReaderPosition)(nil),       // 30: parley.log.v1.ReaderPosition
-	(*ExportPosition)(nil),       // 31: parley.log.v1.ExportPosition
-	(*EraseEvents)(nil),          // 32: parley.log.v1.EraseEvents
-	(*Backfill)(nil),             // 33: parley.log.v1.Backfill
-	(*DropReplica)(nil),          // 34: parley.log.v1.DropReplica
-	(*TrimContent)(nil),          // 35: parley.log.v1.TrimContent
-	(*ConversationChange)(nil),   // 36: parley.log.v1.ConversationChange
-	(*UserHome)(nil),             // 37: parley.log.v1.UserHome
-	(*Profile)(nil),              // 38: parley.log.v1.Profile
-	(*UserStatus)(nil),           // 39: parley.log.v1.UserStatus
-	(*ProfileChange)(nil),        // 40: parley.log.v1.ProfileChange
-	(*NotificationSettings)(nil), // 41: parley.log.v1.NotificationSettings
-	(*EmailCode)(nil),            // 42: parley.log.v1.EmailCode
-	(*MailQuota)(nil),            // 43: parley.log.v1.MailQuota
-	(*PushSubscription)(nil),     // 44: parley.log.v1.PushSubscription
-	(*QuietHours)(nil),           // 45: parley.log.v1.QuietHours
-	(*NotificationChange)(nil),   // 46: parley.log.v1.NotificationChange
-	(*Notice)(nil),               // 47: parley.log.v1.Notice
-	(*Notices)(nil),              // 48: parley.log.v1.Notices
-	(*Invitation)(nil),           // 49: parley.log.v1.Invitation
-	(*InvitationMove)(nil),       // 50: parley.log.v1.InvitationMove
-	(*Joins)(nil),                // 51: parley.log.v1.Joins
-	(*InvitationChange)(nil),     // 52: parley.log.v1.InvitationChange
-	(*ReplicationBatch)(nil),     // 53: parley.log.v1.ReplicationBatch
-	(*Reconciliation)(nil),       // 54: parley.log.v1.Reconciliation
-	(*ReplicationItem)(nil),      // 55: parley.log.v1.ReplicationItem
-	(*LostEvents)(nil),           // 56: parley.log.v1.LostEvents
-	(*Conversation)(nil),         // 57: parley.log.v1.Conversation
-	(*Thread)(nil),               // 58: parley.log.v1.Thread
-	(*EventRef)(nil),             // 59: parley.log.v1.EventRef
-	(*Replica)(nil),              // 60: parley.log.v1.Replica
-	(*IdempotencyKey)(nil),       // 61: parley.log.v1.IdempotencyKey
-	(*Meta)(nil),                 // 62: parley.log.v1.Meta
-	(*LinkPosition)(nil),         // 63: parley.log.v1.LinkPosition
-	(*Row)(nil),                  // 64: parley.log.v1.Row
-	(*ConversationInfo)(nil),     // 65: parley.log.v1.ConversationInfo
+	(*Membership)(nil),           // 4: parley.log.v1.Membership
+	(*ConversationSnapshot)(nil), // 5: parley.log.v1.ConversationSnapshot
+	(*Pin)(nil),                  // 6: parley.log.v1.Pin
+	(*Topic)(nil),                // 7: parley.log.v1.Topic
+	(*Role)(nil),                 // 8: parley.log.v1.Role
+	(*Gap)(nil),                  // 9: parley.log.v1.Gap
+	(*ReadMark)(nil),             // 10: parley.log.v1.ReadMark
+	(*ThreadMark)(nil),           // 11: parley.log.v1.ThreadMark
+	(*MarkThread)(nil),           // 12: parley.log.v1.MarkThread
+	(*ThreadsQuery)(nil),         // 13: parley.log.v1.ThreadsQuery
+	(*ThreadView)(nil),           // 14: parley.log.v1.ThreadView
+	(*Preview)(nil),              // 15: parley.log.v1.Preview
+	(*DMSettings)(nil),           // 16: parley.log.v1.DMSettings
+	(*Entry)(nil),                // 17: parley.log.v1.Entry
+	(*Bootstrap)(nil),            // 18: parley.log.v1.Bootstrap
+	(*Command)(nil),              // 19: parley.log.v1.Command
+	(*Revocation)(nil),           // 20: parley.log.v1.Revocation
+	(*Bot)(nil),                  // 21: parley.log.v1.Bot
+	(*Outcome)(nil),              // 22: parley.log.v1.Outcome
+	(*Outcomes)(nil),             // 23: parley.log.v1.Outcomes
+	(*Compact)(nil),              // 24: parley.log.v1.Compact
+	(*PrepareMove)(nil),          // 25: parley.log.v1.PrepareMove
+	(*Moving)(nil),               // 26: parley.log.v1.Moving
+	(*Failover)(nil),             // 27: parley.log.v1.Failover
+	(*RemovedRegion)(nil),        // 28: parley.log.v1.RemovedRegion
+	(*ReaderPosition)(nil),       // 29: parley.log.v1.ReaderPosition
+	(*ExportPosition)(nil),       // 30: parley.log.v1.ExportPosition
+	(*EraseEvents)(nil),          // 31: parley.log.v1.EraseEvents
+	(*Backfill)(nil),             // 32: parley.log.v1.Backfill
+	(*DropReplica)(nil),          // 33: parley.log.v1.DropReplica
+	(*TrimContent)(nil),          // 34: parley.log.v1.TrimContent
+	(*ConversationChange)(nil),   // 35: parley.log.v1.ConversationChange
+	(*UserHome)(nil),             // 36: parley.log.v1.UserHome
+	(*Profile)(nil),              // 37: parley.log.v1.Profile
+	(*UserStatus)(nil),           // 38: parley.log.v1.UserStatus
+	(*ProfileChange)(nil),        // 39: parley.log.v1.ProfileChange
+	(*NotificationSettings)(nil), // 40: parley.log.v1.NotificationSettings
+	(*EmailCode)(nil),            // 41: parley.log.v1.EmailCode
+	(*MailQuota)(nil),            // 42: parley.log.v1.MailQuota
+	(*PushSubscription)(nil),     // 43: parley.log.v1.PushSubscription
+	(*QuietHours)(nil),           // 44: parley.log.v1.QuietHours
+	(*NotificationChange)(nil),   // 45: parley.log.v1.NotificationChange
+	(*Notice)(nil),               // 46: parley.log.v1.Notice
+	(*Notices)(nil),              // 47: parley.log.v1.Notices
+	(*Invitation)(nil),           // 48: parley.log.v1.Invitation
+	(*InvitationMove)(nil),       // 49: parley.log.v1.InvitationMove
+	(*Joins)(nil),                // 50: parley.log.v1.Joins
+	(*InvitationChange)(nil),     // 51: parley.log.v1.InvitationChange
+	(*ReplicationBatch)(nil),     // 52: parley.log.v1.ReplicationBatch
+	(*Reconciliation)(nil),       // 53: parley.log.v1.Reconciliation
+	(*ReplicationItem)(nil),      // 54: parley.log.v1.ReplicationItem
+	(*LostEvents)(nil),           // 55: parley.log.v1.LostEvents
+	(*Conversation)(nil),         // 56: parley.log.v1.Conversation
+	(*Thread)(nil),               // 57: parley.log.v1.Thread
+	(*EventRef)(nil),             // 58: parley.log.v1.EventRef
+	(*Replica)(nil),              // 59: parley.log.v1.Replica
+	(*IdempotencyKey)(nil),       // 60: parley.log.v1.IdempotencyKey
+	(*Meta)(nil),                 // 61: parley.log.v1.Meta
+	(*LinkPosition)(nil),         // 62: parley.log.v1.LinkPosition
+	(*Row)(nil),                  // 63: parley.log.v1.Row
+	(*ConversationInfo)(nil),     // 64: parley.log.v1.ConversationInfo
+	(*Pos)(nil),                  // 65: parley.log.v1.Pos
 	(*Ban)(nil),                  // 66: parley.log.v1.Ban
-	(*RoomSettings)(nil),         // 67: parley.log.v1.RoomSettings
-	(*Zone)(nil),                 // 68: parley.log.v1.Zone
-	(*FieldStamps)(nil),          // 69: parley.log.v1.FieldStamps
-	(*Report)(nil),               // 70: parley.log.v1.Report
-	(*AddRecords)(nil),           // 71: parley.log.v1.AddRecords
-	(*Retention)(nil),            // 72: parley.log.v1.Retention
-	(*Measurements)(nil),         // 73: parley.log.v1.Measurements
-	(*AuditEntry)(nil),           // 74: parley.log.v1.AuditEntry
-	(*Seen)(nil),                 // 75: parley.log.v1.Seen
-	(*Binding)(nil),              // 76: parley.log.v1.Binding
-	(*Reservation)(nil),          // 77: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 78: parley.log.v1.LoginChange
-	(*Login)(nil),                // 79: parley.log.v1.Login
-	(*HiddenRoom)(nil),           // 80: parley.log.v1.HiddenRoom
-	(*Newcomers)(nil),            // 81: parley.log.v1.Newcomers
-	(*Account)(nil),              // 82: parley.log.v1.Account
-	(*KeysInUse)(nil),            // 83: parley.log.v1.KeysInUse
-	(*Placement)(nil),            // 84: parley.log.v1.Placement
-	(*RecordSet)(nil),            // 85: parley.log.v1.RecordSet
-	(*DeliveryTrace)(nil),        // 86: parley.log.v1.DeliveryTrace
+	(*Decision)(nil),             // 67: parley.log.v1.Decision
+	(*RoomSettings)(nil),         // 68: parley.log.v1.RoomSettings
+	(*Zone)(nil),                 // 69: parley.log.v1.Zone
+	(*FieldStamps)(nil),          // 70: parley.log.v1.FieldStamps
+	(*Report)(nil),               // 71: parley.log.v1.Report
+	(*AddRecords)(nil),           // 72: parley.log.v1.AddRecords
+	(*Retention)(nil),            // 73: parley.log.v1.Retention
+	(*Measurements)(nil),         // 74: parley.log.v1.Measurements
+	(*AuditEntry)(nil),           // 75: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 76: parley.log.v1.Seen
+	(*Binding)(nil),              // 77: parley.log.v1.Binding
+	(*Reservation)(nil),          // 78: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 79: parley.log.v1.LoginChange
+	(*Login)(nil),                // 80: parley.log.v1.Login
+	(*HiddenRoom)(nil),           // 81: parley.log.v1.HiddenRoom
+	(*Newcomers)(nil),            // 82: parley.log.v1.Newcomers
+	(*Account)(nil),              // 83: parley.log.v1.Account
+	(*KeysInUse)(nil),            // 84: parley.log.v1.KeysInUse
+	(*Placement)(nil),            // 85: parley.log.v1.Placement
+	(*RecordSet)(nil),            // 86: parley.log.v1.RecordSet
+	(*DeliveryTrace)(nil),        // 87: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	3,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
-	4,   // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
+	65,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
 	1,   // 2: parley.log.v1.Event.files:type_name -> parley.log.v1.File
 	3,   // 3: parley.log.v1.Membership.member:type_name -> parley.log.v1.Member
-	5,   // 4: parley.log.v1.ConversationSnapshot.memberships:type_name -> parley.log.v1.Membership
-	4,   // 5: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
-	10,  // 6: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
-	11,  // 7: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
-	9,   // 8: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
+	4,   // 4: parley.log.v1.ConversationSnapshot.memberships:type_name -> parley.log.v1.Membership
+	65,  // 5: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
+	9,   // 6: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
+	10,  // 7: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
+	8,   // 8: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
 	66,  // 9: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
-	8,   // 10: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
-	7,   // 11: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
-	67,  // 12: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
-	68,  // 13: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
-	4,   // 14: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
-	4,   // 15: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
-	17,  // 16: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
-	12,  // 17: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
-	4,   // 18: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
-	4,   // 19: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
-	4,   // 20: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
-	4,   // 21: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
-	4,   // 22: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
-	4,   // 23: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
-	16,  // 24: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
-	16,  // 25: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
-	4,   // 26: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
-	4,   // 27: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
-	4,   // 28: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	69,  // 29: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	19,  // 30: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
-	20,  // 31: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
-	53,  // 32: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
-	29,  // 33: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	0,   // 34: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
-	36,  // 35: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
-	36,  // 36: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
-	36,  // 37: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
-	36,  // 38: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
-	37,  // 39: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
-	11,  // 40: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
-	35,  // 41: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
-	37,  // 42: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
-	33,  // 43: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
-	34,  // 44: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
-	32,  // 45: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	70,  // 46: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
-	71,  // 47: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
-	70,  // 48: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
-	36,  // 49: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
-	72,  // 50: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
-	73,  // 51: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	74,  // 52: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	75,  // 53: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
-	21,  // 54: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	76,  // 55: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	76,  // 56: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	77,  // 57: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	77,  // 58: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	78,  // 59: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	79,  // 60: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
-	11,  // 61: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
-	13,  // 62: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
-	36,  // 63: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	36,  // 64: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
-	36,  // 65: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	80,  // 66: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
-	51,  // 67: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	81,  // 68: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
-	25,  // 69: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	30,  // 70: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
-	26,  // 71: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
-	27,  // 72: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
-	28,  // 73: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	82,  // 74: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
-	22,  // 75: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
-	31,  // 76: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	38,  // 77: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	40,  // 78: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
-	52,  // 79: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	46,  // 80: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	48,  // 81: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	37,  // 82: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	29,  // 83: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	50,  // 84: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	43,  // 85: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	51,  // 86: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	83,  // 87: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
-	84,  // 88: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
-	37,  // 89: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	37,  // 90: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	4,   // 91: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	8,   // 92: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	4,   // 93: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	0,   // 94: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	4,   // 95: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	3,   // 96: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	4,   // 97: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	68,  // 98: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	21,  // 99: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	38,  // 100: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	76,  // 101: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	79,  // 102: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
-	41,  // 103: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	22,  // 104: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	74,  // 105: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
-	72,  // 106: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
-	70,  // 107: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
-	85,  // 108: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
-	82,  // 109: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	48,  // 110: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	69,  // 111: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	39,  // 112: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	38,  // 113: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	39,  // 114: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	44,  // 115: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	45,  // 116: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	42,  // 117: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	69,  // 118: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	44,  // 119: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	45,  // 120: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	42,  // 121: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	4,   // 122: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	4,   // 123: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	4,   // 124: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	47,  // 125: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	47,  // 126: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	47,  // 127: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	47,  // 128: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	49,  // 129: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 130: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	49,  // 131: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 132: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	55,  // 133: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	54,  // 134: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 135: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	6,   // 136: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	56,  // 137: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	11,  // 138: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	86,  // 139: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	37,  // 140: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	4,   // 141: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	4,   // 142: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	4,   // 143: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	60,  // 144: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	59,  // 145: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	10,  // 146: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	4,   // 147: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	4,   // 148: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	8,   // 149: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	67,  // 150: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	68,  // 151: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	4,   // 152: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	19,  // 153: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	24,  // 154: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	29,  // 155: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	65,  // 156: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	6,   // 157: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	11,  // 158: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	86,  // 159: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	37,  // 160: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	11,  // 161: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	4,   // 162: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	3,   // 163: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	11,  // 164: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	67,  // 165: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	68,  // 166: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	167, // [167:167] is the sub-list for method output_type
-	167, // [167:167] is the sub-list for method input_type
-	167, // [167:167] is the sub-list for extension type_name
-	167, // [167:167] is the sub-list for extension extendee
-	0,   // [0:167] is the sub-list for field type_name
+	67,  // 10: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
+	7,   // 11: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
+	6,   // 12: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
+	68,  // 13: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
+	69,  // 14: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
+	65,  // 15: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
+	65,  // 16: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
+	16,  // 17: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
+	11,  // 18: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
+	65,  // 19: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
+	65,  // 20: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
+	65,  // 21: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
+	65,  // 22: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
+	65,  // 23: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
+	65,  // 24: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
+	15,  // 25: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
+	15,  // 26: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
+	65,  // 27: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
+	65,  // 28: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
+	65,  // 29: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
+	70,  // 30: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	18,  // 31: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
+	19,  // 32: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
+	52,  // 33: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
+	28,  // 34: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	0,   // 35: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
+	35,  // 36: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
+	35,  // 37: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
+	35,  // 38: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
+	35,  // 39: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
+	36,  // 40: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
+	10,  // 41: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
+	34,  // 42: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
+	36,  // 43: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
+	32,  // 44: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
+	33,  // 45: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
+	31,  // 46: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
+	71,  // 47: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
+	72,  // 48: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
+	71,  // 49: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
+	35,  // 50: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
+	73,  // 51: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	74,  // 52: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	75,  // 53: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	76,  // 54: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	20,  // 55: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
+	77,  // 56: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	77,  // 57: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	78,  // 58: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	78,  // 59: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	79,  // 60: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	80,  // 61: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	10,  // 62: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
+	12,  // 63: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
+	35,  // 64: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	35,  // 65: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
+	35,  // 66: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
+	81,  // 67: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
+	50,  // 68: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	82,  // 69: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	24,  // 70: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
+	29,  // 71: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	25,  // 72: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
+	26,  // 73: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
+	27,  // 74: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
+	83,  // 75: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	21,  // 76: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
+	30,  // 77: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	37,  // 78: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	39,  // 79: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
+	51,  // 80: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	45,  // 81: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	47,  // 82: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	36,  // 83: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	28,  // 84: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
+	49,  // 85: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	42,  // 86: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	50,  // 87: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	84,  // 88: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
+	85,  // 89: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	36,  // 90: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	36,  // 91: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	65,  // 92: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	7,   // 93: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	65,  // 94: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	0,   // 95: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	65,  // 96: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	3,   // 97: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	65,  // 98: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	69,  // 99: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	20,  // 100: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	37,  // 101: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	77,  // 102: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	80,  // 103: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
+	40,  // 104: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	21,  // 105: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	75,  // 106: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
+	73,  // 107: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
+	71,  // 108: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
+	86,  // 109: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
+	83,  // 110: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	47,  // 111: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	70,  // 112: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	38,  // 113: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	37,  // 114: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	38,  // 115: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	43,  // 116: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	44,  // 117: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	41,  // 118: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	70,  // 119: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	43,  // 120: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	44,  // 121: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	41,  // 122: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	65,  // 123: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	65,  // 124: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	65,  // 125: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	46,  // 126: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	46,  // 127: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	46,  // 128: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	46,  // 129: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	48,  // 130: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 131: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	48,  // 132: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 133: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	54,  // 134: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	53,  // 135: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 136: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	5,   // 137: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	55,  // 138: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	10,  // 139: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	87,  // 140: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	36,  // 141: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	65,  // 142: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	65,  // 143: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	65,  // 144: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	59,  // 145: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	58,  // 146: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	9,   // 147: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	65,  // 148: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	65,  // 149: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	7,   // 150: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	68,  // 151: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	69,  // 152: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	65,  // 153: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	18,  // 154: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	23,  // 155: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	65,  // 156: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	28,  // 157: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	64,  // 158: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	5,   // 159: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	10,  // 160: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	87,  // 161: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	36,  // 162: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	10,  // 163: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	65,  // 164: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	3,   // 165: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	10,  // 166: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	68,  // 167: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	69,  // 168: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	169, // [169:169] is the sub-list for method output_type
+	169, // [169:169] is the sub-list for method input_type
+	169, // [169:169] is the sub-list for extension type_name
+	169, // [169:169] is the sub-list for extension extendee
+	0,   // [0:169] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -7594,6 +7577,7 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_access_proto_init()
 	file_region_commitlog_logpb_administration_proto_init()
 	file_region_commitlog_logpb_binding_proto_init()
+	file_region_commitlog_logpb_decision_proto_init()
 	file_region_commitlog_logpb_encryption_proto_init()
 	file_region_commitlog_logpb_record_sets_proto_init()
 	file_region_commitlog_logpb_fields_proto_init()
@@ -7601,19 +7585,20 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_measurements_proto_init()
 	file_region_commitlog_logpb_moderation_proto_init()
 	file_region_commitlog_logpb_placement_proto_init()
+	file_region_commitlog_logpb_position_proto_init()
 	file_region_commitlog_logpb_retention_proto_init()
 	file_region_commitlog_logpb_rooms_proto_init()
 	file_region_commitlog_logpb_zone_proto_init()
-	file_region_commitlog_logpb_log_proto_msgTypes[13].OneofWrappers = []any{}
-	file_region_commitlog_logpb_log_proto_msgTypes[40].OneofWrappers = []any{}
-	file_region_commitlog_logpb_log_proto_msgTypes[46].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[12].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[39].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[45].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_log_proto_rawDesc), len(file_region_commitlog_logpb_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   66,
+			NumMessages:   65,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -82,7 +82,10 @@ func refuseDeactivated(user string) Result {
 	return refuse(Forbidden, "The account of %s is deactivated.", user)
 }
 
-func checkAccount(a *logpb.Account) error {
+func (t *txn) checkAccount(a *logpb.Account) error {
+	if err := checkDecisions(a.GetDecisions()); err != nil && t.version >= VersionDecisions {
+		return err
+	}
 	if a.GetDeactivated() < 0 || a.GetReactivated() < 0 {
 		return errors.New("account timestamps: want Unix milliseconds")
 	}
@@ -91,7 +94,7 @@ func checkAccount(a *logpb.Account) error {
 
 // putAccount deactivates or reactivates a user at the request of this region.
 func (t *txn) putAccount(a *logpb.Account) (Result, error) {
-	if err := checkAccount(a); err != nil {
+	if err := t.checkAccount(a); err != nil {
 		return refuse(BadRequest, "%v", err), nil
 	}
 	return Result{}, t.mergeAccount(a, false)
@@ -99,7 +102,7 @@ func (t *txn) putAccount(a *logpb.Account) (Result, error) {
 
 // planAccount plans to apply an account from another region.
 func (p *itemPlan) planAccount(a *logpb.Account) *Refusal {
-	if err := checkAccount(a); err != nil {
+	if err := p.t.checkAccount(a); err != nil {
 		return refuse(BadRequest, "%v", err).Refusal
 	}
 	p.add(func() error { return p.t.mergeAccount(a, true, p.destinations()...) })
@@ -108,40 +111,63 @@ func (p *itemPlan) planAccount(a *logpb.Account) *Refusal {
 
 // mergeAccount merges an account into the stored one. If that changes something, it writes a row for the destinations,
 // or for all regions if there are none. The row follows the events of the change, so that its readers find those done.
-func (t *txn) mergeAccount(a *logpb.Account, isReplicated bool, destinations ...string) error {
-	old, err := t.Account(a.GetUser())
+func (t *txn) mergeAccount(x *logpb.Account, isReplicated bool, destinations ...string) error {
+	old, err := t.Account(x.GetUser())
 	if err != nil {
 		return err
 	}
-	a = &logpb.Account{
-		User:        a.GetUser(),
-		Deactivated: max(a.GetDeactivated(), old.GetDeactivated()),
-		Reactivated: max(a.GetReactivated(), old.GetReactivated()),
+	a := proto.CloneOf(old)
+	a.Deactivated = max(x.GetDeactivated(), old.GetDeactivated())
+	a.Reactivated = max(x.GetReactivated(), old.GetReactivated())
+	added, err := t.addAccountDecisions(a, x.GetDecisions(), isReplicated)
+	if err != nil {
+		return err
 	}
-	if proto.Equal(a, old) {
-		return nil
+	touched, err := t.judgeAccount(a, added)
+	if touched[activeRight(a)] {
+		alignTimes(a)
+	}
+	if err != nil || proto.Equal(a, old) {
+		return err
 	}
 	if err := t.put(accountKey(a.GetUser()), a); err != nil {
 		return err
 	}
-	isNewDeactivation := a.GetDeactivated() > old.GetDeactivated()
+	if len(touched) > 0 {
+		destinations = nil // like a restriction in a room, it goes ahead of this region's later events
+		if err := errors.Join(t.judgeRoomsOf(a.GetUser()), t.auditUndone(a)); err != nil {
+			return err
+		}
+	}
+	if err := t.applyAccount(a, a.GetDeactivated() > old.GetDeactivated(), isReplicated); err != nil {
+		return err
+	}
+	if err := t.addRow(&RecordChanged{a}, destinations...); err != nil || len(touched) == 0 {
+		return err
+	}
+	return errors.Join(t.restoreRole(a), t.judgeAccountsOf(a.GetUser()))
+}
+
+// applyAccount applies a changed account to the sessions and rooms of its user.
+func (t *txn) applyAccount(a *logpb.Account, isNewDeactivation, isReplicated bool) error {
 	if isNewDeactivation {
 		if err := t.endSessions(a); err != nil {
 			return err
 		}
 	}
-	err = t.eachRoomOf(a.GetUser(), func(c *conversation, membership *logpb.Membership) error {
+	defer func() { t.basis = nil }()
+	return t.eachRoomOf(a.GetUser(), func(c *conversation, membership *logpb.Membership) error {
+		user := membership.GetMember().GetUser()
 		if isNewDeactivation {
-			if err := t.endInvitations(c, membership.GetMember().GetUser()); err != nil {
+			if err := t.endInvitations(c, user); err != nil {
 				return err
 			}
 		}
+		if t.basis = nil; user == a.GetUser() { // the user's bots have ended for good
+			t.actForDeactivation(a)
+		}
 		return t.applyAccountToRoom(c, membership, a, isReplicated)
 	})
-	if err != nil {
-		return err
-	}
-	return t.addRow(&RecordChanged{a}, destinations...)
 }
 
 // endSessions ends the sessions, pushes and digests of a user who was deactivated, and those of the user's bots. The

@@ -147,7 +147,7 @@ func (t *txn) applyEntry(e *logpb.Entry) ([]Result, error) {
 		if results[i], err = t.applyOnce(cmd); err != nil {
 			return nil, err
 		}
-		t.acceptedBy = ""
+		t.acceptedBy, t.basis = "", nil
 	}
 	return results, t.writeReadMarkRows()
 }

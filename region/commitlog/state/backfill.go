@@ -89,6 +89,9 @@ func (t *txn) backfill(x *logpb.Backfill) (Result, error) {
 			e.Mentions, e.Thread, e.Forwarded = nil, event.ID{}, "" // earlier versions do not know them
 		}
 		e.InThread = e.InThread && t.version >= VersionThreads
+		if t.version < VersionDecisions {
+			e.Basis = nil
+		}
 		events[i] = e
 	}
 	historyStart, startStamp := slices.Clone(c.historyStart), c.historyStartStamp

@@ -86,13 +86,13 @@ func (t *txn) changeBan(c *conversation, by, user string, isBanned bool) (Result
 	switch {
 	case err != nil:
 		return Result{}, err
-	case !isBanned && ban == nil, isBanned && ban != nil && (isByOwner || isByAdministrator):
+	case !isBanned && ban == nil, isBanned && ban != nil && (isByOwner || isByAdministrator) && !t.mustRecord(c):
 		return Result{}, nil
-	case isByOwner && isByAdministrator:
+	case !isBanned && isByOwner && isByAdministrator:
 		return refuse(Forbidden, "An administrator banned %s. Only an administrator can unban them.", user), nil
 	case isBanned && (user == by || user == BotCreator(by)):
 		return refuse(Forbidden, "You can't ban yourself."), nil
-	case isBanned && isByOwner && membership == nil:
+	case isBanned && isByOwner && membership == nil && ban == nil:
 		return refuse(NotFound, "%s has never been in this room.", user), nil
 	}
 	r, err := t.writeSetting(c, by, event.BanSetting(user, isBanned))
@@ -228,6 +228,10 @@ func (t *txn) evictIfBanned(c *conversation, user string, join *event.Event) err
 	}
 	if banPlace(ban).Before(joined) {
 		l = lapseFrom(l, joined)
+	}
+	if t.version >= VersionDecisions { // what the user has backed is void with the ban
+		t.evictions = append(t.evictions, eviction{c: c, user: user, joined: joined, by: l.GetBy()})
+		return nil
 	}
 	return t.evict(c, user, joined, l)
 }

@@ -11,6 +11,9 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
+// From version 5 on, decisions.go replaces the lapses of this file. They remain for entries of version 4, and for joins
+// that arrive after an upgrade and didn't know of a leave from before it.
+//
 // Whatever a user sets up rests on a token, on an account or on a membership, and ends with it. The state records what
 // each thing rests on, and each region ends it when it applies that end, so all regions agree however late they learn
 // of it.
@@ -110,8 +113,10 @@ func (t *txn) trackMemberEvent(c *conversation, e *event.Event, source eventSour
 	}
 	if e.Kind == event.KindJoin {
 		for _, backer := range backersOf(e) {
-			if err := t.set(admissionKey(backer, e), nil); err != nil {
-				return err
+			if t.version < VersionDecisions {
+				if err := t.set(admissionKey(backer, e), nil); err != nil {
+					return err
+				}
 			}
 			if source.isFromOtherThan(t.s.region) {
 				t.comparisons = append(t.comparisons, func() error { return t.compareWithLapses(c, e, backer) })
@@ -132,6 +137,9 @@ func (t *txn) trackMemberEvent(c *conversation, e *event.Event, source eventSour
 
 // trackLapse records that an event ends what a backer may let in.
 func (t *txn) trackLapse(c *conversation, backer string, e *event.Event, source eventSource) error {
+	if t.version >= VersionDecisions {
+		return nil
+	}
 	l := newLapse(e.Place(), e.ID(), e.From)
 	if !source.isFromOtherThan(t.s.region) {
 		return t.put(lapseKey(c.id, backer, l), l)
@@ -299,6 +307,8 @@ func (t *txn) writeEvictions() error {
 	}
 	pending := t.evictions
 	t.comparisons, t.evictions = nil, nil
+	t.isEvicting = t.version >= VersionDecisions
+	defer func() { t.isEvicting = false }()
 	for len(pending) > 0 {
 		c, by := pending[0].c, pending[0].by
 		var members []event.Member

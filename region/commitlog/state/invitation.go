@@ -205,6 +205,9 @@ func (t *txn) useInvitation(conv event.Conv, secret string, users ...*logpb.Memb
 		return ended, nil
 	}
 	admitted := joining[:min(len(joining), int(x.GetUses()-x.GetUsed()))]
+	if err := t.actAs(c, x.GetBy(), logpb.Basis_MEMBER); err != nil {
+		return Result{}, err
+	}
 	result, err := t.changeMembers(c, x.GetBy(), event.KindJoin, admitted)
 	if err != nil || result.Refusal != nil {
 		return result, err

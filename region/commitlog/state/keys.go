@@ -63,6 +63,9 @@ const (
 	tableLapse     = 'L' // conversation, user, 0, origin, 0, seq, stamp, origin -> Lapse
 	tableTokenUse  = 'K' // hash of a token's ID, user -> nothing: the user has a push subscription of that token
 
+	tableDecision = '<' // conversation, class, origin, 0, seq -> Decision
+	tableAuthored = '>' // user, 0, a key of tableDecision or tableAccount -> nothing: what rests on the user's account
+
 	// tableThread has the Thread of an event with replies, and after it the events of that thread by place.
 	tableThread = 't' // conversation, origin, 0, seq -> Thread; and then stamp, origin, 0, seq -> nothing
 

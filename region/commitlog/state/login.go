@@ -86,6 +86,11 @@ func (r Reader) currentLogin(user string) (*logpb.Login, error) {
 	if l.Deactivated = IsDeactivated(account); l.GetDeactivated() {
 		l.Fields = slices.DeleteFunc(l.Fields, isGrant) // later ones stay stored: a reactivation may be on its way
 	}
+	if HasLostRole(account) { // it stays stored: the verdict may change
+		l.Fields = slices.DeleteFunc(l.Fields, func(f *logpb.LoginField) bool {
+			return f.GetName() == FieldAdministrator && !f.GetRemoved()
+		})
+	}
 	l.Home, err = r.Home(user)
 	return l, err
 }

@@ -42,10 +42,13 @@ func (t *txn) addMembers(m *logpb.ConversationChange) (Result, error) {
 	if r, err := t.checkBans(c, added, refuseBannedAdd); err != nil || r.Refusal != nil {
 		return r, err
 	}
+	if err := t.actAs(c, m.GetBy(), logpb.Basis_MEMBER); err != nil {
+		return Result{}, err
+	}
 	return t.changeMembers(c, m.GetBy(), event.KindJoin, added)
 }
 
-// removeMembers removes members from a room. It skips those who have left already.
+// removeMembers removes members from a room. It skips those who have left already, unless it must record that.
 func (t *txn) removeMembers(m *logpb.ConversationChange) (Result, error) {
 	id, err := event.ConvFromBytes(m.GetConv())
 	if err != nil {
@@ -76,9 +79,12 @@ func (t *txn) removeMembers(m *logpb.ConversationChange) (Result, error) {
 		if membership == nil {
 			return refuse(NotFound, "%s has never been in this room.", member.User), nil
 		}
-		if !membership.GetLeft() {
+		if !membership.GetLeft() || t.mustRecord(c) {
 			removed = append(removed, logpb.ToMembers([]*logpb.Member{membership.GetMember()})...)
 		}
+	}
+	if err := t.actAsMember(c, actor); err != nil {
+		return Result{}, err
 	}
 	return t.writeLeave(c, m.GetBy(), removed)
 }
@@ -115,7 +121,11 @@ func (t *txn) changeMembers(c *conversation, by, kind string, changed []event.Me
 	if len(changed) == 0 {
 		return Result{}, nil
 	}
-	return t.writeMemberEvent(c, &event.Event{From: by, Kind: kind, Members: changed})
+	e := &event.Event{From: by, Kind: kind, Members: changed}
+	if t.isEvicting {
+		e.Data = []byte(event.Undo)
+	}
+	return t.writeMemberEvent(c, e)
 }
 
 // writeMemberEvent names the members of a join or leave in its text, and writes it if the room allows that.

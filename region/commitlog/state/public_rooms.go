@@ -74,6 +74,9 @@ func (t *txn) joinRoomIn(scope logpb.RoomsQuery_Scope, id event.Conv, users []*l
 	if len(joining) == 0 {
 		return Result{}, nil
 	}
+	if err := t.actAs(c, joining[0].User, logpb.Basis_VISITOR); err != nil {
+		return Result{}, err
+	}
 	join := &event.Event{From: joining[0].User, Kind: event.KindJoin, Data: []byte(event.SelfJoin), Members: joining}
 	return t.writeMemberEvent(c, join)
 }

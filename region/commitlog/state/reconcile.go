@@ -278,7 +278,7 @@ func (t *txn) mergeSnapshot(from string, c *conversation, snapshot *logpb.Conver
 			return err
 		}
 	}
-	if err := t.mergeAttributes(c, snapshot); err != nil {
+	if err := errors.Join(t.mergeAttributes(c, snapshot), t.mergeDecisions(c, snapshot.GetDecisions(), false)); err != nil {
 		return err
 	}
 	if t.version >= versionModeration && from != t.s.region && len(snapshot.GetMemberships()) > 0 {

@@ -22,6 +22,8 @@ type eventSource struct {
 	trace *logpb.DeliveryTrace
 	// isBackfilled means that the event lies below the history start. All other regions with a replica have it.
 	isBackfilled bool
+	// isReconciled means that the event was fetched in a reconciliation, after a snapshot that reflects it.
+	isReconciled bool
 }
 
 // writeEvent writes an event of any origin, with all its effects. The event must be the next one of its origin, lie
@@ -49,8 +51,15 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 			return err
 		}
 	}
+	decision := t.decisionOf(c, e)
+	if decision != nil {
+		if err := t.trackDecision(c, e, decision, source); err != nil {
+			return err
+		}
+	}
 	if source.region != "" && !source.isInGap {
-		destinations = source.replicasToNotify(destinations, e, t.version >= 3 && e.Kind == event.KindLeave)
+		isForAll := t.version >= 3 && e.Kind == event.KindLeave || restricts(decision)
+		destinations = source.replicasToNotify(destinations, e, isForAll)
 	}
 	if source.isBackfilled {
 		destinations = nil
@@ -99,8 +108,8 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 // which the event's own region does not send it. If one region leaves a conversation while another enters it, the first
 // does not know of the second. It sends its latest events only to the regions that it knows, and these forward them.
 // All regions forward deletions, because some regions that need them hold no replica. With isForAll, all regions
-// forward e, whatever its kind. This is for leaves: a region that cannot reach the region where a user was removed
-// would otherwise continue to send new messages to that user.
+// forward e, whatever its kind. This is for restrictions: a region that cannot reach the region where a user was
+// removed would otherwise continue to send new messages to that user.
 func (s eventSource) replicasToNotify(regions []string, e *event.Event, isForAll bool) []string {
 	known := s.destinations
 	if isForAll || e.Kind == event.KindDelete {
@@ -137,6 +146,9 @@ func isListed(e *event.Event, version uint32) bool {
 func (t *txn) writeServerEvent(c *conversation, e *event.Event) (Result, error) {
 	if e.Kind != event.KindLeave {
 		e.Before = slices.Clone(c.heads)
+	}
+	if err := t.addBasis(c, e); err != nil {
+		return Result{}, err
 	}
 	t.assignSeq(c, e)
 	e.Key = e.ID().String() // server events are never sent again, so the ID serves as the key

@@ -55,6 +55,9 @@ func (t *txn) writeItems(from string, batch *logpb.ReplicationBatch) (*Refusal, 
 			return nil, err
 		}
 	}
+	if err := t.settleAll(); err != nil {
+		return nil, err
+	}
 	return nil, t.writeEvictions()
 }
 
@@ -131,6 +134,9 @@ func (p *itemPlan) planSnapshot(snapshot *logpb.ConversationSnapshot) (*Refusal,
 	id, err := checkSnapshot(snapshot)
 	if err == nil && p.t.version >= 3 {
 		err = checkAttributes(snapshot)
+	}
+	if err == nil && p.t.version >= VersionDecisions {
+		err = checkDecisions(snapshot.GetDecisions())
 	}
 	if err != nil {
 		return refuse(BadRequest, "%v", err).Refusal, nil
@@ -230,6 +236,9 @@ func (p *itemPlan) planEvent(item *logpb.ReplicationItem) (*Refusal, error) {
 		e.Mentions, e.Thread, e.Forwarded = nil, event.ID{}, "" // earlier versions do not know them
 	}
 	e.InThread = e.InThread && p.t.version >= VersionThreads
+	if p.t.version < VersionDecisions {
+		e.Basis = nil
+	}
 	have, known, err := p.head(e.Conv)
 	if err != nil {
 		return nil, err
@@ -277,9 +286,12 @@ func (p *itemPlan) applyEvent(e *event.Event, item *logpb.ReplicationItem) error
 	if err != nil {
 		return err
 	}
+	if err := t.settleBefore(c, e); err != nil {
+		return err
+	}
 	id := e.ID()
 	if id.Seq == c.heads.Get(id.Origin)+1 {
-		source := eventSource{region: p.from, destinations: item.GetDestinations()}
+		source := eventSource{region: p.from, destinations: item.GetDestinations(), isReconciled: p.reconciling}
 		if t.receivedAt != 0 {
 			source.trace = item.GetTrace()
 		}
@@ -332,6 +344,9 @@ func (t *txn) startReplica(from string, conv event.Conv, snapshot *logpb.Convers
 	}
 	t.markDirty(c)
 	if err := cmp.Or(t.mergeAttributes(c, snapshot), t.shareBlocks(c)); err != nil {
+		return err
+	}
+	if err := t.mergeDecisions(c, snapshot.GetDecisions(), true); err != nil {
 		return err
 	}
 	info := c.info()

@@ -35,7 +35,9 @@ func (t *txn) setRoles(c *conversation, m *logpb.ConversationChange) (Result, er
 		if r, err := t.rankOf(member.User); err != nil || r == rankDeactivated && role == event.RoleOwner {
 			return refuseDeactivated(member.User), err
 		}
-		if membership.GetMember().GetRole() != role &&
+		isRecorded := membership.GetMember().GetRole() != role ||
+			role == event.RoleMember && t.mustRecord(c) && member.User != c.successor
+		if isRecorded &&
 			!slices.ContainsFunc(given, func(m event.Member) bool { return m.User == member.User }) {
 			given = append(given, event.Member{User: member.User, Home: membership.GetMember().GetHome(), Role: role})
 		}
@@ -43,7 +45,7 @@ func (t *txn) setRoles(c *conversation, m *logpb.ConversationChange) (Result, er
 	if len(given) == 0 {
 		return Result{}, nil
 	}
-	if role == event.RoleMember {
+	if role == event.RoleMember && (c.successor == "" || t.version < VersionDecisions) {
 		if isOwned, err := t.hasOwner(c, rankBot, given); err != nil || !isOwned {
 			return refuse(Forbidden, "A room needs at least one owner. Make someone else an owner first."), err
 		}

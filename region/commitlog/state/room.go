@@ -47,6 +47,9 @@ func (t *txn) changeRoom(m *logpb.ConversationChange) (Result, error) {
 	case event.KindTopic:
 		return t.changeTopic(c, m)
 	case event.KindRole:
+		if err := t.actAsMember(c, member); err != nil {
+			return Result{}, err
+		}
 		return t.setRoles(c, m)
 	}
 	return refuse(BadRequest,
@@ -91,6 +94,9 @@ func (r Reader) addAttributes(c *conversation, snapshot *logpb.ConversationSnaps
 		return err
 	}
 	if snapshot.Bans, err = r.allBans(c.id); err != nil {
+		return err
+	}
+	if snapshot.Decisions, err = r.decisionsToSend(c.id); err != nil {
 		return err
 	}
 	snapshot.Roles, err = r.allRoles(c.id)

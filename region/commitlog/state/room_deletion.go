@@ -22,7 +22,7 @@ import (
 var roomTables = []byte{
 	tableMembership, tableRole, tableReadMark, tablePin, tableRemovedPin, tableThread, tableEdit, tableDeletion,
 	tablePendingDeletion, tableAdmission, tableLapse, tableInvitation, tableBackfill, tableBan,
-	tableThreadMark, tableThreadReader, tableActivity, tableReportedText, tableHiddenRoom,
+	tableThreadMark, tableThreadReader, tableActivity, tableReportedText, tableHiddenRoom, tableDecision,
 }
 
 func deletedRoomKey(id event.Conv) []byte { return append([]byte{tableDeletedRoom}, id[:]...) }
@@ -48,7 +48,7 @@ func (t *txn) deleteRoom(c *conversation, by string) (Result, error) {
 // deletion is final at once.
 func (t *txn) isDeletionVoidable(c *conversation) (bool, error) {
 	regions, err := t.knownRegions(c)
-	return t.version >= versionHiddenRooms && len(regions) > 0, err
+	return t.version >= versionHiddenRooms && len(regions) > 0 && t.basis != nil, err // an operator has no basis
 }
 
 // knownRegions returns the other regions that this shard has read, or that may have events of a room.
@@ -72,7 +72,7 @@ func (t *txn) buryRoom(c *conversation, informed string) error {
 		return true
 	})
 	regions, regionsErr := t.knownRegions(c)
-	errs = append(errs, err, regionsErr, t.clearRoomTables(c.id), t.deleteRecordSet(c.id))
+	errs = append(errs, err, regionsErr, t.forgetAuthors(c.id), t.clearRoomTables(c.id), t.deleteRecordSet(c.id))
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}

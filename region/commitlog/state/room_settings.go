@@ -55,6 +55,9 @@ func (t *txn) configureRoom(m *logpb.ConversationChange) (Result, error) {
 	case member.GetRole() != event.RoleOwner, m.GetBy() == event.Administrator: // a token may carry any name
 		return refuse(Forbidden, "Only room owners can change a room's settings or delete it."), nil
 	}
+	if err := t.actAsMember(c, member); err != nil {
+		return Result{}, err
+	}
 	return t.changeSettings(c, m.GetBy(), m.GetSettings())
 }
 
@@ -67,6 +70,9 @@ func (t *txn) administerRoom(m *logpb.ConversationChange) (Result, error) {
 	c, err := t.loadConversation(id)
 	if err != nil || c == nil || !c.isInScope(logpb.RoomsQuery_ALL, t.s.region) {
 		return Result{Refusal: NoSuchRoom(id)}, err
+	}
+	if refusal, err := t.actAsAdministrator(m.GetAdministrator()); refusal != nil || err != nil {
+		return Result{Refusal: refusal}, err
 	}
 	if m.GetKind() == event.KindRole {
 		if len(c.heads) == 0 { // as in changeRoom
@@ -102,7 +108,8 @@ func (t *txn) changeSettings(c *conversation, by string, texts []string) (r Resu
 		return Result{Refusal: refusal}, nil
 	}
 	for _, text := range texts {
-		if on := pairOf(text)[0]; c.settings.Has(on) == (text == on) {
+		isRecorded := t.mustRecord(c) && slices.ContainsFunc(changesInSetting(by, text), isRestriction)
+		if on := pairOf(text)[0]; c.settings.Has(on) == (text == on) && !isRecorded {
 			continue
 		}
 		if r, err = t.writeSetting(c, by, text); err != nil || r.Refusal != nil {

@@ -138,7 +138,11 @@ func (r Reader) conversationSnapshot(c *conversation) (*logpb.ConversationSnapsh
 func (t *txn) describe(c *conversation) (*logpb.ConversationSnapshot, error) {
 	c.isDescribed = t.version >= 3
 	t.markDirty(c)
-	return t.conversationSnapshot(c)
+	snapshot, err := t.conversationSnapshot(c)
+	if err == nil {
+		snapshot.Decisions = nil
+	}
+	return snapshot, err
 }
 
 // A new replica has no memberships and read marks, and a snapshot may have thousands. addMemberships and addReadMarks

@@ -33,8 +33,12 @@ type txn struct {
 	markRows []*readMarkRow
 	scratch
 
+	basis     *logpb.Basis // of the command being applied; nil if nobody can withdraw it
+	unsettled []*unsettled // see conflicts.go
+
 	comparisons []func() error // of replicated joins and leaves: run at the end of a replication batch
 	evictions   []eviction     // written after the comparisons
+	isEvicting  bool           // the leaves being written are undos
 
 	committedKeys *pebble.Iterator // reads the keys from before this txn; nil until the first use
 }

@@ -1,0 +1,81 @@
+package accounts
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/shard"
+)
+
+// decide reads a user's account in a shard, and adds the decision to give or take some rights. The sender of the
+// request is its author. The caller writes the account to all shards.
+func (a *Accounts) decide(
+	ctx context.Context, sh shard.Shard, user string, now time.Time, changes ...*logpb.RightChange,
+) (*logpb.Account, error) {
+	account, err := sh.Account(ctx, user)
+	if err != nil {
+		return nil, err
+	}
+	basis, err := a.basisOf(ctx, sh)
+	if err != nil {
+		return nil, err
+	}
+	bootstrap, err := sh.Bootstrap(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range changes {
+		if c.User = user; c.GetRight() == logpb.Right_ACTIVE_ACCOUNT {
+			c.WasHeld = !state.IsDeactivated(account)
+		}
+	}
+	return account, state.Decide(account, bootstrap.GetOrigin(), now.UnixMilli(), basis, changes...)
+}
+
+// basisOf returns the authority of the sender of a request. It checks an administrator's role again, after decide has
+// read which decisions the shard has: a decision must not stand because it claims to know of the role's end.
+func (a *Accounts) basisOf(ctx context.Context, sh shard.Shard) (*logpb.Basis, error) {
+	user := shard.AdministratorOf(ctx)
+	if user == "" {
+		return &logpb.Basis{}, nil
+	}
+	account, err := sh.Account(ctx, user)
+	if err != nil {
+		return nil, err
+	}
+	login, err := readLogin(ctx, a.shards.OfUser(user), user)
+	if err != nil {
+		return nil, err
+	}
+	role := state.LoginField(login, state.FieldAdministrator)
+	if role == nil || state.HasLostRole(account) {
+		return nil, state.NotAdministrator()
+	}
+	return &logpb.Basis{User: user, Rank: logpb.Basis_ADMINISTRATOR, SinceTs: role.GetStamp()}, nil
+}
+
+// roleChange returns the change that gives or takes the administrator role of the user with a login.
+func roleChange(login *logpb.Login, isGrant bool) *logpb.RightChange {
+	wasHeld := state.LoginField(login, state.FieldAdministrator) != nil
+	return &logpb.RightChange{Right: logpb.Right_ADMINISTRATOR_ROLE, IsGrant: isGrant, WasHeld: wasHeld}
+}
+
+// decideRole records in all shards that a user gets or loses the administrator role.
+func (a *Accounts) decideRole(ctx context.Context, user string, isGrant bool) error {
+	own := a.shards.OfUser(user)
+	login, err := readLogin(ctx, own, user)
+	if err != nil || isGrant && login.GetDeactivated() { // the change of the login is refused
+		return err
+	}
+	account, err := a.decide(ctx, own, user, time.Now(), roleChange(login, isGrant))
+	if err != nil {
+		return fmt.Errorf("change the role of %s: %w", user, err)
+	}
+	if err := putAccount(ctx, own, account); err != nil {
+		return err
+	}
+	return a.inOtherShards(user, func(sh shard.Shard) error { return putAccount(ctx, sh, account) })
+}

@@ -1,0 +1,17 @@
+// Package authority decides which rights are held after regions have taken decisions without knowing of each other.
+// It is a pure function of the decisions, so all regions that have the same ones agree.
+//
+// Two decisions are concurrent if neither region had seen the other's.
+//
+//   - A grant overrides only the restrictions that its region had seen.
+//   - A change is void if it is concurrent with a valid restriction of a right that it needs, or if it had that right
+//     only through void changes.
+//   - If changes would void each other in a circle, the author with the highest rank wins, and then whoever has had
+//     that rank the longest.
+//
+// The first two rules are those of p2panda's "strong removal". The third takes its order from Matrix's state
+// resolution, so that a circle leaves someone in charge. Stamps only order changes of which one has seen the other,
+// and break ties.
+//
+// The package doesn't know what a right means, or which ones a change needs. It stores nothing.
+package authority

@@ -1,0 +1,139 @@
+package authority
+
+import (
+	"slices"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// Right is a right of a user, or a setting if User is "".
+type Right struct {
+	Kind logpb.Right
+	User string
+}
+
+// RightOf returns the right that a change gives or takes.
+func RightOf(c *logpb.RightChange) Right { return Right{c.GetRight(), c.GetUser()} }
+
+// Needs returns the rights without which a change is void. If isLost is true, it is void anyway.
+type Needs func(d *logpb.Decision, c *logpb.RightChange) (rights []Right, isLost bool)
+
+// Change is a grant or a restriction in a Ledger.
+type Change struct {
+	*logpb.RightChange
+
+	Of *logpb.Decision
+
+	place  event.Place
+	needs  []Right
+	isOpen bool // Resolve has yet to judge it
+}
+
+// Ledger has the changes of some decisions, with the verdicts that those carry.
+type Ledger struct {
+	changes []*Change           // by place
+	byRight map[Right][]*Change // likewise
+	latest  map[Right]event.Place
+}
+
+// NewLedger returns the ledger of some decisions. Those that only undo others have no say in it.
+func NewLedger(decisions []*logpb.Decision) *Ledger {
+	l := &Ledger{byRight: make(map[Right][]*Change), latest: make(map[Right]event.Place)}
+	for _, d := range slices.SortedStableFunc(slices.Values(decisions), Order) {
+		for _, x := range d.GetChanges() {
+			right, c := RightOf(x), &Change{RightChange: x, Of: d, place: PlaceOf(d)}
+			if l.latest[right] = c.place; !d.GetIsUndo() {
+				l.changes, l.byRight[right] = append(l.changes, c), append(l.byRight[right], c)
+			}
+		}
+	}
+	return l
+}
+
+// PlaceOf returns the place of a decision, which is after those of the decisions that it has seen.
+func PlaceOf(d *logpb.Decision) event.Place {
+	return event.Place{Stamp: logpb.ToStamp(d.GetTs(), d.GetN()), Origin: d.GetOrigin()}
+}
+
+// Order compares two decisions by place.
+func Order(a, b *logpb.Decision) int {
+	switch p, q := PlaceOf(a), PlaceOf(b); {
+	case p.Before(q):
+		return -1
+	case q.Before(p):
+		return 1
+	}
+	return 0
+}
+
+// HasSeen reports whether the region of b had a when it took b.
+func HasSeen(b, a *logpb.Decision) bool {
+	return (len(b.GetSeen()) == 0 || Covers(b.GetSeen(), a)) && Order(a, b) < 0
+}
+
+// Covers reports whether a cursor covers a decision.
+func Covers(cursor []*logpb.Pos, d *logpb.Decision) bool {
+	return slices.ContainsFunc(cursor, func(p *logpb.Pos) bool {
+		return p.GetOrigin() == d.GetOrigin() && p.GetSeq() >= d.GetSeq()
+	})
+}
+
+// Changes returns the changes of a right, by place.
+func (l *Ledger) Changes(r Right) []*Change { return l.byRight[r] }
+
+// Latest returns the place of the last decision about a right, whether or not it is valid or an undo.
+func (l *Ledger) Latest(r Right) event.Place { return l.latest[r] }
+
+// Holds reports whether a right is held. isKnown is false if the ledger has no change of it.
+func (l *Ledger) Holds(r Right) (isHeld, isKnown bool) {
+	return l.holds(r, isValid), len(l.byRight[r]) > 0
+}
+
+// Restriction returns the latest valid restriction of a right that no grant has overridden, or nil.
+func (l *Ledger) Restriction(r Right) *Change { return restrictionAmong(l.byRight[r], isValid) }
+
+func isValid(c *Change) bool { return !c.GetIsVoid() }
+
+// holds reports whether a right is held if only some changes count.
+func (l *Ledger) holds(r Right, counts func(*Change) bool) bool {
+	changes := l.byRight[r]
+	if !slices.ContainsFunc(changes, counts) {
+		return len(changes) > 0 && changes[0].GetWasHeld()
+	}
+	return restrictionAmong(changes, counts) == nil
+}
+
+func restrictionAmong(changes []*Change, counts func(*Change) bool) *Change {
+	for i, c := range slices.Backward(changes) {
+		if c.GetIsGrant() || !counts(c) {
+			continue
+		}
+		overrides := func(g *Change) bool { return g.GetIsGrant() && HasSeen(g.Of, c.Of) && counts(g) }
+		if !slices.ContainsFunc(changes[i+1:], overrides) {
+			return c
+		}
+	}
+	return nil
+}
+
+// Relation says how a decision stands to the one that is being judged.
+type Relation int
+
+// The relations.
+const (
+	Earlier    Relation = iota // the judged decision has seen it
+	Concurrent                 // neither has seen the other
+	Later                      // it has seen the judged decision
+)
+
+// Backs reports whether the ledger lets a decision stand that needs a right. The decision may belong to another ledger.
+func (l *Ledger) Backs(need Right, relate func(*logpb.Decision) Relation) bool {
+	isThreat := func(c *Change) bool { return !c.GetIsGrant() && isValid(c) && relate(c.Of) == Concurrent }
+	if slices.ContainsFunc(l.byRight[need], isThreat) {
+		return false
+	}
+	// The decision's own region has checked the right. That check was wrong only if void changes made the difference.
+	isEarlier := func(c *Change) bool { return relate(c.Of) == Earlier }
+	return l.holds(need, func(c *Change) bool { return isValid(c) && isEarlier(c) }) || !l.holds(need, isEarlier)
+}

@@ -1,0 +1,176 @@
+package authority
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+)
+
+// Resolve judges all changes again, and sets IsVoid in them. It returns those whose verdict has changed.
+func (l *Ledger) Resolve(needs Needs) (flipped []*Change) {
+	wasVoid := make([]bool, len(l.changes))
+	for i, c := range l.changes {
+		var isLost bool
+		c.needs, isLost = needs(c.Of, c.RightChange)
+		wasVoid[i], c.IsVoid = c.GetIsVoid(), isLost || c.GetStaysVoid()
+		c.isOpen = !c.GetIsVoid()
+	}
+	for open := slices.Clone(l.changes); len(open) > 0; {
+		before := len(open)
+		for _, c := range open {
+			l.judge(c)
+		}
+		if open = slices.DeleteFunc(open, func(c *Change) bool { return !c.isOpen }); len(open) == before {
+			l.breakCircle(open)
+		}
+	}
+	for i, c := range l.changes {
+		if c.GetIsVoid() != wasVoid[i] {
+			flipped = append(flipped, c)
+		}
+	}
+	return flipped
+}
+
+// relate returns how another decision stands to that of c. A command's own events don't affect each other: an owner
+// who leaves still passes the room on.
+func (c *Change) relate(other *logpb.Decision) Relation {
+	switch {
+	case other == c.Of, IsSameCommand(other, c.Of), HasSeen(other, c.Of):
+		return Later
+	case HasSeen(c.Of, other):
+		return Earlier
+	}
+	return Concurrent
+}
+
+// IsSameCommand reports whether one command has caused two decisions.
+func IsSameCommand(a, b *logpb.Decision) bool {
+	x, y := a.GetBasis(), b.GetBasis()
+	return x != nil && x.GetRow() == y.GetRow() && x.GetUser() == y.GetUser() && a.GetOrigin() == b.GetOrigin()
+}
+
+// judge gives an open change its verdict, unless that depends on other open changes.
+func (l *Ledger) judge(c *Change) {
+	if !c.isOpen {
+		return
+	}
+	isWaiting := false
+	for _, need := range c.needs {
+		earlier, threats := l.openFor(c, need)
+		relate := func(d *logpb.Decision) Relation { // as if the open threats did not exist
+			if slices.ContainsFunc(threats, func(threat *Change) bool { return threat.Of == d }) {
+				return Later
+			}
+			return c.relate(d)
+		}
+		if len(earlier) == 0 && !l.Backs(need, relate) {
+			c.IsVoid, c.isOpen = true, false
+			return
+		}
+		isWaiting = isWaiting || len(earlier)+len(threats) > 0
+	}
+	c.isOpen = isWaiting
+}
+
+// openFor returns the open changes of a right that c has seen, and the open restrictions that are concurrent with c.
+func (l *Ledger) openFor(c *Change, need Right) (earlier, threats []*Change) {
+	for _, other := range l.byRight[need] {
+		if !other.isOpen {
+			continue
+		}
+		if relation := c.relate(other.Of); relation == Earlier {
+			earlier = append(earlier, other)
+		} else if relation == Concurrent && !other.GetIsGrant() {
+			threats = append(threats, other)
+		}
+	}
+	return earlier, threats
+}
+
+// awaitedBy is openFor for all that c needs.
+func (l *Ledger) awaitedBy(c *Change) (earlier, threats []*Change) {
+	for _, need := range c.needs {
+		e, t := l.openFor(c, need)
+		earlier, threats = append(earlier, e...), append(threats, t...)
+	}
+	return earlier, threats
+}
+
+// breakCircle finds changes that wait only for each other, and voids the commands that threaten the strongest one.
+func (l *Ledger) breakCircle(open []*Change) {
+	// The earliest change of a circle has seen none of the others, so there is a candidate.
+	candidates := slices.DeleteFunc(l.circleBehind(open[0]), func(c *Change) bool {
+		earlier, _ := l.awaitedBy(c)
+		return len(earlier) > 0
+	})
+	_, threats := l.awaitedBy(slices.MinFunc(candidates, bySeniority))
+	for _, c := range open {
+		isBeaten := func(threat *Change) bool { return threat.Of == c.Of || IsSameCommand(threat.Of, c.Of) }
+		if slices.ContainsFunc(threats, isBeaten) {
+			c.IsVoid, c.isOpen = true, false
+		}
+	}
+}
+
+// circleBehind returns open changes that all wait for each other and for nothing else. start waits for them. They are
+// the first strongly connected component that a depth-first search completes, as in Tarjan's algorithm.
+func (l *Ledger) circleBehind(start *Change) (circle []*Change) {
+	var visited []*Change
+	index := make(map[*Change]int)
+	var visit func(c *Change) (lowest int)
+	visit = func(c *Change) (lowest int) {
+		lowest, index[c], visited = len(visited), len(visited), append(visited, c)
+		earlier, threats := l.awaitedBy(c)
+		for _, next := range slices.Concat(earlier, threats) {
+			reached, isVisited := index[next]
+			if !isVisited {
+				reached = visit(next)
+			}
+			if lowest = min(lowest, reached); circle != nil {
+				return lowest
+			}
+		}
+		if lowest == index[c] {
+			circle = visited[lowest:]
+		}
+		return lowest
+	}
+	visit(start)
+	return circle
+}
+
+// bySeniority sorts the change of the strongest author first.
+func bySeniority(a, b *Change) int {
+	x, y := a.Of.GetBasis(), b.Of.GetBasis()
+	return cmp.Or(
+		cmp.Compare(y.GetRank(), x.GetRank()),
+		cmp.Compare(x.GetSinceTs(), y.GetSinceTs()),
+		cmp.Compare(x.GetSinceN(), y.GetSinceN()),
+		strings.Compare(x.GetUser(), y.GetUser()),
+		Order(a.Of, b.Of),
+		cmp.Compare(a.GetRight(), b.GetRight()),
+		strings.Compare(a.GetUser(), b.GetUser()),
+	)
+}
+
+// Conflict reports whether two decisions are concurrent, and one takes a right that the other grants or needs. Without
+// such a pair, a new decision changes no verdict, and its changes simply apply.
+func Conflict(a, b *logpb.Decision, needs Needs) bool {
+	return !HasSeen(a, b) && !HasSeen(b, a) && (takesFrom(a, b, needs) || takesFrom(b, a, needs))
+}
+
+func takesFrom(a, b *logpb.Decision, needs Needs) bool {
+	taken := make(map[Right]bool)
+	for _, c := range a.GetChanges() {
+		if !c.GetIsGrant() {
+			taken[RightOf(c)] = true
+		}
+	}
+	return len(taken) > 0 && slices.ContainsFunc(b.GetChanges(), func(c *logpb.RightChange) bool {
+		rights, _ := needs(b, c)
+		return taken[RightOf(c)] || slices.ContainsFunc(rights, func(r Right) bool { return taken[r] })
+	})
+}

@@ -1,0 +1,273 @@
+package state
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/parley-chat/parley/region/commitlog/internal/authority"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// Deactivations, reactivations, promotions and demotions are decisions too (decisions.go). An account has those about
+// its user, so every shard of every region has them all, and judges them alike. A new verdict moves the account's
+// times, gives or hides the role, and reaches the decisions that the user has taken, about accounts and in rooms.
+
+// UndoAction is the action of the entries in the audit log that say which decision was undone.
+const UndoAction = "/undo"
+
+// maxAccountDecisions is how many decisions an account may have before administrators can add no more.
+const maxAccountDecisions = 1000
+
+func activeRight(a *logpb.Account) authority.Right {
+	return authority.Right{Kind: logpb.Right_ACTIVE_ACCOUNT, User: a.GetUser()}
+}
+
+func roleRight(a *logpb.Account) authority.Right {
+	return authority.Right{Kind: logpb.Right_ADMINISTRATOR_ROLE, User: a.GetUser()}
+}
+
+// HasLostRole reports whether the decisions about an account deny its user the administrator role.
+func HasLostRole(a *logpb.Account) bool {
+	if len(a.GetDecisions()) == 0 {
+		return false
+	}
+	isHeld, isKnown := authority.NewLedger(a.GetDecisions()).Holds(roleRight(a))
+	return isKnown && !isHeld
+}
+
+// Decide adds a decision of the log with an origin to an account that a shard has returned. at is in Unix
+// milliseconds. It returns a Refusal if the account has too many.
+func Decide(a *logpb.Account, origin string, at int64, basis *logpb.Basis, changes ...*logpb.RightChange) error {
+	if basis.GetRank() == logpb.Basis_ADMINISTRATOR && len(a.GetDecisions()) >= maxAccountDecisions {
+		return refuse(Conflict, "This account has been changed too often. Ask an operator.").Refusal
+	}
+	seq := uint64(max(at, 1))
+	for _, p := range a.GetKnown() {
+		seq = max(seq, p.GetSeq()+1)
+	}
+	basis.Row = seq
+	seen := logpb.ToCursor(a.GetKnown()).With(origin, seq-1)
+	a.Decisions = append(a.Decisions, &logpb.Decision{
+		Origin: origin, Seq: seq, Ts: int64(seq), Seen: logpb.FromCursor(seen), Basis: basis, Changes: changes,
+	})
+	return nil
+}
+
+// AccountToChange is Account with what Decide needs.
+func (r Reader) AccountToChange(user string) (*logpb.Account, error) {
+	a, err := r.Account(user)
+	meta, metaErr := r.Meta()
+	a.Known = meta.GetAccountDecisions()
+	return a, errors.Join(err, metaErr)
+}
+
+func checkDecisions(decisions []*logpb.Decision) error {
+	for _, d := range decisions {
+		err := cmp.Or(event.CheckOrigin(d.GetOrigin()), logpb.ToCursor(d.GetSeen()).Check())
+		if err != nil || d.GetSeq() == 0 || d.GetSeq() > event.MaxSeq || len(d.GetChanges()) == 0 {
+			return errors.Join(errors.New("decisions: want an origin, a number and changes"), err)
+		}
+	}
+	return nil
+}
+
+// byIdentity sorts the decisions of an account. Two commands of one region may take the same number.
+func byIdentity(a, b *logpb.Decision) int {
+	x, y := a.GetChanges()[0], b.GetChanges()[0]
+	return cmp.Or(
+		authority.Order(a, b),
+		strings.Compare(a.GetBasis().GetUser(), b.GetBasis().GetUser()),
+		cmp.Compare(x.GetRight(), y.GetRight()),
+		strings.Compare(fmt.Sprint(x.GetIsGrant()), fmt.Sprint(y.GetIsGrant())),
+	)
+}
+
+// addAccountDecisions adds the new ones of some decisions to an account, and returns them. A command may have read them
+// in another shard. Those of this log then get this shard's positions, and the others come by this shard's links.
+func (t *txn) addAccountDecisions(a *logpb.Account, received []*logpb.Decision, isReplicated bool) (
+	added []*logpb.Decision, err error,
+) {
+	for _, d := range received {
+		i, isKnown := slices.BinarySearchFunc(a.GetDecisions(), d, byIdentity)
+		if t.version < VersionDecisions || isKnown || !isReplicated && event.RegionOf(d.GetOrigin()) != t.s.region {
+			continue
+		}
+		if d = proto.CloneOf(d); !isReplicated {
+			if d.Rows, err = t.readPositions(); err != nil {
+				return nil, err
+			}
+		}
+		for _, x := range d.GetChanges() {
+			x.IsVoid = false // until this region has judged it
+		}
+		if author := accountBehind(d); author != "" {
+			err = errors.Join(err, t.set(authoredKey(author, accountKey(a.GetUser())), nil))
+		}
+		a.Decisions, added = slices.Insert(a.Decisions, i, d), append(added, d)
+	}
+	t.s.meta.AccountDecisions = raiseToCover(t.s.meta.GetAccountDecisions(), added)
+	return added, err
+}
+
+// readPositions returns how far this shard has read the log of each region, its own included.
+func (t *txn) readPositions() ([]*logpb.Pos, error) {
+	positions := []*logpb.Pos{{Origin: t.origin(), Seq: t.s.meta.GetRows()}}
+	err := t.scan([]byte{tableLink}, []byte{tableLink + 1}, func(_, value []byte) (bool, error) {
+		p := &logpb.LinkPosition{}
+		err := p.UnmarshalVT(value)
+		positions = append(positions, &logpb.Pos{Origin: p.GetOrigin(), Seq: p.GetRow()})
+		return true, err
+	})
+	return positions, err
+}
+
+// judgeAccount judges the decisions of an account, and returns the rights of the added ones and of those with a new
+// verdict. It reads the accounts of their authors, and of those who have decided about the authors.
+func (t *txn) judgeAccount(a *logpb.Account, added []*logpb.Decision) (map[authority.Right]bool, error) {
+	all, isRead := slices.Clone(a.GetDecisions()), map[string]bool{a.GetUser(): true, "": true}
+	for i := 0; i < len(all); i++ {
+		if author := accountBehind(all[i]); !isRead[author] {
+			other, err := t.Account(author)
+			if err != nil {
+				return nil, err
+			}
+			all, isRead[author] = append(all, other.GetDecisions()...), true
+		}
+	}
+	touched := make(map[authority.Right]bool)
+	for _, x := range authority.NewLedger(all).Resolve(needsOf) {
+		if x.GetUser() == a.GetUser() {
+			touched[authority.RightOf(x.RightChange)] = true
+		}
+	}
+	for _, d := range added {
+		for _, x := range d.GetChanges() {
+			touched[authority.RightOf(x)] = true
+		}
+	}
+	return touched, nil
+}
+
+// alignTimes makes the times of an account say what its decisions say.
+func alignTimes(a *logpb.Account) {
+	switch isActive, _ := authority.NewLedger(a.GetDecisions()).Holds(activeRight(a)); {
+	case isActive && IsDeactivated(a):
+		a.Reactivated = a.GetDeactivated() + 1
+	case !isActive && !IsDeactivated(a):
+		a.Deactivated = max(a.GetReactivated(), 1)
+	}
+}
+
+// restoreRole gives the administrator role back after a void demotion or deactivation. Hiding it needs no write: see
+// currentLogin.
+func (t *txn) restoreRole(a *logpb.Account) error {
+	ledger, b := authority.NewLedger(a.GetDecisions()), t.s.meta.GetBootstrap()
+	isVoidRestriction := func(c *authority.Change) bool { return c.GetIsVoid() && !c.GetIsGrant() }
+	isUserShard := event.UserShard(a.GetUser(), int(b.GetShards())) == int(b.GetShard())
+	if !isUserShard || HasLostRole(a) || !slices.ContainsFunc(ledger.Changes(roleRight(a)), isVoidRestriction) {
+		return nil
+	}
+	l, err := t.currentLogin(a.GetUser())
+	if err != nil || LoginField(l, FieldAdministrator) != nil {
+		return err
+	}
+	_, err = t.changeLogin(&logpb.LoginChange{User: a.GetUser(), Set: []*logpb.LoginField{{Name: FieldAdministrator}}})
+	return err
+}
+
+// auditUndone adds an entry to the audit log for each decision of an account that is void, or that a concurrent
+// restriction has beaten. All regions write the same entries, which merge.
+func (t *txn) auditUndone(a *logpb.Account) (err error) {
+	if t.s.meta.GetBootstrap().GetShard() != 0 {
+		return nil
+	}
+	ledger := authority.NewLedger(a.GetDecisions())
+	for _, d := range a.GetDecisions() {
+		x := d.GetChanges()[0]
+		winner := ledger.Restriction(authority.RightOf(x))
+		if !x.GetIsVoid() && (!x.GetIsGrant() || winner == nil || !authority.Conflict(d, winner.Of, needsOf)) {
+			continue
+		}
+		err = errors.Join(err, t.addAudit(&logpb.AuditEntry{
+			Time: d.GetTs()*1000 + 999, Id: fmt.Sprintf("%s/%d/%s", d.GetOrigin(), d.GetSeq(), a.GetUser()),
+			Region: event.RegionOf(d.GetOrigin()), Who: cmp.Or(d.GetBasis().GetUser(), "operator"),
+			IsAdministrator: d.GetBasis().GetRank() == logpb.Basis_ADMINISTRATOR, IsFinished: true,
+			Action: UndoAction, Request: fmt.Sprintf(`{"action":%q,"user":%q}`, actionOf(x), a.GetUser()),
+		}))
+	}
+	return err
+}
+
+// actionOf returns the path of the command that has a change first.
+func actionOf(x *logpb.RightChange) string {
+	switch isRole := x.GetRight() == logpb.Right_ADMINISTRATOR_ROLE; {
+	case isRole && x.GetIsGrant():
+		return "/promote"
+	case isRole:
+		return "/demote"
+	case x.GetIsGrant():
+		return "/reactivate"
+	}
+	return "/deactivate"
+}
+
+// authoredBy returns the keys of the decisions in rooms that rest on a user's account, and of the accounts with such
+// decisions.
+func (r Reader) authoredBy(user string, table byte) (keys [][]byte, err error) {
+	prefix := authoredKey(user, []byte{table})
+	err = r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
+		keys = append(keys, slices.Clone(key[len(prefix)-1:]))
+		return true, nil
+	})
+	return keys, err
+}
+
+// judgeRoomsOf settles the rooms in which a change of a user's account voids a decision, or makes it valid again.
+func (t *txn) judgeRoomsOf(user string) error {
+	keys, err := t.authoredBy(user, tableDecision)
+	if err != nil {
+		return err
+	}
+	for _, key := range keys {
+		d := &logpb.Decision{}
+		_, err := t.get(key, d)
+		lacksAccount, accountErr := t.lacksAccount(d)
+		if err := errors.Join(err, accountErr); err != nil {
+			return err
+		}
+		if lacksAccount == d.GetLacksAccount() {
+			continue
+		}
+		d.LacksAccount = lacksAccount
+		c, err := t.loadConversation(event.Conv(key[1:]))
+		if err = errors.Join(err, t.put(key, d)); err != nil || c == nil {
+			return err
+		}
+		t.unsettle(c, d)
+	}
+	return t.settleAll()
+}
+
+// judgeAccountsOf judges the accounts again about which a user has decided.
+func (t *txn) judgeAccountsOf(user string) error {
+	keys, err := t.authoredBy(user, tableAccount)
+	for _, key := range keys {
+		err = errors.Join(err, t.mergeAccount(&logpb.Account{User: string(key[1:])}, true))
+	}
+	return err
+}
+
+// actForDeactivation makes the events that hand over a room rest on the deactivation of its owner.
+func (t *txn) actForDeactivation(a *logpb.Account) {
+	t.basis = nil
+	if x := authority.NewLedger(a.GetDecisions()).Restriction(activeRight(a)); x != nil {
+		cause := &logpb.Pos{Origin: x.Of.GetOrigin(), Seq: x.Of.GetSeq()}
+		t.basis = &logpb.Basis{User: a.GetUser(), Row: t.s.meta.GetRows() + 1, Deactivation: cause}
+	}
+}

@@ -1,0 +1,205 @@
+package state
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"github.com/parley-chat/parley/region/commitlog/internal/authority"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// A command states its authority before it writes a decision. That basis travels with each of its events, and says
+// which rights they need.
+
+// actAs makes the events of the current command rest on a user's rank in a room. c may be nil unless that is OWNER.
+func (t *txn) actAs(c *conversation, user string, rank logpb.Basis_Rank) error {
+	if t.version < VersionDecisions {
+		return nil
+	}
+	account, err := t.Account(cmp.Or(BotCreator(user), user))
+	if err != nil {
+		return err
+	}
+	t.basis = &logpb.Basis{User: user, Rank: rank, Row: t.s.meta.GetRows() + 1}
+	t.basis.AccountSeen = raiseToCover(nil, account.GetDecisions())
+	if rank != logpb.Basis_OWNER {
+		return nil
+	}
+	membership, err := t.membership(c, user)
+	role, roleErr := t.role(c.id, user)
+	since := membershipPlace(membership).Stamp.Max(rolePlace(role).Stamp)
+	t.basis.SinceTs, t.basis.SinceN = since.Packed(), uint32(since.N)
+	return errors.Join(err, roleErr)
+}
+
+// actAsMember is actAs with a member's present role.
+func (t *txn) actAsMember(c *conversation, m *logpb.Member) error {
+	if m.GetRole() == event.RoleOwner {
+		return t.actAs(c, m.GetUser(), logpb.Basis_OWNER)
+	}
+	return t.actAs(c, m.GetUser(), logpb.Basis_MEMBER)
+}
+
+// actAsAdministrator is actAs for an administrator, or for an operator if user is "". The request may come from a
+// region that doesn't know of the end of the role yet.
+func (t *txn) actAsAdministrator(user string) (*Refusal, error) {
+	if user == "" || t.version < VersionDecisions {
+		return nil, nil
+	}
+	account, err := t.Account(user)
+	if err != nil || HasLostRole(account) {
+		return NotAdministrator(), err
+	}
+	return nil, t.actAs(nil, user, logpb.Basis_ADMINISTRATOR)
+}
+
+// NotAdministrator is the refusal for a user who lacks the administrator role.
+func NotAdministrator() *Refusal { return refuse(Forbidden, "Only administrators can do this.").Refusal }
+
+// addBasis adds the basis of the current command to an event that is a decision.
+func (t *txn) addBasis(c *conversation, e *event.Event) (err error) {
+	d := t.decisionOf(c, e)
+	if d == nil {
+		return nil
+	}
+	basis := t.basis
+	if basis == nil {
+		basis = &logpb.Basis{Row: t.s.meta.GetRows() + 1}
+	}
+	defer func() { basis.Unchanged = nil }()
+	for _, x := range d.GetChanges() {
+		if e.Kind == event.KindJoin {
+			break // nobody joins twice
+		}
+		isHeld, _, err := t.stateOf(c, authority.RightOf(x))
+		if err != nil {
+			return err
+		}
+		if isHeld == x.GetIsGrant() {
+			basis.Unchanged = append(basis.Unchanged, &logpb.RightChange{Right: x.GetRight(), User: x.GetUser()})
+		}
+	}
+	e.Before = slices.Clone(c.heads)
+	e.Basis, err = basis.MarshalVT()
+	return err
+}
+
+// mustRecord reports whether a restriction is written although it changes nothing here. Another region may have made a
+// grant that hasn't arrived yet.
+func (t *txn) mustRecord(c *conversation) bool {
+	return t.version >= VersionDecisions && len(c.regionsWithEvents(t.s.region)) > 0
+}
+
+// needsOf is the authority.Needs of all decisions.
+func needsOf(d *logpb.Decision, c *logpb.RightChange) (rights []authority.Right, isLost bool) {
+	if d.GetBasis() == nil || d.GetIsUndo() || isResignation(d, c) {
+		return nil, false
+	}
+	rights = needsOfAuthor(d.GetBasis())
+	switch user, creator := c.GetUser(), BotCreator(c.GetUser()); {
+	case !c.GetIsGrant():
+	case c.GetRight() == logpb.Right_OWNERSHIP:
+		rights = append(rights, authority.Right{Kind: logpb.Right_MEMBERSHIP, User: user})
+	case c.GetRight() == logpb.Right_MEMBERSHIP && creator != "":
+		rights = append(rights, authority.Right{Kind: logpb.Right_MEMBERSHIP, User: creator})
+		rights = slices.Concat(rights, absenceOfBans(user), absenceOfBans(creator))
+	case c.GetRight() == logpb.Right_MEMBERSHIP:
+		rights = append(rights, absenceOfBans(user)...)
+	}
+	return rights, d.GetLacksAccount()
+}
+
+// isResignation reports whether a member gives up a right of their own or of their bot, which needs no authority.
+func isResignation(d *logpb.Decision, c *logpb.RightChange) bool {
+	author, rank := d.GetBasis().GetUser(), d.GetBasis().GetRank()
+	return isRestriction(c) && c.GetUser() != "" && (rank == logpb.Basis_MEMBER || rank == logpb.Basis_OWNER) &&
+		(c.GetUser() == author || BotCreator(c.GetUser()) == author)
+}
+
+// absenceOfBans returns the rights that a ban takes, the administrators' first.
+func absenceOfBans(user string) []authority.Right {
+	return []authority.Right{
+		{Kind: logpb.Right_NO_BAN_BY_ADMINISTRATOR, User: user},
+		{Kind: logpb.Right_NO_BAN_BY_OWNER, User: user},
+	}
+}
+
+// needsOfAuthor returns the rights that a rank consists of, in a room and in the author's account.
+func needsOfAuthor(b *logpb.Basis) []authority.Right {
+	user := b.GetUser()
+	active := authority.Right{Kind: logpb.Right_ACTIVE_ACCOUNT, User: cmp.Or(BotCreator(user), user)}
+	member := authority.Right{Kind: logpb.Right_MEMBERSHIP, User: user}
+	switch b.GetRank() {
+	case logpb.Basis_VISITOR:
+		return []authority.Right{{Kind: logpb.Right_PUBLIC_ROOM}}
+	case logpb.Basis_MEMBER:
+		return []authority.Right{active, member}
+	case logpb.Basis_OWNER:
+		return []authority.Right{active, member, {Kind: logpb.Right_OWNERSHIP, User: user}}
+	case logpb.Basis_ADMINISTRATOR:
+		return []authority.Right{active, {Kind: logpb.Right_ADMINISTRATOR_ROLE, User: user}}
+	default:
+		return nil
+	}
+}
+
+// accountBehind returns the user on whose account a decision rests, or "".
+func accountBehind(d *logpb.Decision) string {
+	b := d.GetBasis()
+	needsAuthor := func(c *logpb.RightChange) bool { return !isResignation(d, c) }
+	if d.GetIsUndo() || b.GetRank() < logpb.Basis_MEMBER && b.GetDeactivation() == nil ||
+		!slices.ContainsFunc(d.GetChanges(), needsAuthor) {
+		return ""
+	}
+	return cmp.Or(BotCreator(b.GetUser()), b.GetUser())
+}
+
+// lacksAccount reports whether the decisions about its author's account void a decision in a room.
+func (t *txn) lacksAccount(d *logpb.Decision) (bool, error) {
+	account, err := t.Account(accountBehind(d))
+	if err != nil || len(account.GetDecisions()) == 0 {
+		return false, err
+	}
+	b, ledger := d.GetBasis(), authority.NewLedger(account.GetDecisions())
+	if cause := b.GetDeactivation(); cause != nil {
+		return slices.ContainsFunc(ledger.Changes(activeRight(account)), func(c *authority.Change) bool {
+			return c.GetIsVoid() && c.Of.GetOrigin() == cause.GetOrigin() && c.Of.GetSeq() == cause.GetSeq()
+		}), nil
+	}
+	relate := func(other *logpb.Decision) authority.Relation {
+		switch {
+		case authority.Covers(b.GetAccountSeen(), other):
+			return authority.Earlier
+		case hadRead(other.GetRows(), d.GetOrigin(), b.GetRow()):
+			return authority.Later
+		}
+		return authority.Concurrent
+	}
+	return slices.ContainsFunc(needsOfAuthor(b), func(r authority.Right) bool { return !ledger.Backs(r, relate) }), nil
+}
+
+// hadRead reports whether a region with some positions in the logs of all regions had read a row. Rows of an earlier
+// log count as read, and so do those of a region without a position, such as a removed one: they may be years old.
+func hadRead(positions []*logpb.Pos, origin string, row uint64) bool {
+	for _, p := range positions {
+		if event.RegionOf(p.GetOrigin()) != event.RegionOf(origin) {
+			continue
+		}
+		if SameLog(p.GetOrigin(), origin) {
+			return p.GetSeq() >= row
+		}
+		return event.Founded(origin) < event.Founded("."+bootstrapSuffix(p.GetOrigin()))
+	}
+	return true
+}
+
+// raiseToCover returns a cursor that also covers some decisions.
+func raiseToCover(cursor []*logpb.Pos, decisions []*logpb.Decision) []*logpb.Pos {
+	raised := logpb.ToCursor(cursor)
+	for _, d := range decisions {
+		raised = raised.With(d.GetOrigin(), max(d.GetSeq(), raised.Get(d.GetOrigin())))
+	}
+	return logpb.FromCursor(raised)
+}

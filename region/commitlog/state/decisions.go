@@ -1,0 +1,215 @@
+package state
+
+import (
+	"encoding/binary"
+	"errors"
+	"slices"
+
+	"github.com/parley-chat/parley/region/commitlog/internal/authority"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// Joins, leaves, roles, bans and settings are decisions about rights. The latest by stamp applies at first. But each
+// event also carries the authority that it rests on, and what its region had seen. A region that receives one compares
+// it with the concurrent decisions that it has. If they conflict, package authority says which rights are held, and the
+// region writes the events that make it so (undo.go). Decisions about accounts follow the same rule
+// (account_decisions.go).
+//
+// This file turns events into decisions, and stores them.
+
+// VersionDecisions is the first version of entries in which restrictions win.
+const VersionDecisions = 5
+
+// maxSentDecisions is how many of a room's latest decisions a snapshot has.
+const maxSentDecisions = 2000
+
+// settingRights has the texts of the events that grant and restrict the right of each setting.
+var settingRights = map[logpb.Right][2]string{
+	logpb.Right_PUBLIC_ROOM:     {event.SettingPublic, event.SettingPrivate},
+	logpb.Right_DISCUSSION_ROOM: {event.SettingDiscussion, event.SettingAnnouncement},
+	logpb.Right_UNARCHIVED_ROOM: {event.SettingUnarchived, event.SettingArchived},
+	logpb.Right_DEFAULT_ROOM:    {event.SettingDefault, event.SettingOptional},
+	logpb.Right_UNDELETED_ROOM:  {event.SettingRestored, event.SettingDeleted},
+}
+
+func rightChange(right logpb.Right, user string, isGrant bool) *logpb.RightChange {
+	return &logpb.RightChange{Right: right, User: user, IsGrant: isGrant, WasHeld: !isGrant}
+}
+
+// changesIn returns the rights that an event of a room gives or takes.
+func changesIn(e *event.Event) (changes []*logpb.RightChange) {
+	if e.Kind == event.KindSetting && e.IsRoomChange() {
+		return changesInSetting(e.From, e.Text)
+	}
+	if !e.ServerMade() && (e.Kind != event.KindRole || !e.IsRoomChange()) {
+		return nil
+	}
+	for _, m := range e.Members {
+		if e.ServerMade() {
+			changes = append(changes, rightChange(logpb.Right_MEMBERSHIP, m.User, e.Kind == event.KindJoin))
+		}
+		if isOwner := m.Role == event.RoleOwner && e.Kind != event.KindLeave; isOwner || e.Kind != event.KindJoin {
+			changes = append(changes, rightChange(logpb.Right_OWNERSHIP, m.User, isOwner))
+		}
+	}
+	return changes
+}
+
+func changesInSetting(by, text string) (changes []*logpb.RightChange) {
+	user, isBanned := event.ParseBan(text)
+	if user == "" {
+		for right, texts := range settingRights {
+			if slices.Contains(texts[:], text) {
+				return []*logpb.RightChange{rightChange(right, "", text == texts[0])}
+			}
+		}
+		return nil
+	}
+	if by == event.Administrator {
+		changes = append(changes, rightChange(logpb.Right_NO_BAN_BY_ADMINISTRATOR, user, !isBanned))
+	}
+	if by != event.Administrator || !isBanned {
+		changes = append(changes, rightChange(logpb.Right_NO_BAN_BY_OWNER, user, !isBanned))
+	}
+	if isBanned { // also of someone who isn't in the room here
+		changes = append(changes,
+			rightChange(logpb.Right_MEMBERSHIP, user, false), rightChange(logpb.Right_OWNERSHIP, user, false))
+	}
+	return changes
+}
+
+func isRestriction(c *logpb.RightChange) bool { return !c.GetIsGrant() }
+
+// restricts reports whether a decision takes any right.
+func restricts(d *logpb.Decision) bool { return slices.ContainsFunc(d.GetChanges(), isRestriction) }
+
+func isUndo(e *event.Event) bool { return string(e.Data) == event.Undo }
+
+// decisionOf returns the decision that an event is, or nil.
+func (t *txn) decisionOf(c *conversation, e *event.Event) *logpb.Decision {
+	if t.version < VersionDecisions || c.kind != event.ConvRoom || e.Kind == event.KindMessage {
+		return nil
+	}
+	changes := changesIn(e)
+	if len(changes) == 0 {
+		return nil
+	}
+	d := &logpb.Decision{
+		Origin: e.Origin, Seq: e.Seq, Ts: e.Stamp.Packed(), N: uint32(e.Stamp.N), Seen: logpb.FromCursor(e.Before),
+		Changes: changes, IsUndo: isUndo(e),
+	}
+	basis := &logpb.Basis{}
+	if len(e.Basis) == 0 || basis.UnmarshalVT(e.Basis) != nil {
+		return d
+	}
+	isUnchanged := make(map[authority.Right]bool, len(basis.GetUnchanged()))
+	for _, x := range basis.GetUnchanged() {
+		isUnchanged[authority.RightOf(x)] = true
+	}
+	for _, x := range changes {
+		x.WasHeld = x.GetIsGrant() == isUnchanged[authority.RightOf(x)]
+	}
+	d.Basis, basis.Unchanged = basis, nil
+	return d
+}
+
+// A room's restrictions are stored apart from its grants. A grant can only conflict with a restriction, so many joins
+// in many regions are not compared with each other.
+const (
+	grantClass       = 'g'
+	restrictionClass = 'r'
+)
+
+func decisionPrefix(conv event.Conv, class ...byte) []byte {
+	return append(append([]byte{tableDecision}, conv[:]...), class...)
+}
+
+func decisionKey(conv event.Conv, d *logpb.Decision) []byte {
+	class := byte(grantClass)
+	if restricts(d) {
+		class = restrictionClass
+	}
+	return appendID(decisionPrefix(conv, class), event.ID{Origin: d.GetOrigin(), Seq: d.GetSeq()})
+}
+
+// authoredKey returns the key that lists a decision under the account of its author. subject is its key in
+// tableDecision, or that of the account that has it.
+func authoredKey(user string, subject []byte) []byte {
+	return append(append(append([]byte{tableAuthored}, user...), 0), subject...)
+}
+
+// addDecision stores a decision, and reports whether it is new. One with a basis replaces one without.
+func (t *txn) addDecision(c *conversation, d *logpb.Decision) (isNew bool, err error) {
+	key, old := decisionKey(c.id, d), &logpb.Decision{}
+	if isKnown, err := t.get(key, old); err != nil || isKnown && (old.GetBasis() != nil || d.GetBasis() == nil) {
+		return false, err
+	}
+	if user := accountBehind(d); user != "" {
+		if d.LacksAccount, err = t.lacksAccount(d); err != nil {
+			return false, err
+		}
+		err = t.set(authoredKey(user, key), nil)
+	}
+	return true, errors.Join(err, t.put(key, d))
+}
+
+func (r Reader) scanDecisions(low, high []byte) (found []*logpb.Decision, err error) {
+	err = r.scan(low, high, func(_, value []byte) (bool, error) {
+		d := &logpb.Decision{}
+		found = append(found, d)
+		return true, d.UnmarshalVT(value)
+	})
+	return found, err
+}
+
+// allDecisions returns the decisions of a room.
+func (r Reader) allDecisions(conv event.Conv) ([]*logpb.Decision, error) {
+	return r.scanDecisions(decisionPrefix(conv), keyAfter(decisionPrefix(conv)))
+}
+
+// unseenBy returns the decisions of a class that the region of d didn't have.
+func (r Reader) unseenBy(c *conversation, d *logpb.Decision, class byte) (unseen []*logpb.Decision, err error) {
+	seen := logpb.ToCursor(d.GetSeen())
+	for _, head := range c.heads {
+		after := seen.Get(head.Origin)
+		if head.Origin == d.GetOrigin() || head.Seq <= after {
+			continue
+		}
+		prefix := append(append(decisionPrefix(c.id, class), head.Origin...), 0)
+		found, err := r.scanDecisions(binary.BigEndian.AppendUint64(slices.Clone(prefix), after+1), keyAfter(prefix))
+		if err != nil {
+			return nil, err
+		}
+		unseen = append(unseen, found...)
+	}
+	return unseen, nil
+}
+
+// decisionsToSend returns the decisions for a snapshot. If it leaves some out, the receiver can't tell why the
+// remaining ones are void.
+func (r Reader) decisionsToSend(conv event.Conv) ([]*logpb.Decision, error) {
+	all, err := r.allDecisions(conv)
+	if err != nil || len(all) <= maxSentDecisions {
+		return all, err
+	}
+	slices.SortFunc(all, authority.Order)
+	latest := all[len(all)-maxSentDecisions:]
+	for _, d := range latest {
+		for _, x := range d.GetChanges() {
+			x.StaysVoid = x.GetIsVoid()
+		}
+	}
+	return latest, nil
+}
+
+// forgetAuthors removes the decisions of a room from the lists of their authors.
+func (t *txn) forgetAuthors(conv event.Conv) error {
+	all, err := t.allDecisions(conv)
+	for _, d := range all {
+		if user := accountBehind(d); user != "" {
+			err = errors.Join(err, t.delete(authoredKey(user, decisionKey(conv, d))))
+		}
+	}
+	return err
+}

@@ -1,0 +1,173 @@
+package state
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/parley-chat/parley/region/commitlog/internal/authority"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// A region undoes what has lost a conflict with ordinary joins, leaves, roles and settings, marked with event.Undo.
+// People see them in the room, and clients, databases and regions of earlier versions apply them like any other. They
+// have no say in later conflicts: if a verdict changes again, so does the room.
+
+// stateOf reports whether a right is held in a room now, and the place of the event that made it so.
+func (t *txn) stateOf(c *conversation, r authority.Right) (isHeld bool, since event.Place, err error) {
+	switch r.Kind {
+	case logpb.Right_MEMBERSHIP:
+		m, err := t.membership(c, r.User)
+		return m != nil && !m.GetLeft(), membershipPlace(m), err
+	case logpb.Right_OWNERSHIP:
+		m, err := t.membership(c, r.User)
+		role, roleErr := t.role(c.id, r.User)
+		return isOwner(m), rolePlace(role), errors.Join(err, roleErr)
+	case logpb.Right_NO_BAN_BY_OWNER, logpb.Right_NO_BAN_BY_ADMINISTRATOR:
+		ban, err := t.ban(c.id, r.User)
+		latest := ban.GetByOwner()
+		if r.Kind == logpb.Right_NO_BAN_BY_ADMINISTRATOR {
+			latest = ban.GetByAdministrator()
+		}
+		return latest == nil || latest.GetLifted(), banPlace(latest), err
+	case logpb.Right_UNDELETED_ROOM:
+		return !c.settings.IsHidden(), settingPlace(visibilityIn(c.settings)), nil
+	default:
+		texts := settingRights[r.Kind]
+		for _, s := range c.settings.GetLatest() {
+			if slices.Contains(texts[:], s.GetText()) {
+				return s.GetText() == texts[0], settingPlace(s), nil
+			}
+		}
+		return pairOf(texts[0])[1] == texts[0], event.Place{}, nil // each setting is off at first
+	}
+}
+
+// undoer writes the events that make a room agree with its ledger.
+type undoer struct {
+	t      *txn
+	c      *conversation
+	ledger *authority.Ledger
+}
+
+// undo makes a room agree with its ledger about some rights, and about the other rights of their users.
+func (t *txn) undo(c *conversation, ledger *authority.Ledger, rights []authority.Right) error {
+	commandBasis := t.basis
+	defer func() { t.basis = commandBasis }()
+	t.basis = nil
+	settings, named := make(map[logpb.Right]bool), make(map[string]bool)
+	for _, r := range rights {
+		if r.User == "" {
+			settings[r.Kind] = true
+		} else {
+			named[r.User] = true
+		}
+	}
+	u, users := undoer{t, c, ledger}, slices.Sorted(maps.Keys(named))
+	// Whoever has lost their place leaves first, and so receives nothing else.
+	err := u.changeMembers(users, event.KindLeave, logpb.Right_MEMBERSHIP, false)
+	for _, kind := range slices.Sorted(maps.Keys(settings)) {
+		err = errors.Join(err, u.changeSetting(kind))
+	}
+	for _, user := range users {
+		err = errors.Join(err, u.changeBans(user))
+	}
+	return errors.Join(err,
+		u.changeMembers(users, event.KindJoin, logpb.Right_MEMBERSHIP, true),
+		u.changeMembers(users, event.KindRole, logpb.Right_OWNERSHIP, true),
+		u.changeMembers(users, event.KindRole, logpb.Right_OWNERSHIP, false))
+}
+
+// compare returns whether a right must be held, and whether the room differs. It doesn't if an event that is missing
+// from the ledger has changed the right last, as a snapshot may report.
+func (u undoer) compare(r authority.Right) (want, differs bool, err error) {
+	want, isKnown := u.ledger.Holds(r)
+	isHeld, since, err := u.t.stateOf(u.c, r)
+	return want, err == nil && isKnown && want != isHeld && !u.ledger.Latest(r).Before(since), err
+}
+
+func (u undoer) write(e *event.Event) error {
+	e.From, e.Data = cmp.Or(e.From, event.Administrator), []byte(event.Undo)
+	_, err := u.t.writeServerEvent(u.c, e) // a refusal is for a name that no event could have had
+	return err
+}
+
+func (u undoer) changeSetting(kind logpb.Right) error {
+	want, differs, err := u.compare(authority.Right{Kind: kind})
+	if !differs {
+		return err
+	}
+	text := settingRights[kind][1]
+	if want {
+		text = settingRights[kind][0]
+	}
+	return u.write(&event.Event{Kind: event.KindSetting, Text: text})
+}
+
+// changeBans bans a user or lifts the ban. The sender says whose ban it is, and an administrator's lifting ends both.
+func (u undoer) changeBans(user string) error {
+	mustRepeat := false
+	for _, r := range absenceOfBans(user) {
+		want, differs, err := u.compare(r)
+		if err != nil {
+			return err
+		}
+		if !differs && !mustRepeat {
+			continue
+		}
+		e := &event.Event{Kind: event.KindSetting, Text: event.BanSetting(user, !want || mustRepeat)}
+		if r.Kind == logpb.Right_NO_BAN_BY_OWNER {
+			if e.From = user; u.ledger.Restriction(r) != nil {
+				e.From = cmp.Or(u.ledger.Restriction(r).Of.GetBasis().GetUser(), user)
+			}
+		} else if want {
+			if mustRepeat, err = u.keepsOwnersBan(user); err != nil {
+				return err
+			}
+		}
+		if err := u.write(e); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// keepsOwnersBan reports whether an owner's ban is in force, and stays so.
+func (u undoer) keepsOwnersBan(user string) (bool, error) {
+	r := authority.Right{Kind: logpb.Right_NO_BAN_BY_OWNER, User: user}
+	_, differs, err := u.compare(r)
+	isHeld, _, stateErr := u.t.stateOf(u.c, r)
+	return isHeld == differs, errors.Join(err, stateErr)
+}
+
+// changeMembers writes events of a kind for those of some users who must get a right, or lose it.
+func (u undoer) changeMembers(users []string, kind string, right logpb.Right, isGrant bool) error {
+	role := event.RoleMember
+	if kind == event.KindRole && isGrant {
+		role = event.RoleOwner
+	}
+	var changed []event.Member
+	for _, user := range users {
+		want, differs, err := u.compare(authority.Right{Kind: right, User: user})
+		m, memberErr := u.t.membership(u.c, user)
+		if err := errors.Join(err, memberErr); err != nil {
+			return err
+		}
+		if differs && want == isGrant && m != nil && m.GetLeft() == (kind == event.KindJoin) {
+			changed = append(changed, event.Member{User: user, Home: m.GetMember().GetHome(), Role: role})
+		}
+	}
+	for some := range slices.Chunk(changed, maxEvicted) {
+		e := roleEvent("", role, some)
+		if kind != event.KindRole {
+			e.Kind, e.Text = kind, strings.TrimPrefix(e.Text, role+" ")
+		}
+		if err := u.write(e); err != nil {
+			return err
+		}
+	}
+	return nil
+}
