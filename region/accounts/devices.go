@@ -31,6 +31,9 @@ type SignIn struct {
 	Expires       time.Time
 	// Passkey is the one that was used, with its new SignCount, or nil.
 	Passkey *Passkey
+	// Approver is the ID of the device that has approved this one in place of a credential, or "". The new device ends
+	// if a region that doesn't know of it yet signs the approver out.
+	Approver string
 }
 
 // IsDeviceID reports whether a token ID is that of a Device. Only such tokens are valid for a built-in account.
@@ -77,6 +80,12 @@ func (ls *Logins) AddDevice(ctx context.Context, l *Login, s SignIn) (Device, er
 		c := &logpb.LoginChange{Expect: expect(l.record, state.FieldPassword), Set: []*logpb.LoginField{
 			{Name: id, Label: s.Name, Address: s.Address, Created: now.UnixMilli(), Expires: s.Expires.UnixMilli()},
 		}}
+		if s.Approver != "" {
+			if state.LoginField(l.record, s.Approver) == nil {
+				return Device{}, ErrStale
+			}
+			c.Approver, c.Expect = s.Approver, append(c.Expect, expect(l.record, s.Approver)...)
+		}
 		if s.Passkey != nil {
 			name := passkeyFieldName(s.Passkey.ID)
 			if state.LoginField(l.record, name) == nil {
@@ -99,7 +108,8 @@ func (ls *Logins) AddDevice(ctx context.Context, l *Login, s SignIn) (Device, er
 	return Device{}, fmt.Errorf("%w: new tokens of %s are revoked or expired", shard.ErrUnavailable, l.User)
 }
 
-// SignOut revokes the tokens of one of a user's devices.
+// SignOut revokes the tokens of one of a user's devices. The devices that it has approved stay signed in if this region
+// knows them.
 func (ls *Logins) SignOut(ctx context.Context, user, deviceID string) error {
 	l, err := toLogin(readLogin(ctx, ls.shards.OfUser(user), user))
 	if err != nil {

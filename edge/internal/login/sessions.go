@@ -26,7 +26,7 @@ type sessionOptions struct {
 	Token  bool   // return the token instead of setting the cookie
 	Device string // "" for a name from the User-Agent
 
-	notAfter time.Time // the latest expiry, unless zero
+	approver auth.Identity // the session that has approved this one, or zero
 }
 
 // session is the response to such a request.
@@ -46,14 +46,15 @@ func (h *Handler) startSession(
 		return nil, err
 	}
 	s := &session{User: l.User, Expires: now.Add(c.cfg.SessionLife).UTC().Truncate(time.Second)}
-	if !o.notAfter.IsZero() && o.notAfter.Before(s.Expires) {
-		s.Expires = o.notAfter.UTC()
+	if last := o.approver.Expires; !last.IsZero() && last.Before(s.Expires) {
+		s.Expires = last.UTC()
 	}
 	device, err := h.region.Logins.AddDevice(c.ctx, l, accounts.SignIn{
-		Name:    cmp.Or(label(o.Device), deviceName(c.r.UserAgent())),
-		Address: c.address().String(),
-		Expires: s.Expires.Add(maxLeeway),
-		Passkey: passkey,
+		Name:     cmp.Or(label(o.Device), deviceName(c.r.UserAgent())),
+		Address:  c.address().String(),
+		Expires:  s.Expires.Add(maxLeeway),
+		Passkey:  passkey,
+		Approver: o.approver.TokenID,
 	})
 	if err != nil {
 		return nil, err

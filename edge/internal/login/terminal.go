@@ -74,7 +74,7 @@ func (h *Handler) signInTerminal(c *call) (any, error) {
 		if !slices.ContainsFunc(c.login.Devices, func(d accounts.Device) bool { return d.ID == c.identity.TokenID }) {
 			return nil, errSignedOut
 		}
-		o := sessionOptions{Token: true, Device: body.Device, notAfter: c.identity.Expires}
+		o := sessionOptions{Token: true, Device: body.Device, approver: c.identity}
 		return h.startSession(c, c.login, nil, o)
 	})(c)
 }

@@ -2499,6 +2499,7 @@ type Revocation struct {
 	Expires       int64                  `protobuf:"varint,4,opt,name=expires,proto3" json:"expires,omitempty"`               // when all of these tokens have expired, Unix milliseconds; 0 for never
 	Claimed       bool                   `protobuf:"varint,1300,opt,name=claimed,proto3" json:"claimed,omitempty"`            // never stored: a built-in account has the name, so only the tokens of its devices are valid
 	Reserved      bool                   `protobuf:"varint,1301,opt,name=reserved,proto3" json:"reserved,omitempty"`          // never stored: the name is being registered
+	Spared        *Spared                `protobuf:"bytes,2350,opt,name=spared,proto3" json:"spared,omitempty"`               // of a device; absent if it spares all. Set by the state, from version 5 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2575,6 +2576,58 @@ func (x *Revocation) GetReserved() bool {
 	return false
 }
 
+func (x *Revocation) GetSpared() *Spared {
+	if x != nil {
+		return x.Spared
+	}
+	return nil
+}
+
+// Spared lists the devices that stay signed in although their approver is revoked: see state/sign_outs.go.
+type Spared struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Devices       []string               `protobuf:"bytes,1,rep,name=devices,proto3" json:"devices,omitempty"` // sorted
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Spared) Reset() {
+	*x = Spared{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Spared) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Spared) ProtoMessage() {}
+
+func (x *Spared) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Spared.ProtoReflect.Descriptor instead.
+func (*Spared) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *Spared) GetDevices() []string {
+	if x != nil {
+		return x.Devices
+	}
+	return nil
+}
+
 // Bot is an account that a user has created for a program, and its token. All regions have it, in the shard of that user.
 type Bot struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -2592,7 +2645,7 @@ type Bot struct {
 
 func (x *Bot) Reset() {
 	*x = Bot{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[21]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2604,7 +2657,7 @@ func (x *Bot) String() string {
 func (*Bot) ProtoMessage() {}
 
 func (x *Bot) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[21]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2617,7 +2670,7 @@ func (x *Bot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bot.ProtoReflect.Descriptor instead.
 func (*Bot) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{21}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Bot) GetUser() string {
@@ -2694,7 +2747,7 @@ type Outcome struct {
 
 func (x *Outcome) Reset() {
 	*x = Outcome{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[22]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2706,7 +2759,7 @@ func (x *Outcome) String() string {
 func (*Outcome) ProtoMessage() {}
 
 func (x *Outcome) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[22]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2719,7 +2772,7 @@ func (x *Outcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outcome.ProtoReflect.Descriptor instead.
 func (*Outcome) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{22}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Outcome) GetCode() string {
@@ -2797,7 +2850,7 @@ type Outcomes struct {
 
 func (x *Outcomes) Reset() {
 	*x = Outcomes{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[23]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2809,7 +2862,7 @@ func (x *Outcomes) String() string {
 func (*Outcomes) ProtoMessage() {}
 
 func (x *Outcomes) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[23]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2822,7 +2875,7 @@ func (x *Outcomes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outcomes.ProtoReflect.Descriptor instead.
 func (*Outcomes) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{23}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Outcomes) GetGeneration() uint64 {
@@ -2861,7 +2914,7 @@ type Compact struct {
 
 func (x *Compact) Reset() {
 	*x = Compact{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[24]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2873,7 +2926,7 @@ func (x *Compact) String() string {
 func (*Compact) ProtoMessage() {}
 
 func (x *Compact) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[24]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2886,7 +2939,7 @@ func (x *Compact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Compact.ProtoReflect.Descriptor instead.
 func (*Compact) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{24}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Compact) GetRegions() []string {
@@ -2942,7 +2995,7 @@ type PrepareMove struct {
 
 func (x *PrepareMove) Reset() {
 	*x = PrepareMove{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[25]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2954,7 +3007,7 @@ func (x *PrepareMove) String() string {
 func (*PrepareMove) ProtoMessage() {}
 
 func (x *PrepareMove) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[25]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2967,7 +3020,7 @@ func (x *PrepareMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrepareMove.ProtoReflect.Descriptor instead.
 func (*PrepareMove) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{25}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *PrepareMove) GetUserHome() *UserHome {
@@ -2998,7 +3051,7 @@ type Moving struct {
 
 func (x *Moving) Reset() {
 	*x = Moving{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[26]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3010,7 +3063,7 @@ func (x *Moving) String() string {
 func (*Moving) ProtoMessage() {}
 
 func (x *Moving) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[26]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3023,7 +3076,7 @@ func (x *Moving) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Moving.ProtoReflect.Descriptor instead.
 func (*Moving) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{26}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Moving) GetUser() string {
@@ -3068,7 +3121,7 @@ type Failover struct {
 
 func (x *Failover) Reset() {
 	*x = Failover{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[27]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3080,7 +3133,7 @@ func (x *Failover) String() string {
 func (*Failover) ProtoMessage() {}
 
 func (x *Failover) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[27]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3093,7 +3146,7 @@ func (x *Failover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Failover.ProtoReflect.Descriptor instead.
 func (*Failover) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{27}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Failover) GetRegion() string {
@@ -3143,7 +3196,7 @@ type RemovedRegion struct {
 
 func (x *RemovedRegion) Reset() {
 	*x = RemovedRegion{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[28]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3155,7 +3208,7 @@ func (x *RemovedRegion) String() string {
 func (*RemovedRegion) ProtoMessage() {}
 
 func (x *RemovedRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[28]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3168,7 +3221,7 @@ func (x *RemovedRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovedRegion.ProtoReflect.Descriptor instead.
 func (*RemovedRegion) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{28}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *RemovedRegion) GetRegion() string {
@@ -3205,7 +3258,7 @@ type ReaderPosition struct {
 
 func (x *ReaderPosition) Reset() {
 	*x = ReaderPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[29]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3217,7 +3270,7 @@ func (x *ReaderPosition) String() string {
 func (*ReaderPosition) ProtoMessage() {}
 
 func (x *ReaderPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[29]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3230,7 +3283,7 @@ func (x *ReaderPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReaderPosition.ProtoReflect.Descriptor instead.
 func (*ReaderPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{29}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *ReaderPosition) GetRegion() string {
@@ -3273,7 +3326,7 @@ type ExportPosition struct {
 
 func (x *ExportPosition) Reset() {
 	*x = ExportPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[30]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3285,7 +3338,7 @@ func (x *ExportPosition) String() string {
 func (*ExportPosition) ProtoMessage() {}
 
 func (x *ExportPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[30]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3298,7 +3351,7 @@ func (x *ExportPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportPosition.ProtoReflect.Descriptor instead.
 func (*ExportPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{30}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *ExportPosition) GetTarget() string {
@@ -3335,7 +3388,7 @@ type EraseEvents struct {
 
 func (x *EraseEvents) Reset() {
 	*x = EraseEvents{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3347,7 +3400,7 @@ func (x *EraseEvents) String() string {
 func (*EraseEvents) ProtoMessage() {}
 
 func (x *EraseEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3360,7 +3413,7 @@ func (x *EraseEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseEvents.ProtoReflect.Descriptor instead.
 func (*EraseEvents) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{31}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *EraseEvents) GetConv() []byte {
@@ -3404,7 +3457,7 @@ type Backfill struct {
 
 func (x *Backfill) Reset() {
 	*x = Backfill{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3416,7 +3469,7 @@ func (x *Backfill) String() string {
 func (*Backfill) ProtoMessage() {}
 
 func (x *Backfill) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3429,7 +3482,7 @@ func (x *Backfill) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backfill.ProtoReflect.Descriptor instead.
 func (*Backfill) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{32}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Backfill) GetConv() []byte {
@@ -3472,7 +3525,7 @@ type DropReplica struct {
 
 func (x *DropReplica) Reset() {
 	*x = DropReplica{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3484,7 +3537,7 @@ func (x *DropReplica) String() string {
 func (*DropReplica) ProtoMessage() {}
 
 func (x *DropReplica) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3497,7 +3550,7 @@ func (x *DropReplica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DropReplica.ProtoReflect.Descriptor instead.
 func (*DropReplica) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{33}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *DropReplica) GetConv() []byte {
@@ -3532,7 +3585,7 @@ type TrimContent struct {
 
 func (x *TrimContent) Reset() {
 	*x = TrimContent{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3544,7 +3597,7 @@ func (x *TrimContent) String() string {
 func (*TrimContent) ProtoMessage() {}
 
 func (x *TrimContent) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3557,7 +3610,7 @@ func (x *TrimContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimContent.ProtoReflect.Descriptor instead.
 func (*TrimContent) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{34}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *TrimContent) GetUpto() uint64 {
@@ -3592,7 +3645,7 @@ type ConversationChange struct {
 
 func (x *ConversationChange) Reset() {
 	*x = ConversationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3604,7 +3657,7 @@ func (x *ConversationChange) String() string {
 func (*ConversationChange) ProtoMessage() {}
 
 func (x *ConversationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3617,7 +3670,7 @@ func (x *ConversationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationChange.ProtoReflect.Descriptor instead.
 func (*ConversationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{35}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ConversationChange) GetConv() []byte {
@@ -3718,7 +3771,7 @@ type UserHome struct {
 
 func (x *UserHome) Reset() {
 	*x = UserHome{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3730,7 +3783,7 @@ func (x *UserHome) String() string {
 func (*UserHome) ProtoMessage() {}
 
 func (x *UserHome) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3743,7 +3796,7 @@ func (x *UserHome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserHome.ProtoReflect.Descriptor instead.
 func (*UserHome) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{36}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *UserHome) GetUser() string {
@@ -3888,7 +3941,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3900,7 +3953,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3913,7 +3966,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{37}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Profile) GetUser() string {
@@ -4018,7 +4071,7 @@ type UserStatus struct {
 
 func (x *UserStatus) Reset() {
 	*x = UserStatus{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4030,7 +4083,7 @@ func (x *UserStatus) String() string {
 func (*UserStatus) ProtoMessage() {}
 
 func (x *UserStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4043,7 +4096,7 @@ func (x *UserStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserStatus.ProtoReflect.Descriptor instead.
 func (*UserStatus) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{38}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *UserStatus) GetText() string {
@@ -4073,7 +4126,7 @@ type ProfileChange struct {
 
 func (x *ProfileChange) Reset() {
 	*x = ProfileChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4085,7 +4138,7 @@ func (x *ProfileChange) String() string {
 func (*ProfileChange) ProtoMessage() {}
 
 func (x *ProfileChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4098,7 +4151,7 @@ func (x *ProfileChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileChange.ProtoReflect.Descriptor instead.
 func (*ProfileChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{39}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *ProfileChange) GetProfile() *Profile {
@@ -4154,7 +4207,7 @@ type NotificationSettings struct {
 
 func (x *NotificationSettings) Reset() {
 	*x = NotificationSettings{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4166,7 +4219,7 @@ func (x *NotificationSettings) String() string {
 func (*NotificationSettings) ProtoMessage() {}
 
 func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4179,7 +4232,7 @@ func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationSettings.ProtoReflect.Descriptor instead.
 func (*NotificationSettings) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{40}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *NotificationSettings) GetUser() string {
@@ -4299,7 +4352,7 @@ type EmailCode struct {
 
 func (x *EmailCode) Reset() {
 	*x = EmailCode{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4311,7 +4364,7 @@ func (x *EmailCode) String() string {
 func (*EmailCode) ProtoMessage() {}
 
 func (x *EmailCode) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4324,7 +4377,7 @@ func (x *EmailCode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EmailCode.ProtoReflect.Descriptor instead.
 func (*EmailCode) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{41}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *EmailCode) GetCode() string {
@@ -4360,7 +4413,7 @@ type MailQuota struct {
 
 func (x *MailQuota) Reset() {
 	*x = MailQuota{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4372,7 +4425,7 @@ func (x *MailQuota) String() string {
 func (*MailQuota) ProtoMessage() {}
 
 func (x *MailQuota) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4385,7 +4438,7 @@ func (x *MailQuota) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailQuota.ProtoReflect.Descriptor instead.
 func (*MailQuota) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *MailQuota) GetSubject() []byte {
@@ -4424,7 +4477,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4436,7 +4489,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4449,7 +4502,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -4506,7 +4559,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4518,7 +4571,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4531,7 +4584,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *QuietHours) GetFrom() uint32 {
@@ -4578,7 +4631,7 @@ type NotificationChange struct {
 
 func (x *NotificationChange) Reset() {
 	*x = NotificationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4590,7 +4643,7 @@ func (x *NotificationChange) String() string {
 func (*NotificationChange) ProtoMessage() {}
 
 func (x *NotificationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4603,7 +4656,7 @@ func (x *NotificationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationChange.ProtoReflect.Descriptor instead.
 func (*NotificationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *NotificationChange) GetUser() string {
@@ -4728,7 +4781,7 @@ type Notice struct {
 
 func (x *Notice) Reset() {
 	*x = Notice{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4740,7 +4793,7 @@ func (x *Notice) String() string {
 func (*Notice) ProtoMessage() {}
 
 func (x *Notice) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4753,7 +4806,7 @@ func (x *Notice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notice.ProtoReflect.Descriptor instead.
 func (*Notice) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Notice) GetUser() string {
@@ -4860,7 +4913,7 @@ type Notices struct {
 
 func (x *Notices) Reset() {
 	*x = Notices{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4872,7 +4925,7 @@ func (x *Notices) String() string {
 func (*Notices) ProtoMessage() {}
 
 func (x *Notices) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4885,7 +4938,7 @@ func (x *Notices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notices.ProtoReflect.Descriptor instead.
 func (*Notices) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Notices) GetPut() []*Notice {
@@ -4935,7 +4988,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4947,7 +5000,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4960,7 +5013,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Invitation) GetConv() []byte {
@@ -5046,7 +5099,7 @@ type InvitationMove struct {
 
 func (x *InvitationMove) Reset() {
 	*x = InvitationMove{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5058,7 +5111,7 @@ func (x *InvitationMove) String() string {
 func (*InvitationMove) ProtoMessage() {}
 
 func (x *InvitationMove) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5071,7 +5124,7 @@ func (x *InvitationMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationMove.ProtoReflect.Descriptor instead.
 func (*InvitationMove) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *InvitationMove) GetInvitation() *Invitation {
@@ -5114,7 +5167,7 @@ type Joins struct {
 
 func (x *Joins) Reset() {
 	*x = Joins{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5126,7 +5179,7 @@ func (x *Joins) String() string {
 func (*Joins) ProtoMessage() {}
 
 func (x *Joins) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5139,7 +5192,7 @@ func (x *Joins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Joins.ProtoReflect.Descriptor instead.
 func (*Joins) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Joins) GetConv() []byte {
@@ -5175,7 +5228,7 @@ type InvitationChange struct {
 
 func (x *InvitationChange) Reset() {
 	*x = InvitationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5187,7 +5240,7 @@ func (x *InvitationChange) String() string {
 func (*InvitationChange) ProtoMessage() {}
 
 func (x *InvitationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5200,7 +5253,7 @@ func (x *InvitationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationChange.ProtoReflect.Descriptor instead.
 func (*InvitationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *InvitationChange) GetInvitation() *Invitation {
@@ -5240,7 +5293,7 @@ type ReplicationBatch struct {
 
 func (x *ReplicationBatch) Reset() {
 	*x = ReplicationBatch{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5252,7 +5305,7 @@ func (x *ReplicationBatch) String() string {
 func (*ReplicationBatch) ProtoMessage() {}
 
 func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5265,7 +5318,7 @@ func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationBatch.ProtoReflect.Descriptor instead.
 func (*ReplicationBatch) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *ReplicationBatch) GetOrigin() string {
@@ -5329,7 +5382,7 @@ type Reconciliation struct {
 
 func (x *Reconciliation) Reset() {
 	*x = Reconciliation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5341,7 +5394,7 @@ func (x *Reconciliation) String() string {
 func (*Reconciliation) ProtoMessage() {}
 
 func (x *Reconciliation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5354,7 +5407,7 @@ func (x *Reconciliation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reconciliation.ProtoReflect.Descriptor instead.
 func (*Reconciliation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Reconciliation) GetDone() bool {
@@ -5394,7 +5447,7 @@ type ReplicationItem struct {
 
 func (x *ReplicationItem) Reset() {
 	*x = ReplicationItem{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5406,7 +5459,7 @@ func (x *ReplicationItem) String() string {
 func (*ReplicationItem) ProtoMessage() {}
 
 func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5419,7 +5472,7 @@ func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationItem.ProtoReflect.Descriptor instead.
 func (*ReplicationItem) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *ReplicationItem) GetEvent() *Event {
@@ -5489,7 +5542,7 @@ type LostEvents struct {
 
 func (x *LostEvents) Reset() {
 	*x = LostEvents{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5501,7 +5554,7 @@ func (x *LostEvents) String() string {
 func (*LostEvents) ProtoMessage() {}
 
 func (x *LostEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5514,7 +5567,7 @@ func (x *LostEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostEvents.ProtoReflect.Descriptor instead.
 func (*LostEvents) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *LostEvents) GetConv() []byte {
@@ -5565,7 +5618,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5577,7 +5630,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5590,7 +5643,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Conversation) GetKind() string {
@@ -5785,7 +5838,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5797,7 +5850,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5810,7 +5863,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Thread) GetReplies() uint32 {
@@ -5833,7 +5886,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5845,7 +5898,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5858,7 +5911,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *EventRef) GetOrigin() string {
@@ -5902,7 +5955,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5914,7 +5967,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5927,7 +5980,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Replica) GetRegion() string {
@@ -5974,7 +6027,7 @@ type IdempotencyKey struct {
 
 func (x *IdempotencyKey) Reset() {
 	*x = IdempotencyKey{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5986,7 +6039,7 @@ func (x *IdempotencyKey) String() string {
 func (*IdempotencyKey) ProtoMessage() {}
 
 func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5999,7 +6052,7 @@ func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdempotencyKey.ProtoReflect.Descriptor instead.
 func (*IdempotencyKey) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *IdempotencyKey) GetOrigin() string {
@@ -6077,7 +6130,7 @@ type Meta struct {
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6089,7 +6142,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6102,7 +6155,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Meta) GetApplied() uint64 {
@@ -6244,7 +6297,7 @@ type LinkPosition struct {
 
 func (x *LinkPosition) Reset() {
 	*x = LinkPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6256,7 +6309,7 @@ func (x *LinkPosition) String() string {
 func (*LinkPosition) ProtoMessage() {}
 
 func (x *LinkPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6269,7 +6322,7 @@ func (x *LinkPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPosition.ProtoReflect.Descriptor instead.
 func (*LinkPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *LinkPosition) GetOrigin() string {
@@ -6325,7 +6378,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6337,7 +6390,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6350,7 +6403,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Row) GetConv() []byte {
@@ -6486,7 +6539,7 @@ type ConversationInfo struct {
 
 func (x *ConversationInfo) Reset() {
 	*x = ConversationInfo{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6498,7 +6551,7 @@ func (x *ConversationInfo) String() string {
 func (*ConversationInfo) ProtoMessage() {}
 
 func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6511,7 +6564,7 @@ func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationInfo.ProtoReflect.Descriptor instead.
 func (*ConversationInfo) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{64}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *ConversationInfo) GetKind() string {
@@ -6886,7 +6939,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\vaccepted_by\x18  \x01(\tR\n" +
 	"acceptedBy\x12\x1d\n" +
 	"\n" +
-	"request_id\x18< \x01(\fR\trequestId\"\xa1\x01\n" +
+	"request_id\x18< \x01(\fR\trequestId\"\xd1\x01\n" +
 	"\n" +
 	"Revocation\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x19\n" +
@@ -6896,7 +6949,10 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\aclaimed\x18\x94\n" +
 	" \x01(\bR\aclaimed\x12\x1b\n" +
 	"\breserved\x18\x95\n" +
-	" \x01(\bR\breserved\"\xc2\x01\n" +
+	" \x01(\bR\breserved\x12.\n" +
+	"\x06spared\x18\xae\x12 \x01(\v2\x15.parley.log.v1.SparedR\x06spared\"\"\n" +
+	"\x06Spared\x12\x18\n" +
+	"\adevices\x18\x01 \x03(\tR\adevices\"\xc2\x01\n" +
 	"\x03Bot\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04hash\x18\x02 \x01(\fR\x04hash\x12\x14\n" +
@@ -7301,7 +7357,7 @@ func file_region_commitlog_logpb_log_proto_rawDescGZIP() []byte {
 	return file_region_commitlog_logpb_log_proto_rawDescData
 }
 
-var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 65)
+var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 66)
 var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*Event)(nil),                // 0: parley.log.v1.Event
 	(*File)(nil),                 // 1: parley.log.v1.File
@@ -7324,249 +7380,251 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*Bootstrap)(nil),            // 18: parley.log.v1.Bootstrap
 	(*Command)(nil),              // 19: parley.log.v1.Command
 	(*Revocation)(nil),           // 20: parley.log.v1.Revocation
-	(*Bot)(nil),                  // 21: parley.log.v1.Bot
-	(*Outcome)(nil),              // 22: parley.log.v1.Outcome
-	(*Outcomes)(nil),             // 23: parley.log.v1.Outcomes
-	(*Compact)(nil),              // 24: parley.log.v1.Compact
-	(*PrepareMove)(nil),          // 25: parley.log.v1.PrepareMove
-	(*Moving)(nil),               // 26: parley.log.v1.Moving
-	(*Failover)(nil),             // 27: parley.log.v1.Failover
-	(*RemovedRegion)(nil),        // 28: parley.log.v1.RemovedRegion
-	(*ReaderPosition)(nil),       // 29: parley.log.v1.ReaderPosition
-	(*ExportPosition)(nil),       // 30: parley.log.v1.ExportPosition
-	(*EraseEvents)(nil),          // 31: parley.log.v1.EraseEvents
-	(*Backfill)(nil),             // 32: parley.log.v1.Backfill
-	(*DropReplica)(nil),          // 33: parley.log.v1.DropReplica
-	(*TrimContent)(nil),          // 34: parley.log.v1.TrimContent
-	(*ConversationChange)(nil),   // 35: parley.log.v1.ConversationChange
-	(*UserHome)(nil),             // 36: parley.log.v1.UserHome
-	(*Profile)(nil),              // 37: parley.log.v1.Profile
-	(*UserStatus)(nil),           // 38: parley.log.v1.UserStatus
-	(*ProfileChange)(nil),        // 39: parley.log.v1.ProfileChange
-	(*NotificationSettings)(nil), // 40: parley.log.v1.NotificationSettings
-	(*EmailCode)(nil),            // 41: parley.log.v1.EmailCode
-	(*MailQuota)(nil),            // 42: parley.log.v1.MailQuota
-	(*PushSubscription)(nil),     // 43: parley.log.v1.PushSubscription
-	(*QuietHours)(nil),           // 44: parley.log.v1.QuietHours
-	(*NotificationChange)(nil),   // 45: parley.log.v1.NotificationChange
-	(*Notice)(nil),               // 46: parley.log.v1.Notice
-	(*Notices)(nil),              // 47: parley.log.v1.Notices
-	(*Invitation)(nil),           // 48: parley.log.v1.Invitation
-	(*InvitationMove)(nil),       // 49: parley.log.v1.InvitationMove
-	(*Joins)(nil),                // 50: parley.log.v1.Joins
-	(*InvitationChange)(nil),     // 51: parley.log.v1.InvitationChange
-	(*ReplicationBatch)(nil),     // 52: parley.log.v1.ReplicationBatch
-	(*Reconciliation)(nil),       // 53: parley.log.v1.Reconciliation
-	(*ReplicationItem)(nil),      // 54: parley.log.v1.ReplicationItem
-	(*LostEvents)(nil),           // 55: parley.log.v1.LostEvents
-	(*Conversation)(nil),         // 56: parley.log.v1.Conversation
-	(*Thread)(nil),               // 57: parley.log.v1.Thread
-	(*EventRef)(nil),             // 58: parley.log.v1.EventRef
-	(*Replica)(nil),              // 59: parley.log.v1.Replica
-	(*IdempotencyKey)(nil),       // 60: parley.log.v1.IdempotencyKey
-	(*Meta)(nil),                 // 61: parley.log.v1.Meta
-	(*LinkPosition)(nil),         // 62: parley.log.v1.LinkPosition
-	(*Row)(nil),                  // 63: parley.log.v1.Row
-	(*ConversationInfo)(nil),     // 64: parley.log.v1.ConversationInfo
-	(*Pos)(nil),                  // 65: parley.log.v1.Pos
-	(*Ban)(nil),                  // 66: parley.log.v1.Ban
-	(*Decision)(nil),             // 67: parley.log.v1.Decision
-	(*RoomSettings)(nil),         // 68: parley.log.v1.RoomSettings
-	(*Zone)(nil),                 // 69: parley.log.v1.Zone
-	(*FieldStamps)(nil),          // 70: parley.log.v1.FieldStamps
-	(*Report)(nil),               // 71: parley.log.v1.Report
-	(*AddRecords)(nil),           // 72: parley.log.v1.AddRecords
-	(*Retention)(nil),            // 73: parley.log.v1.Retention
-	(*Measurements)(nil),         // 74: parley.log.v1.Measurements
-	(*AuditEntry)(nil),           // 75: parley.log.v1.AuditEntry
-	(*Seen)(nil),                 // 76: parley.log.v1.Seen
-	(*Binding)(nil),              // 77: parley.log.v1.Binding
-	(*Reservation)(nil),          // 78: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 79: parley.log.v1.LoginChange
-	(*Login)(nil),                // 80: parley.log.v1.Login
-	(*HiddenRoom)(nil),           // 81: parley.log.v1.HiddenRoom
-	(*Newcomers)(nil),            // 82: parley.log.v1.Newcomers
-	(*Account)(nil),              // 83: parley.log.v1.Account
-	(*KeysInUse)(nil),            // 84: parley.log.v1.KeysInUse
-	(*Placement)(nil),            // 85: parley.log.v1.Placement
-	(*RecordSet)(nil),            // 86: parley.log.v1.RecordSet
-	(*DeliveryTrace)(nil),        // 87: parley.log.v1.DeliveryTrace
+	(*Spared)(nil),               // 21: parley.log.v1.Spared
+	(*Bot)(nil),                  // 22: parley.log.v1.Bot
+	(*Outcome)(nil),              // 23: parley.log.v1.Outcome
+	(*Outcomes)(nil),             // 24: parley.log.v1.Outcomes
+	(*Compact)(nil),              // 25: parley.log.v1.Compact
+	(*PrepareMove)(nil),          // 26: parley.log.v1.PrepareMove
+	(*Moving)(nil),               // 27: parley.log.v1.Moving
+	(*Failover)(nil),             // 28: parley.log.v1.Failover
+	(*RemovedRegion)(nil),        // 29: parley.log.v1.RemovedRegion
+	(*ReaderPosition)(nil),       // 30: parley.log.v1.ReaderPosition
+	(*ExportPosition)(nil),       // 31: parley.log.v1.ExportPosition
+	(*EraseEvents)(nil),          // 32: parley.log.v1.EraseEvents
+	(*Backfill)(nil),             // 33: parley.log.v1.Backfill
+	(*DropReplica)(nil),          // 34: parley.log.v1.DropReplica
+	(*TrimContent)(nil),          // 35: parley.log.v1.TrimContent
+	(*ConversationChange)(nil),   // 36: parley.log.v1.ConversationChange
+	(*UserHome)(nil),             // 37: parley.log.v1.UserHome
+	(*Profile)(nil),              // 38: parley.log.v1.Profile
+	(*UserStatus)(nil),           // 39: parley.log.v1.UserStatus
+	(*ProfileChange)(nil),        // 40: parley.log.v1.ProfileChange
+	(*NotificationSettings)(nil), // 41: parley.log.v1.NotificationSettings
+	(*EmailCode)(nil),            // 42: parley.log.v1.EmailCode
+	(*MailQuota)(nil),            // 43: parley.log.v1.MailQuota
+	(*PushSubscription)(nil),     // 44: parley.log.v1.PushSubscription
+	(*QuietHours)(nil),           // 45: parley.log.v1.QuietHours
+	(*NotificationChange)(nil),   // 46: parley.log.v1.NotificationChange
+	(*Notice)(nil),               // 47: parley.log.v1.Notice
+	(*Notices)(nil),              // 48: parley.log.v1.Notices
+	(*Invitation)(nil),           // 49: parley.log.v1.Invitation
+	(*InvitationMove)(nil),       // 50: parley.log.v1.InvitationMove
+	(*Joins)(nil),                // 51: parley.log.v1.Joins
+	(*InvitationChange)(nil),     // 52: parley.log.v1.InvitationChange
+	(*ReplicationBatch)(nil),     // 53: parley.log.v1.ReplicationBatch
+	(*Reconciliation)(nil),       // 54: parley.log.v1.Reconciliation
+	(*ReplicationItem)(nil),      // 55: parley.log.v1.ReplicationItem
+	(*LostEvents)(nil),           // 56: parley.log.v1.LostEvents
+	(*Conversation)(nil),         // 57: parley.log.v1.Conversation
+	(*Thread)(nil),               // 58: parley.log.v1.Thread
+	(*EventRef)(nil),             // 59: parley.log.v1.EventRef
+	(*Replica)(nil),              // 60: parley.log.v1.Replica
+	(*IdempotencyKey)(nil),       // 61: parley.log.v1.IdempotencyKey
+	(*Meta)(nil),                 // 62: parley.log.v1.Meta
+	(*LinkPosition)(nil),         // 63: parley.log.v1.LinkPosition
+	(*Row)(nil),                  // 64: parley.log.v1.Row
+	(*ConversationInfo)(nil),     // 65: parley.log.v1.ConversationInfo
+	(*Pos)(nil),                  // 66: parley.log.v1.Pos
+	(*Ban)(nil),                  // 67: parley.log.v1.Ban
+	(*Decision)(nil),             // 68: parley.log.v1.Decision
+	(*RoomSettings)(nil),         // 69: parley.log.v1.RoomSettings
+	(*Zone)(nil),                 // 70: parley.log.v1.Zone
+	(*FieldStamps)(nil),          // 71: parley.log.v1.FieldStamps
+	(*Report)(nil),               // 72: parley.log.v1.Report
+	(*AddRecords)(nil),           // 73: parley.log.v1.AddRecords
+	(*Retention)(nil),            // 74: parley.log.v1.Retention
+	(*Measurements)(nil),         // 75: parley.log.v1.Measurements
+	(*AuditEntry)(nil),           // 76: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 77: parley.log.v1.Seen
+	(*Binding)(nil),              // 78: parley.log.v1.Binding
+	(*Reservation)(nil),          // 79: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 80: parley.log.v1.LoginChange
+	(*Login)(nil),                // 81: parley.log.v1.Login
+	(*HiddenRoom)(nil),           // 82: parley.log.v1.HiddenRoom
+	(*Newcomers)(nil),            // 83: parley.log.v1.Newcomers
+	(*Account)(nil),              // 84: parley.log.v1.Account
+	(*KeysInUse)(nil),            // 85: parley.log.v1.KeysInUse
+	(*Placement)(nil),            // 86: parley.log.v1.Placement
+	(*RecordSet)(nil),            // 87: parley.log.v1.RecordSet
+	(*DeliveryTrace)(nil),        // 88: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	3,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
-	65,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
+	66,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
 	1,   // 2: parley.log.v1.Event.files:type_name -> parley.log.v1.File
 	3,   // 3: parley.log.v1.Membership.member:type_name -> parley.log.v1.Member
 	4,   // 4: parley.log.v1.ConversationSnapshot.memberships:type_name -> parley.log.v1.Membership
-	65,  // 5: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
+	66,  // 5: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
 	9,   // 6: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
 	10,  // 7: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
 	8,   // 8: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
-	66,  // 9: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
-	67,  // 10: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
+	67,  // 9: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
+	68,  // 10: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
 	7,   // 11: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
 	6,   // 12: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
-	68,  // 13: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
-	69,  // 14: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
-	65,  // 15: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
-	65,  // 16: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
+	69,  // 13: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
+	70,  // 14: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
+	66,  // 15: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
+	66,  // 16: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
 	16,  // 17: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
 	11,  // 18: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
-	65,  // 19: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
-	65,  // 20: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
-	65,  // 21: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
-	65,  // 22: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
-	65,  // 23: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
-	65,  // 24: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
+	66,  // 19: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
+	66,  // 20: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
+	66,  // 21: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
+	66,  // 22: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
+	66,  // 23: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
+	66,  // 24: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
 	15,  // 25: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
 	15,  // 26: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
-	65,  // 27: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
-	65,  // 28: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
-	65,  // 29: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	70,  // 30: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	66,  // 27: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
+	66,  // 28: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
+	66,  // 29: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
+	71,  // 30: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
 	18,  // 31: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
 	19,  // 32: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
-	52,  // 33: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
-	28,  // 34: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	53,  // 33: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
+	29,  // 34: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
 	0,   // 35: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
-	35,  // 36: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
-	35,  // 37: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
-	35,  // 38: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
-	35,  // 39: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
-	36,  // 40: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
+	36,  // 36: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
+	36,  // 37: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
+	36,  // 38: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
+	36,  // 39: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
+	37,  // 40: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
 	10,  // 41: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
-	34,  // 42: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
-	36,  // 43: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
-	32,  // 44: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
-	33,  // 45: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
-	31,  // 46: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	71,  // 47: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
-	72,  // 48: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
-	71,  // 49: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
-	35,  // 50: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
-	73,  // 51: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
-	74,  // 52: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	75,  // 53: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	76,  // 54: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	35,  // 42: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
+	37,  // 43: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
+	33,  // 44: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
+	34,  // 45: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
+	32,  // 46: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
+	72,  // 47: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
+	73,  // 48: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
+	72,  // 49: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
+	36,  // 50: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
+	74,  // 51: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	75,  // 52: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	76,  // 53: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	77,  // 54: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
 	20,  // 55: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	77,  // 56: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	77,  // 57: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	78,  // 58: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	78,  // 59: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	79,  // 60: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	80,  // 61: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	78,  // 56: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	78,  // 57: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	79,  // 58: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	79,  // 59: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	80,  // 60: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	81,  // 61: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
 	10,  // 62: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
 	12,  // 63: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
-	35,  // 64: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	35,  // 65: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
-	35,  // 66: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	81,  // 67: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
-	50,  // 68: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	82,  // 69: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
-	24,  // 70: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	29,  // 71: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
-	25,  // 72: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
-	26,  // 73: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
-	27,  // 74: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	83,  // 75: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
-	21,  // 76: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
-	30,  // 77: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	37,  // 78: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	39,  // 79: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
-	51,  // 80: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	45,  // 81: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	47,  // 82: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	36,  // 83: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	28,  // 84: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	49,  // 85: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	42,  // 86: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	50,  // 87: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	84,  // 88: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
-	85,  // 89: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
-	36,  // 90: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	36,  // 91: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	65,  // 92: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	7,   // 93: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	65,  // 94: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	0,   // 95: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	65,  // 96: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	3,   // 97: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	65,  // 98: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	69,  // 99: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	20,  // 100: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	37,  // 101: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	77,  // 102: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	80,  // 103: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
-	40,  // 104: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	21,  // 105: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	75,  // 106: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
-	73,  // 107: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
-	71,  // 108: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
-	86,  // 109: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
-	83,  // 110: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	47,  // 111: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	70,  // 112: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	38,  // 113: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	37,  // 114: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	38,  // 115: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	43,  // 116: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	44,  // 117: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	41,  // 118: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	70,  // 119: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	43,  // 120: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	44,  // 121: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	41,  // 122: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	65,  // 123: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	65,  // 124: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	65,  // 125: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	46,  // 126: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	46,  // 127: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	46,  // 128: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	46,  // 129: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	48,  // 130: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 131: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	48,  // 132: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 133: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	54,  // 134: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	53,  // 135: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 136: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	5,   // 137: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	55,  // 138: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	10,  // 139: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	87,  // 140: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	36,  // 141: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	65,  // 142: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	65,  // 143: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	65,  // 144: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	59,  // 145: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	58,  // 146: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	9,   // 147: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	65,  // 148: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	65,  // 149: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	7,   // 150: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	68,  // 151: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	69,  // 152: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	65,  // 153: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	18,  // 154: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	23,  // 155: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	65,  // 156: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	28,  // 157: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	64,  // 158: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	5,   // 159: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	10,  // 160: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	87,  // 161: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	36,  // 162: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	10,  // 163: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	65,  // 164: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	3,   // 165: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	10,  // 166: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	68,  // 167: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	69,  // 168: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	169, // [169:169] is the sub-list for method output_type
-	169, // [169:169] is the sub-list for method input_type
-	169, // [169:169] is the sub-list for extension type_name
-	169, // [169:169] is the sub-list for extension extendee
-	0,   // [0:169] is the sub-list for field type_name
+	36,  // 64: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	36,  // 65: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
+	36,  // 66: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
+	82,  // 67: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
+	51,  // 68: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	83,  // 69: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	25,  // 70: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
+	30,  // 71: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	26,  // 72: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
+	27,  // 73: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
+	28,  // 74: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
+	84,  // 75: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	22,  // 76: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
+	31,  // 77: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	38,  // 78: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	40,  // 79: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
+	52,  // 80: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	46,  // 81: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	48,  // 82: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	37,  // 83: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	29,  // 84: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
+	50,  // 85: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	43,  // 86: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	51,  // 87: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	85,  // 88: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
+	86,  // 89: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	21,  // 90: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
+	37,  // 91: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	37,  // 92: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	66,  // 93: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	7,   // 94: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	66,  // 95: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	0,   // 96: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	66,  // 97: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	3,   // 98: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	66,  // 99: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	70,  // 100: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	20,  // 101: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	38,  // 102: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	78,  // 103: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	81,  // 104: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
+	41,  // 105: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	22,  // 106: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	76,  // 107: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
+	74,  // 108: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
+	72,  // 109: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
+	87,  // 110: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
+	84,  // 111: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	48,  // 112: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	71,  // 113: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	39,  // 114: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	38,  // 115: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	39,  // 116: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	44,  // 117: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	45,  // 118: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	42,  // 119: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	71,  // 120: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	44,  // 121: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	45,  // 122: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	42,  // 123: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	66,  // 124: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	66,  // 125: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	66,  // 126: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	47,  // 127: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	47,  // 128: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	47,  // 129: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	47,  // 130: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	49,  // 131: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 132: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	49,  // 133: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	3,   // 134: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	55,  // 135: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	54,  // 136: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 137: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	5,   // 138: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	56,  // 139: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	10,  // 140: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	88,  // 141: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	37,  // 142: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	66,  // 143: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	66,  // 144: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	66,  // 145: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	60,  // 146: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	59,  // 147: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	9,   // 148: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	66,  // 149: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	66,  // 150: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	7,   // 151: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	69,  // 152: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	70,  // 153: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	66,  // 154: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	18,  // 155: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	24,  // 156: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	66,  // 157: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	29,  // 158: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	65,  // 159: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	5,   // 160: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	10,  // 161: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	88,  // 162: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	37,  // 163: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	10,  // 164: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	66,  // 165: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	3,   // 166: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	10,  // 167: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	69,  // 168: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	70,  // 169: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	170, // [170:170] is the sub-list for method output_type
+	170, // [170:170] is the sub-list for method input_type
+	170, // [170:170] is the sub-list for extension type_name
+	170, // [170:170] is the sub-list for extension extendee
+	0,   // [0:170] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -7590,15 +7648,15 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_rooms_proto_init()
 	file_region_commitlog_logpb_zone_proto_init()
 	file_region_commitlog_logpb_log_proto_msgTypes[12].OneofWrappers = []any{}
-	file_region_commitlog_logpb_log_proto_msgTypes[39].OneofWrappers = []any{}
-	file_region_commitlog_logpb_log_proto_msgTypes[45].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[40].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[46].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_log_proto_rawDesc), len(file_region_commitlog_logpb_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   65,
+			NumMessages:   66,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

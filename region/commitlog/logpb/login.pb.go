@@ -135,18 +135,21 @@ func (x *Login) GetHome() string {
 
 // LoginField is a credential, a link, a device or a role: see state/login_fields.go. The latest stamp counts.
 type LoginField struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	Stamp         int64                  `protobuf:"varint,2,opt,name=stamp,proto3" json:"stamp,omitempty"` // set by the state
-	Removed       bool                   `protobuf:"varint,3,opt,name=removed,proto3" json:"removed,omitempty"`
-	Expires       int64                  `protobuf:"varint,4,opt,name=expires,proto3" json:"expires,omitempty"` // when it is dropped, Unix milliseconds; 0 for never
-	Created       int64                  `protobuf:"varint,5,opt,name=created,proto3" json:"created,omitempty"` // Unix milliseconds
-	Data          []byte                 `protobuf:"bytes,6,opt,name=data,proto3" json:"data,omitempty"`        // a password's hash, a passkey, or the SHA-256 of a link's secret
-	Label         string                 `protobuf:"bytes,7,opt,name=label,proto3" json:"label,omitempty"`      // of a passkey or a device; of a setup link, the user who is redeeming it
-	Address       string                 `protobuf:"bytes,8,opt,name=address,proto3" json:"address,omitempty"`  // an e-mail address, or the network address of a device
-	Count         uint32                 `protobuf:"varint,9,opt,name=count,proto3" json:"count,omitempty"`     // a passkey's signature counter
-	Epoch         int64                  `protobuf:"varint,10,opt,name=epoch,proto3" json:"epoch,omitempty"`    // of a device: the latest sign-out of all devices before it; set by the state
-	Id            []byte                 `protobuf:"bytes,11,opt,name=id,proto3" json:"id,omitempty"`           // of a passkey
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Name    string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Stamp   int64                  `protobuf:"varint,2,opt,name=stamp,proto3" json:"stamp,omitempty"` // set by the state
+	Removed bool                   `protobuf:"varint,3,opt,name=removed,proto3" json:"removed,omitempty"`
+	Expires int64                  `protobuf:"varint,4,opt,name=expires,proto3" json:"expires,omitempty"` // when it is dropped, Unix milliseconds; 0 for never
+	Created int64                  `protobuf:"varint,5,opt,name=created,proto3" json:"created,omitempty"` // Unix milliseconds
+	Data    []byte                 `protobuf:"bytes,6,opt,name=data,proto3" json:"data,omitempty"`        // a password's hash, a passkey, or the SHA-256 of a link's secret
+	Label   string                 `protobuf:"bytes,7,opt,name=label,proto3" json:"label,omitempty"`      // of a passkey or a device; of a setup link, the user who is redeeming it
+	Address string                 `protobuf:"bytes,8,opt,name=address,proto3" json:"address,omitempty"`  // an e-mail address, or the network address of a device
+	Count   uint32                 `protobuf:"varint,9,opt,name=count,proto3" json:"count,omitempty"`     // a passkey's signature counter
+	Epoch   int64                  `protobuf:"varint,10,opt,name=epoch,proto3" json:"epoch,omitempty"`    // of a device: the latest sign-out of all devices before it; set by the state
+	Id      []byte                 `protobuf:"bytes,11,opt,name=id,proto3" json:"id,omitempty"`           // of a passkey
+	// What a device rests on: see state/sign_outs.go. Set by the state, from version 5 on.
+	Approvers     []string `protobuf:"bytes,2350,rep,name=approvers,proto3" json:"approvers,omitempty"`                      // the device that approved it, after that device's own approvers
+	SignOuts      *int64   `protobuf:"varint,2351,opt,name=sign_outs,json=signOuts,proto3,oneof" json:"sign_outs,omitempty"` // the sum of each log's latest sign-out of all devices before it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -258,6 +261,20 @@ func (x *LoginField) GetId() []byte {
 	return nil
 }
 
+func (x *LoginField) GetApprovers() []string {
+	if x != nil {
+		return x.Approvers
+	}
+	return nil
+}
+
+func (x *LoginField) GetSignOuts() int64 {
+	if x != nil && x.SignOuts != nil {
+		return *x.SignOuts
+	}
+	return 0
+}
+
 // LoginChange changes a Login atomically.
 type LoginChange struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -270,7 +287,8 @@ type LoginChange struct {
 	SignsOut      bool                   `protobuf:"varint,7,opt,name=signs_out,json=signsOut,proto3" json:"signs_out,omitempty"` // ends all devices but keeps_device
 	KeepsDevice   string                 `protobuf:"bytes,8,opt,name=keeps_device,json=keepsDevice,proto3" json:"keeps_device,omitempty"`
 	Erases        bool                   `protobuf:"varint,9,opt,name=erases,proto3" json:"erases,omitempty"`
-	Handle        []byte                 `protobuf:"bytes,10,opt,name=handle,proto3" json:"handle,omitempty"` // creates the login, provided that this region's reservation for claim still stands
+	Handle        []byte                 `protobuf:"bytes,10,opt,name=handle,proto3" json:"handle,omitempty"`       // creates the login, provided that this region's reservation for claim still stands
+	Approver      string                 `protobuf:"bytes,2350,opt,name=approver,proto3" json:"approver,omitempty"` // the device that has approved those in set; from version 5 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -373,6 +391,13 @@ func (x *LoginChange) GetHandle() []byte {
 		return x.Handle
 	}
 	return nil
+}
+
+func (x *LoginChange) GetApprover() string {
+	if x != nil {
+		return x.Approver
+	}
+	return ""
 }
 
 // Reservation holds a name while a region registers it.
@@ -742,7 +767,7 @@ const file_region_commitlog_logpb_login_proto_rawDesc = "" +
 	"\x06erased\x18\x06 \x01(\x03R\x06erased\x121\n" +
 	"\x06fields\x18\a \x03(\v2\x19.parley.log.v1.LoginFieldR\x06fields\x12 \n" +
 	"\vdeactivated\x18\b \x01(\bR\vdeactivated\x12\x12\n" +
-	"\x04home\x18\t \x01(\tR\x04home\"\x84\x02\n" +
+	"\x04home\x18\t \x01(\tR\x04home\"\xd4\x02\n" +
 	"\n" +
 	"LoginField\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
@@ -756,7 +781,11 @@ const file_region_commitlog_logpb_login_proto_rawDesc = "" +
 	"\x05count\x18\t \x01(\rR\x05count\x12\x14\n" +
 	"\x05epoch\x18\n" +
 	" \x01(\x03R\x05epoch\x12\x0e\n" +
-	"\x02id\x18\v \x01(\fR\x02id\"\xb8\x02\n" +
+	"\x02id\x18\v \x01(\fR\x02id\x12\x1d\n" +
+	"\tapprovers\x18\xae\x12 \x03(\tR\tapprovers\x12!\n" +
+	"\tsign_outs\x18\xaf\x12 \x01(\x03H\x00R\bsignOuts\x88\x01\x01B\f\n" +
+	"\n" +
+	"_sign_outs\"\xd5\x02\n" +
 	"\vLoginChange\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
 	"\x05claim\x18\x02 \x01(\fR\x05claim\x121\n" +
@@ -768,7 +797,8 @@ const file_region_commitlog_logpb_login_proto_rawDesc = "" +
 	"\fkeeps_device\x18\b \x01(\tR\vkeepsDevice\x12\x16\n" +
 	"\x06erases\x18\t \x01(\bR\x06erases\x12\x16\n" +
 	"\x06handle\x18\n" +
-	" \x01(\fR\x06handle\"e\n" +
+	" \x01(\fR\x06handle\x12\x1b\n" +
+	"\bapprover\x18\xae\x12 \x01(\tR\bapprover\"e\n" +
 	"\vReservation\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
 	"\x05claim\x18\x02 \x01(\fR\x05claim\x12\x16\n" +
@@ -844,6 +874,7 @@ func file_region_commitlog_logpb_login_proto_init() {
 	if File_region_commitlog_logpb_login_proto != nil {
 		return
 	}
+	file_region_commitlog_logpb_login_proto_msgTypes[1].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

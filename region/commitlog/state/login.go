@@ -151,7 +151,11 @@ func (t *txn) changeLogin(c *logpb.LoginChange) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	applyLoginChange(l, c, max(t.now, LatestLoginStamp(l)+1, account.GetDeactivated()+1))
+	stamp := max(t.now, LatestLoginStamp(l)+1, account.GetDeactivated()+1)
+	applyLoginChange(l, c, stamp)
+	if result := t.trackDevices(l, c, stamp); result.Refusal != nil {
+		return result, nil
+	}
 	if len(l.GetFields()) > maxLoginFields {
 		return refuse(BadRequest, "login: want up to %d fields", maxLoginFields), nil
 	}
@@ -201,8 +205,10 @@ func (t *txn) mergeLogin(x *logpb.Login, destinations ...string) error {
 	l.Fields = slices.DeleteFunc(l.Fields, func(f *logpb.LoginField) bool {
 		return f.GetExpires() > 0 && f.GetExpires() <= t.now
 	})
+	void, voidErr := t.dropVoidDevices(l)
 	ended, err := t.dropEndedFields(l, account)
-	for _, f := range slices.Concat(lost, ended) {
+	err = errors.Join(err, voidErr, t.indexApprovers(old, l))
+	for _, f := range slices.Concat(lost, void, ended) {
 		if IsDeviceID(f.GetName()) {
 			err = errors.Join(err, t.addRevocation(DeviceRevocation(f.GetName(), f.GetExpires())))
 		}

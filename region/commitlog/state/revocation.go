@@ -67,7 +67,13 @@ func (t *txn) revoke(x *logpb.Revocation) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	return Result{Dup: old != nil && t.version >= versionGrants}, t.addRevocation(x)
+	if x, err = t.withSpared(x); err != nil {
+		return Result{}, err
+	}
+	if err := t.addRevocation(x); err != nil {
+		return Result{}, err
+	}
+	return Result{Dup: old != nil && t.version >= versionGrants}, t.signOutAll(x.GetUser())
 }
 
 // addRevocation merges a revocation into the stored ones. If that changes something, it writes a row for the
@@ -81,7 +87,7 @@ func (t *txn) addRevocation(x *logpb.Revocation, destinations ...string) error {
 		return err
 	}
 	if old != nil {
-		if x = mergeRevocations(x, old); proto.Equal(x, old) {
+		if x = t.mergeRevocations(x, old); proto.Equal(x, old) {
 			return nil
 		}
 		if err := t.delete(expiryKey(old)); err != nil {
@@ -99,17 +105,26 @@ func (t *txn) addRevocation(x *logpb.Revocation, destinations ...string) error {
 	if err := t.endDeliveries(x); err != nil {
 		return err
 	}
+	if err := t.endApprovedDevices(old, x); err != nil {
+		return err
+	}
 	return t.addRow(&RecordChanged{x}, destinations...)
 }
 
 // mergeRevocations combines two revocations of the same user or token: the result covers all tokens that either
 // covers.
-func mergeRevocations(a, b *logpb.Revocation) *logpb.Revocation {
+func (t *txn) mergeRevocations(a, b *logpb.Revocation) *logpb.Revocation {
 	expires := max(a.GetExpires(), b.GetExpires())
 	if a.GetExpires() == 0 || b.GetExpires() == 0 {
 		expires = 0 // never
 	}
-	return &logpb.Revocation{User: a.GetUser(), TokenId: a.GetTokenId(), Upto: max(a.GetUpto(), b.GetUpto()), Expires: expires}
+	return &logpb.Revocation{
+		User:    a.GetUser(),
+		TokenId: a.GetTokenId(),
+		Upto:    max(a.GetUpto(), b.GetUpto()),
+		Expires: expires,
+		Spared:  t.sparedByBoth(a.GetSpared(), b.GetSpared()),
+	}
 }
 
 // pruneRevocations removes revocations whose tokens have all expired.

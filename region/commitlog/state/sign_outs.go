@@ -1,0 +1,206 @@
+package state
+
+import (
+	"errors"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// A sign-out wins over the sign-ins that a cut-off region accepts without knowing of it, whatever the clocks say.
+//
+// A sign-out of one device spares the devices that it has approved, but only those that its region knew. The revocation
+// lists them, and two revocations of a device spare only what both list. Each device names its whole chain of
+// approvers, so it also ends if a device in the middle is gone. A device that expires, or that the limit pushes out,
+// takes none with it.
+//
+// A sign-out of all devices, which is part of a new password and of every revocation of the user, leaves its stamp in a
+// field of the log that wrote it. These stamps only grow, so a device that records a lower sum than its login has was
+// added by a region that had missed one. LoginField.epoch, which earlier versions go by, has only the latest of them.
+
+const (
+	// versionSignOuts is the first version of entries in which these rules apply.
+	versionSignOuts = 5
+	// maxApprovers bounds a device's chain of approvers.
+	maxApprovers = 8
+
+	fieldSignOutIn = "sign-out:" // and the origin of a log
+)
+
+// sumOfSignOuts returns the sum of the stamps of each log's latest sign-out of all devices.
+func sumOfSignOuts(l *logpb.Login) (sum int64) {
+	for _, f := range LoginFields(l, fieldSignOutIn) {
+		sum += f.GetStamp()
+	}
+	return sum
+}
+
+// approvalChain returns the IDs of a device's approvers and its own. Each of them has approved the next.
+func approvalChain(device *logpb.LoginField) []string {
+	return append(slices.Clone(device.GetApprovers()), device.GetName())
+}
+
+// trackDevices completes a change that was applied to l with a stamp. It records a sign-out of all devices, and what
+// the added or kept devices rest on.
+func (t *txn) trackDevices(l *logpb.Login, c *logpb.LoginChange, stamp int64) Result {
+	if t.version < versionSignOuts {
+		return Result{}
+	}
+	if c.GetSignsOut() {
+		signOut := &logpb.LoginField{Name: fieldSignOutIn + t.origin(), Stamp: stamp}
+		l.Fields = latestLoginFields(append(l.Fields, signOut))
+	}
+	for _, f := range LoginFields(l, FieldDevice) {
+		if f.GetStamp() != stamp {
+			continue
+		}
+		f.SignOuts = new(sumOfSignOuts(l))
+		if approver := LoginField(l, c.GetApprover()); approver != nil {
+			f.Approvers = approvalChain(approver)
+		}
+		if len(f.GetApprovers()) > maxApprovers {
+			return refuse(BadRequest, "This device can't approve another one. "+
+				"Use a device on which you signed in with your password or passkey.")
+		}
+	}
+	return Result{}
+}
+
+// signOutAll ends all devices of a user whose tokens this region revokes, if this shard has them. It accepts "".
+func (t *txn) signOutAll(user string) error {
+	if t.version < versionSignOuts || user == "" || !t.isShardOf(user) {
+		return nil
+	}
+	l, err := t.storedLogin(user)
+	if err == nil && IsClaimed(l) {
+		_, err = t.changeLogin(&logpb.LoginChange{User: user, SignsOut: true})
+	}
+	return err
+}
+
+// isShardOf reports whether this is the shard of a user or a token ID.
+func (t *txn) isShardOf(name string) bool {
+	b := t.s.meta.GetBootstrap()
+	return event.UserShard(name, max(1, int(b.GetShards()))) == int(b.GetShard())
+}
+
+// approverTerm returns the term that finds the login in which a device has approved others.
+func approverTerm(deviceID string) string { return "approver:" + deviceID }
+
+// indexApprovers replaces the terms for the approvers in an earlier form of a login with those in a later one. The two
+// may be equal: entries of an earlier version have stored the logins of other regions without these terms.
+func (t *txn) indexApprovers(earlier, later *logpb.Login) (err error) {
+	if t.version < versionSignOuts {
+		return nil
+	}
+	for _, f := range earlier.GetFields() {
+		for _, id := range f.GetApprovers() {
+			err = errors.Join(err, t.delete(loginTermKey(approverTerm(id), earlier.GetUser())))
+		}
+	}
+	for _, f := range later.GetFields() {
+		for _, id := range f.GetApprovers() {
+			err = errors.Join(err, t.set(loginTermKey(approverTerm(id), later.GetUser()), nil))
+		}
+	}
+	return err
+}
+
+// loginApprovedBy returns the stored login with devices that rest on a device, or nil.
+func (r Reader) loginApprovedBy(deviceID string) (*logpb.Login, error) {
+	var user string
+	prefix := loginTermKey(approverTerm(deviceID), "")
+	err := r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
+		user = string(key[len(prefix):])
+		return false, nil
+	})
+	if err != nil || user == "" {
+		return nil, err
+	}
+	return r.storedLogin(user)
+}
+
+// withSpared returns a revocation that this region writes. If it is that of a device, it spares the devices which that
+// one is known to have approved.
+func (t *txn) withSpared(x *logpb.Revocation) (*logpb.Revocation, error) {
+	id := x.GetTokenId()
+	if t.version < versionSignOuts || !IsDeviceID(id) || !t.isShardOf(id) {
+		return x, nil
+	}
+	l, err := t.loginApprovedBy(id)
+	var approved []string
+	for _, f := range l.GetFields() {
+		if i := slices.Index(f.GetApprovers(), id); i >= 0 {
+			approved = append(approved, approvalChain(f)[i+1])
+		}
+	}
+	slices.Sort(approved)
+	x = proto.CloneOf(x)
+	x.Spared = &logpb.Spared{Devices: slices.Compact(approved)}
+	return x, err
+}
+
+// sparedByBoth returns what two revocations of a device spare together. nil stands for all devices.
+func (t *txn) sparedByBoth(a, b *logpb.Spared) *logpb.Spared {
+	switch {
+	case t.version < versionSignOuts:
+		return nil
+	case a == nil:
+		return b
+	case b == nil:
+		return a
+	}
+	isOnlyInA := func(id string) bool { return !slices.Contains(b.GetDevices(), id) }
+	return &logpb.Spared{Devices: slices.DeleteFunc(slices.Clone(a.GetDevices()), isOnlyInA)}
+}
+
+// endApprovedDevices ends the stored devices that a revocation no longer spares. old is its earlier form, or nil.
+//
+// The revocations that mergeLogin writes spare all, so they never lead back to it.
+func (t *txn) endApprovedDevices(old, x *logpb.Revocation) error {
+	if t.version < versionSignOuts || proto.Equal(old.GetSpared(), x.GetSpared()) {
+		return nil
+	}
+	l, err := t.loginApprovedBy(x.GetTokenId())
+	if err != nil || l == nil {
+		return err
+	}
+	return t.mergeLogin(l)
+}
+
+// dropVoidDevices removes the devices of l that have lost against a sign-out, and returns them.
+func (t *txn) dropVoidDevices(l *logpb.Login) (void []*logpb.LoginField, err error) {
+	if t.version < versionSignOuts {
+		return nil, nil
+	}
+	sum := sumOfSignOuts(l)
+	for _, f := range LoginFields(l, FieldDevice) {
+		hasLost, err := t.hasLostApproval(f)
+		if err != nil {
+			return nil, err
+		}
+		if hasLost || f.SignOuts != nil && f.GetSignOuts() < sum {
+			void = append(void, f)
+		}
+	}
+	l.Fields = slices.DeleteFunc(l.Fields, func(f *logpb.LoginField) bool { return slices.Contains(void, f) })
+	return void, nil
+}
+
+// hasLostApproval reports whether one of a device's approvers was revoked without sparing the next in the chain.
+func (r Reader) hasLostApproval(device *logpb.LoginField) (bool, error) {
+	chain := approvalChain(device)
+	for i, id := range device.GetApprovers() {
+		x, err := r.Revocation(&logpb.Revocation{TokenId: id})
+		if err != nil {
+			return false, err
+		}
+		if spared := x.GetSpared(); spared != nil && !slices.Contains(spared.GetDevices(), chain[i+1]) {
+			return true, nil
+		}
+	}
+	return false, nil
+}
