@@ -10,6 +10,9 @@ import (
 // RoomChange describes in words how an event has changed a room's name, topic, settings, owners or pinned messages. It
 // returns "" for any other event. The name and the topic are as their author wrote them, including control characters.
 func RoomChange(e *event.Event) string {
+	if text := Undone(e, nil); text != "" && e.ChangesRoom() {
+		return text
+	}
 	switch e.Kind {
 	case event.KindRename:
 		if e.Text == "" {
@@ -73,4 +76,57 @@ func settingChange(who, setting string) string {
 		event.SettingDefault:      "New users now join this room automatically",
 		event.SettingOptional:     "New users no longer join this room automatically",
 	}[setting]
+}
+
+// Undone describes in words what an event with event.Undo has reversed, and why. It returns "" for any other event. It
+// doesn't mention the sender, who had no part in it. nameOf returns a user's display name, and may be nil.
+func Undone(e *event.Event, nameOf func(user string) string) string {
+	if string(e.Data) != event.Undo {
+		return ""
+	}
+	// say returns the names of users, followed by the words for one or for several.
+	say := func(users, one, several string) string {
+		names := strings.Fields(users)
+		for i := 0; nameOf != nil && i < len(names); i++ {
+			names[i] = nameOf(names[i])
+		}
+		if len(names) == 1 {
+			return names[0] + " " + one
+		}
+		return strings.Join(names, ", ") + " " + several
+	}
+	var outcome string
+	switch word, users, _ := strings.Cut(e.Text, " "); {
+	case e.Kind == event.KindJoin:
+		outcome = say(e.Text, "was added back", "were added back")
+	case e.Kind == event.KindLeave:
+		outcome = say(e.Text, "was removed", "were removed")
+	case e.Kind == event.KindRole && word == event.RoleOwner:
+		outcome = say(users, "is an owner again", "are owners again")
+	case e.Kind == event.KindRole:
+		outcome = say(users, "is no longer an owner", "are no longer owners")
+	case e.Kind != event.KindSetting:
+	case word == event.SettingBanned:
+		outcome = say(users, "is banned again", "are banned again")
+	case word == event.SettingUnbanned:
+		outcome = say(users, "is no longer banned", "are no longer banned")
+	default:
+		outcome = restoredSettings[e.Text]
+	}
+	if outcome == "" {
+		return ""
+	}
+	return outcome + " because of a conflicting change in another region"
+}
+
+// restoredSettings describes each setting that an event with event.Undo can bring back.
+var restoredSettings = map[string]string{
+	event.SettingPublic:       "This room is public again",
+	event.SettingPrivate:      "This room is private again",
+	event.SettingAnnouncement: "Posting is limited to owners again",
+	event.SettingDiscussion:   "All members can post again",
+	event.SettingArchived:     "This room is archived again",
+	event.SettingUnarchived:   "This room is no longer archived",
+	event.SettingDefault:      "New users join this room automatically again",
+	event.SettingOptional:     "New users no longer join this room automatically",
 }

@@ -35,3 +35,26 @@ func TestRoomChangeInPlainWords(t *testing.T) {
 	ban := &event.Event{From: "ann", Kind: event.KindSetting, Text: event.BanSetting("bob", true)}
 	require.Equal(t, "ann banned bob", RoomChange(ban))
 }
+
+func TestUndoneSaysWhatAndWhyButNotWho(t *testing.T) {
+	for _, test := range []struct{ kind, text, want string }{
+		{event.KindJoin, "eve", "eve was added back"},
+		{event.KindLeave, "ann", "ann was removed"},
+		{event.KindLeave, "ann cid", "ann, cid were removed"},
+		{event.KindRole, "owner ben", "ben is an owner again"},
+		{event.KindRole, "member ann ben", "ann, ben are no longer owners"},
+		{event.KindSetting, "private", "This room is private again"},
+		{event.KindSetting, "banned ben", "ben is banned again"},
+		{event.KindSetting, "unbanned ben", "ben is no longer banned"},
+	} {
+		e := &event.Event{From: "ann", Kind: test.kind, Text: test.text}
+		require.Empty(t, Undone(e, nil))
+		e.Data = []byte(event.Undo)
+		require.Equal(t, test.want+" because of a conflicting change in another region", Undone(e, nil))
+		if e.ChangesRoom() {
+			require.Equal(t, Undone(e, nil), RoomChange(e))
+		}
+	}
+	require.Empty(t, Undone(&event.Event{Kind: event.KindMessage, Text: "private", Data: []byte(event.Undo)}, nil))
+	require.Empty(t, Undone(&event.Event{Kind: event.KindSetting, Text: "a later one", Data: []byte(event.Undo)}, nil))
+}

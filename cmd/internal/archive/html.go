@@ -77,7 +77,9 @@ func linesOf(events []Event) (lines []*line) {
 	messages := make(map[string]*line)
 	for _, e := range events {
 		l, about := &line{Event: e}, messages[e.Ref]
-		switch {
+		switch undone := client.Undone(&event.Event{Kind: e.Kind, Text: e.Text, Data: e.Data}, nil); {
+		case undone != "":
+			l.From, l.Action, l.Text = "", undone, ""
 		case e.Kind == event.KindMessage:
 			l.RepliesTo, messages[e.ID] = about, l
 		case e.Kind == event.KindEdit && about != nil && about.From == e.From:

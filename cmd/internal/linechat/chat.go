@@ -272,6 +272,10 @@ func (c *Chat) print(format string, args ...any) {
 // printEvent prints an event as a line.
 func (c *Chat) printEvent(e *event.Event) {
 	at := time.UnixMilli(e.Stamp.TS).Format("15:04:05")
+	if text := client.Undone(e, nil); text != "" {
+		c.print("%s  %s\n", at, escape.Line(text))
+		return
+	}
 	switch e.Kind {
 	case event.KindMessage, event.KindEdit, event.KindReaction:
 		c.print("%s  %s (%s): %s\n", at, e.From, event.RegionOf(e.Origin), escape.Line(e.Text))

@@ -24,3 +24,10 @@ func TestRemovalByAnAdministratorIsPrinted(t *testing.T) {
 	c.printEvent(&event.Event{From: event.Administrator, Kind: event.KindLeave, Text: "ben"})
 	require.Regexp(t, `^[\d:]+  An administrator removed ben\n$`, out.String())
 }
+
+func TestUndoIsPrintedWithoutItsSender(t *testing.T) {
+	var out strings.Builder
+	c := &Chat{cfg: Config{Out: &out}}
+	c.printEvent(&event.Event{From: "ann", Kind: event.KindLeave, Text: "cid", Data: []byte(event.Undo)})
+	require.Regexp(t, `^[\d:]+  cid was removed because of a conflicting change in another region\n$`, out.String())
+}

@@ -109,3 +109,23 @@ func TestPeopleWhoJoinTogetherHaveNotAddedEachOther(t *testing.T) {
 		require.Contains(t, p.screen(), "bob, carol joined")
 	})
 }
+
+func TestUndoIsNotAttributedToItsSender(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		p.join(room)
+		undo := func(e *event.Event, kind string) {
+			e = by(e, "bob", kind, event.ID{})
+			e.Data = []byte(event.Undo)
+			p.deliver(e)
+		}
+		undo(bob(room.ID, 1, "carol"), event.KindLeave)
+		undo(bob(room.ID, 2, event.SettingPrivate), event.KindSetting)
+		require.Contains(t, p.screen(), "carol was removed because of a conflicting")
+		require.Contains(t, p.screen(), "This room is private again because")
+
+		other := room.ID
+		other[len(other)-1]++
+		undo(bob(other, 1, "alice"), event.KindJoin)
+		require.Contains(t, p.screen(), "You were added back to")
+	})
+}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -123,7 +124,10 @@ func (m *model) localTime(ts int64) time.Time { return time.UnixMilli(ts).In(m.c
 // look returns the look of a row. A message from another region shows the region.
 func (m *model) look(r *row) rowLook {
 	v := rowLook{at: m.localTime(r.saidAt).Format("15:04"), width: m.threadWidth(), cells: m.cells, chosen: r.ID() == m.chosen, isDark: m.dark}
-	switch {
+	switch undone := client.Undone(r.Event, m.name); {
+	case undone != "":
+		v.text = oneLine(undone)
+		return v
 	case r.Kind == event.KindJoin && string(r.Data) == event.SelfJoin:
 		v.text = m.nameList(strings.Fields(r.text)) + " joined"
 		return v

@@ -282,7 +282,10 @@ func (m *model) handleEvent(e *event.Event) {
 		case t == m.thread() && t.hasLeft:
 			m.showNote("You're no longer a member of %s.", m.title(t.conv))
 		case string(e.Data) == event.SelfJoin:
-		case t != m.thread() && t.lastOwnChange == e && !t.hasLeft && e.From != m.user && m.directPartner(t) == "":
+		case t == m.thread() || t.lastOwnChange != e || t.hasLeft || m.directPartner(t) != "":
+		case string(e.Data) == event.Undo:
+			m.showNote("You were added back to %s.", m.title(t.conv))
+		case e.From != m.user:
 			m.showNote("%s added you to %s.", m.name(e.From), m.title(t.conv))
 		}
 	}

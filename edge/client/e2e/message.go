@@ -42,7 +42,10 @@ func (c *content) seal(device signer, ts int64, recipients []string) []byte {
 func isSealed(e *event.Event) bool {
 	isContent := e.Kind == event.KindMessage || e.Kind == event.KindEdit || e.Kind == event.KindReaction
 	isSelfJoin := e.Kind == event.KindJoin && string(e.Data) == event.SelfJoin
-	return e.Conv.IsEncrypted() && !isSelfJoin && (len(e.Data) > 0 || isContent && (e.Text != "" || len(e.Files) > 0))
+	canUndo := e.ServerMade() || e.Kind == event.KindRole || e.Kind == event.KindSetting
+	isUndo := canUndo && string(e.Data) == event.Undo
+	hasContent := len(e.Data) > 0 || isContent && (e.Text != "" || len(e.Files) > 0)
+	return e.Conv.IsEncrypted() && !isSelfJoin && !isUndo && hasContent
 }
 
 // unseal decrypts an event, and checks that it is what some key has signed. referenced is the message that e.Ref names,

@@ -115,3 +115,21 @@ test('what a wrong clock has dated a year ahead stands where it was said', () =>
   assert.deepEqual(items.map((i) => [i.type, i.ts - day, i.id]),
     [['day', 0, undefined], ['message', 0, 'u/1'], ['message', 5000, 'u/2'], ['message', 5000, 'e/1'], ['message', 5000, 'e/2']]);
 });
+
+test('an undo says what was reversed and why, but not by whom', () => {
+  for (const [kind, text, outcome] of [
+    ['join', 'eve', 'eve was added back'],
+    ['leave', 'bob', 'bob was removed'],
+    ['leave', 'bob cid', 'bob and cid were removed'],
+    ['role', 'owner ann', 'ann is an owner again'],
+    ['role', 'member bob cid', 'bob and cid are no longer owners'],
+    ['setting', 'private', 'This room is private again'],
+    ['setting', 'banned cid', 'cid is banned again'],
+    ['setting', 'unbanned cid', 'cid is no longer banned'],
+  ]) {
+    const undo = event('u', 1, 1, { kind, from: 'bob', text, data: btoa('undo') });
+    const want = `${outcome} because of a conflicting change in another region`;
+    assert.deepEqual([itemsOf([undo])[0].text, lastWords(undo, 'alice', false)], [want, want]);
+  }
+  assert.deepEqual(itemsOf([event('u', 1, 1, { kind: 'setting', text: 'later', data: btoa('undo') })]), []);
+});

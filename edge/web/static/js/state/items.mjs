@@ -30,6 +30,18 @@ const OPERATOR_SETTINGS = new Map([
   ['restored', 'This room was restored because its deletion was no longer authorized'],
 ]);
 const SELF_JOIN = btoa('public'); // the data of a join whose users have added themselves
+const UNDO = btoa('undo'); // the data of an event by which a server reverses a change that has lost a conflict
+/** What such a `setting` event says, by its text. */
+const RESTORED_SETTINGS = new Map([
+  ['public', 'This room is public again'],
+  ['private', 'This room is private again'],
+  ['announcement', 'Posting is limited to owners again'],
+  ['discussion', 'All members can post again'],
+  ['archived', 'This room is archived again'],
+  ['unarchived', 'This room is no longer archived'],
+  ['default', 'New users join this room automatically again'],
+  ['optional', 'New users no longer join this room automatically'],
+]);
 const NONE = new Map(); // what most messages have of reactions
 
 // timesOf returns when sorted events were said, as far as their order tells: what a wrong clock has
@@ -152,6 +164,8 @@ export function reactionOf(text) {
 
 // notice is what a join or leave says, whose text names the users, or a change of the room's name, topic or owners.
 export function notice({ kind, from, text = '', data }, nameOf = (user) => user, direct = false) {
+  const outcome = data === UNDO && undone(kind, text, nameOf);
+  if (outcome) return `${outcome} because of a conflicting change in another region`;
   const by = actorOf(from, nameOf);
   if (kind === 'rename') return text ? `${by} renamed the room to “${text}”` : `${by} removed the room name`;
   const [, change, banned] = (kind === 'setting' && /^(banned|unbanned) (\S+)$/.exec(text)) || [];
@@ -167,6 +181,26 @@ export function notice({ kind, from, text = '', data }, nameOf = (user) => user,
   if (others.length === 0) return `${by} ${kind === 'join' ? 'joined' : 'left'} the room`;
   if (kind === 'leave') return `${by} removed ${listed(others)}`;
   return `${by} ${users.length > others.length ? 'created this room and added' : 'added'} ${listed(others)}`;
+}
+
+/**
+ * Returns what is true again after an undo, if it is of a known kind. The event's sender had no part in it.
+ * @param {string} kind
+ * @param {string} text
+ * @param {(user: string) => string} nameOf
+ */
+function undone(kind, text, nameOf) {
+  const [word, ...rest] = text.split(' ');
+  const users = kind === 'join' || kind === 'leave' ? [word, ...rest] : rest;
+  const say = (one, several = one) => `${listed(users.map(nameOf))} ${users.length === 1 ? one : several}`;
+  if (kind === 'join') return say('was added back', 'were added back');
+  if (kind === 'leave') return say('was removed', 'were removed');
+  if (kind === 'role' && word === 'owner') return say('is an owner again', 'are owners again');
+  if (kind === 'role') return say('is no longer an owner', 'are no longer owners');
+  if (kind !== 'setting') return undefined;
+  if (word === 'banned') return say('is banned again');
+  if (word === 'unbanned') return say('is no longer banned');
+  return RESTORED_SETTINGS.get(text);
 }
 
 /**
