@@ -83,6 +83,8 @@ type Config struct {
 	AllowEmptyShards bool
 	// LostVoters are the voters of a placed region without whose data Recover may continue.
 	LostVoters []string
+	// Pool has the configured voters of a placed region. Recover asks for their data if it knows no better.
+	Pool []string
 	// SharedVersion returns the highest version of entries that all voters can read; nil means the version of this
 	// program.
 	SharedVersion func() uint32

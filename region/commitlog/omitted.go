@@ -49,10 +49,12 @@ func (e *OmittedVotersError) Error() string {
 		strings.Join(e.Voters, ", "), filepath.Join(e.Dir, "NODE"))
 }
 
-// checkOmitted returns an *OmittedVotersError unless each voter that has shards is lost or owns one of the logs. It
-// goes by the newest placement table that is saved with them. The logs are relative to this voter's directory.
-func (cfg Config) checkOmitted(logs []string) error {
-	var newest *logpb.Placement
+// checkOmitted returns an *OmittedVotersError unless each voter that may have shards is lost or owns one of the logs,
+// which are relative to this voter's directory. It goes by the newest placement table among those that are saved with
+// the logs and that of the backup, which may be nil. A backup doesn't know the voters that were added since, so
+// Config.Pool counts too if no log has a table.
+func (cfg Config) checkOmitted(logs []string, ofBackup *logpb.Placement) error {
+	newest, needed := ofBackup, slices.Clone(cfg.Pool)
 	accounted := append([]string{cfg.Node}, cfg.LostVoters...)
 	for _, log := range logs {
 		dir := filepath.Join(cfg.Dir, log)
@@ -61,22 +63,44 @@ func (cfg Config) checkOmitted(logs []string) error {
 		if err != nil {
 			return fmt.Errorf("%s: %w: copy it again, or remove it", filepath.Join(dir, PlacementFile), err)
 		}
+		if table != nil {
+			needed = nil
+		}
 		if newest == nil || table != nil && compareTables(table, newest) > 0 {
 			newest = table
 		}
 	}
-	var omitted []string
 	for _, v := range newest.GetVoters() {
-		name := v.GetName()
-		hasShard := len(newest.ShardsOf(name)) > 0 || name == newest.GetMove().GetTo()
-		if hasShard && !slices.Contains(accounted, name) {
-			omitted = append(omitted, name)
+		if name := v.GetName(); len(newest.ShardsOf(name)) > 0 || name == newest.GetMove().GetTo() {
+			needed = append(needed, name)
 		}
 	}
-	if len(omitted) > 0 {
-		return &OmittedVotersError{Voters: omitted, Dir: filepath.Join(cfg.Dir, survivorsDir)}
+	omitted := slices.DeleteFunc(needed, func(name string) bool { return slices.Contains(accounted, name) })
+	if slices.Sort(omitted); len(omitted) > 0 {
+		return &OmittedVotersError{Voters: slices.Compact(omitted), Dir: filepath.Join(cfg.Dir, survivorsDir)}
 	}
 	return nil
+}
+
+// restoreChecked is restoreAll, followed by checkOmitted with the backup's table. It leaves nothing behind if voters
+// were omitted.
+func (cfg Config) restoreChecked(backup fs.FS, logs []string) (shards int, err error) {
+	if shards, err = restoreAll(cfg, backup); err != nil {
+		return 0, fmt.Errorf("restore the backup: %w", err)
+	}
+	restored := filepath.Join(cfg.Dir, restoreFolder)
+	st, err := cfg.openState(filepath.Join(restored, shardDir(0)))
+	if err != nil {
+		return 0, err
+	}
+	table, err := st.Placement()
+	if err = errors.Join(err, st.Close()); err == nil {
+		err = cfg.checkOmitted(logs, table)
+	}
+	if err != nil {
+		return 0, cmp.Or(os.RemoveAll(restored), err)
+	}
+	return shards, nil
 }
 
 // compareTables orders placement tables from old to new.

@@ -38,8 +38,8 @@ type recovery struct {
 //
 // If the log is sparse, or its directory has a survivorsDir, Recover instead takes the most complete copy of each shard
 // from the node's own data, the survivors' and the backup. It returns a *MissingShardsError if a shard has none, unless
-// Config.AllowEmptyShards is set, and an *OmittedVotersError if it lacks the data of a voter that is not lost. The
-// recovered log holds all shards.
+// Config.AllowEmptyShards is set. The recovered log holds all shards. If the shards were placed, Recover returns an
+// *OmittedVotersError while it lacks the data of a voter that is not lost, even if it has only a backup.
 //
 // The log gets a new bootstrap and origin, because the lost voters may have assigned numbers that are unknown here. No
 // other node of the region may run. Recover calls confirm before it ends, for a last check of that; nil means no check.
@@ -152,9 +152,9 @@ func (cfg Config) planRecovery(backup fs.FS) (*recovery, error) {
 		return nil, fmt.Errorf("%s already contains a commit log: want an empty directory to restore a backup into",
 			cfg.Dir)
 	case backup != nil:
-		shards, err := restoreAll(cfg, backup)
+		shards, err := cfg.restoreChecked(backup, []string{"."})
 		if err != nil {
-			return nil, fmt.Errorf("restore the backup: %w", err)
+			return nil, err
 		}
 		return &recovery{Terms: slices.Repeat([]uint64{1}, shards), Restored: true, Complete: true}, nil
 	}

@@ -136,12 +136,12 @@ func (cfg Config) findCandidates(backup fs.FS) (found [maxShards][]*candidate, e
 		return found, err
 	}
 	logs = slices.Insert(logs, 0, ".")
-	if err := cfg.checkOmitted(logs); err != nil {
+	if err := cfg.checkOmitted(logs, nil); err != nil { // before the backup, which may take long
 		return found, err
 	}
 	if backup != nil {
-		if _, err := restoreAll(cfg, backup); err != nil {
-			return found, fmt.Errorf("restore the backup: %w", err)
+		if _, err := cfg.restoreChecked(backup, logs); err != nil {
+			return found, err
 		}
 		logs = append(logs, restoreFolder)
 	}

@@ -229,3 +229,37 @@ func TestRecoveryNamesOmittedVoters(t *testing.T) {
 	cfg.LostVoters = []string{"c", "d"}
 	require.ErrorContains(t, Recover(t.Context(), cfg, backup, nil), "not a backup", "it gets to the next step")
 }
+
+// The node's directory is empty, so only the backup says that the region's shards were placed.
+func TestRecoveryFromABackupNamesOmittedVoters(t *testing.T) {
+	t.Parallel()
+	l, dir := open(t, t.TempDir(), 1), filepath.Join(t.TempDir(), "backup")
+	leader := shardOf(t, l, event.Conv{})
+	r, err := leader.AppendSync(t.Context(), &logpb.Command{SetPlacement: &logpb.Placement{
+		Revision: 1, Replicas: 3,
+		Voters: []*logpb.PoolVoter{{Name: "a"}, {Name: "b"}, {Name: "c"}},
+		Shards: []*logpb.PlacedShard{{Voters: []string{"a", "b", "c"}}},
+	}})
+	require.NoError(t, err)
+	require.Nil(t, r.Refusal)
+	_, err = WriteBackup(dir, "us-east", 1, func(int) (io.ReadCloser, int64, error) {
+		made, err := leader.Copy()
+		require.NoError(t, err)
+		return made, made.Size, nil
+	})
+	require.NoError(t, err)
+
+	for _, hasSurvivorsDir := range []bool{false, true} {
+		cfg, backup := configWith(t.TempDir(), nil), os.DirFS(dir)
+		cfg.Node = "a"
+		if hasSurvivorsDir {
+			require.NoError(t, makeDir(filepath.Join(cfg.Dir, survivorsDir)))
+		}
+		require.ErrorContains(t, Recover(t.Context(), cfg, backup, nil), "no data from b, c,")
+		require.NoDirExists(t, filepath.Join(cfg.Dir, restoreFolder))
+		cfg.LostVoters, cfg.Pool = []string{"b", "c"}, []string{"a", "b", "d"} // d was added after the backup
+		require.ErrorContains(t, Recover(t.Context(), cfg, backup, nil), "no data from d,")
+		cfg.LostVoters = []string{"b", "c", "d"}
+		require.NoError(t, Recover(t.Context(), cfg, backup, nil))
+	}
+}

@@ -105,6 +105,9 @@ func (n *Node) recoverRegion(ctx context.Context) error {
 	}
 	cfg := n.commitLog
 	cfg.Node, cfg.AllowEmptyShards, cfg.LostVoters = n.cfg.Node, r.AllowEmptyShards, r.LostVoters
+	if n.cfg.Log.Replicas > 0 {
+		cfg.Pool = n.cfg.Log.Voters
+	}
 	err = commitlog.Recover(ctx, cfg, content, confirm)
 	if errors.As(err, new(*commitlog.OmittedVotersError)) {
 		err = fmt.Errorf("%w. List those whose data is gone in %s", err, lostSetting)

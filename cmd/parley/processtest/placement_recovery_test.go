@@ -86,7 +86,11 @@ func TestPlacementRecoversFromSurvivorsAndFromABackup(t *testing.T) {
 	})
 	r.stop(all...)
 	r.erase(all...)
-	r.recover(4, scheduled, all, nil)
+	refusal, err = run(t, build(t), "serve", "--config", r.config(4), "--recover",
+		"--backup", scheduled).CombinedOutput()
+	require.Error(t, err)
+	require.Contains(t, string(refusal), "no data from "+strings.Join(nodeNames(all[:4]), ", "))
+	r.recover(4, scheduled, all, all[:4])
 	r.requireMessages(c, want)
 }
 
