@@ -116,6 +116,11 @@ type Backlog struct {
 	Bytes   uint64  `json:"bytes"`         // an estimate
 	Seconds float64 `json:"seconds"`       // since the database last contained all rows
 	Why     string  `json:"why,omitempty"` // the reason why the leader cannot write to the database
+
+	// Unrestored counts the conversations, users and records that a recovery could not restore from the database.
+	// UnrestoredWhy names the first of them, each with its reason.
+	Unrestored    uint64   `json:"unrestored,omitempty"`
+	UnrestoredWhy []string `json:"unrestored_why,omitempty"`
 }
 
 // setStatus copies the status from a node's answer.

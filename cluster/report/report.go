@@ -195,6 +195,7 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 		if sources.Backlog != nil {
 			if b, known := sources.Backlog(ctx, i); known {
 				shard.Backlog = &reportpb.Backlog{Rows: b.Rows, Bytes: b.Bytes, WaitsMs: b.Age.Milliseconds()}
+				shard.Backlog.Unrestored, shard.Backlog.UnrestoredWhy = b.Unrestored, b.UnrestoredWhy
 				if b.Err != nil {
 					shard.Backlog.Error = b.Err.Error()
 				}
@@ -428,6 +429,7 @@ func shardsOf(reports map[string]*reportpb.Node) []Shard {
 		if shards := reports[best.GetLeader()].GetShards(); number < len(shards) && shards[number].GetBacklog() != nil {
 			b := shards[number].GetBacklog()
 			shard.Backlog = &Backlog{Rows: b.GetRows(), Bytes: b.GetBytes(), Seconds: float64(b.GetWaitsMs()) / 1000, Why: b.GetError()}
+			shard.Backlog.Unrestored, shard.Backlog.UnrestoredWhy = b.GetUnrestored(), b.GetUnrestoredWhy()
 		}
 		for _, name := range slices.Sorted(slices.Values(best.GetVoters())) {
 			v := Voter{Name: name, NoVote: slices.Contains(best.GetNonVoters(), name)}

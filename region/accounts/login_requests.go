@@ -112,14 +112,17 @@ func (ls *Logins) executeAndRead(
 	return readLogin(ctx, sh, user)
 }
 
-// waitReconciled waits until a shard has what the other regions know, so that a backup does not revive an old password
-// or a spent link.
+// waitReconciled waits until a shard has what its database and the other regions know, so that a backup does not revive
+// an old password or a spent link.
 //
 // It does without a silent region, unless the shard was recovered and the request is irreversible. A sign-in is not:
 // its device ends when a later password arrives.
 func (ls *Logins) waitReconciled(ctx context.Context, sh shard.Shard, isIrreversible bool) error {
 	ctx, cancel := context.WithTimeout(ctx, reconcileTimeout)
 	defer cancel()
+	if err := waitRestored(ctx, sh, isIrreversible); err != nil {
+		return fmt.Errorf("%w: %s has not caught up with its database: %w", shard.ErrUnavailable, ls.name, err)
+	}
 	for _, region := range ls.peers.Names() {
 		err := retry.Until(ctx, func() (bool, error) {
 			at, err := sh.LinkPosition(ctx, region)
@@ -137,6 +140,16 @@ func (ls *Logins) waitReconciled(ctx context.Context, sh shard.Shard, isIrrevers
 		}
 	}
 	return nil
+}
+
+// waitRestored waits until a shard has the logins in the region's database. A log that began empty is usually that of
+// a new region, so there only irreversible requests wait.
+func waitRestored(ctx context.Context, sh shard.Shard, isIrreversible bool) error {
+	return retry.Until(ctx, func() (bool, error) {
+		b, err := sh.Bootstrap(ctx)
+		mustWait := b.GetAwaitsDatabase() && (isIrreversible || commitlog.IDOf(b).IsRecovered())
+		return err == nil && !mustWait, err
+	})
 }
 
 // inAllShards calls do for a user's shard and, if that succeeds, for the others in parallel.

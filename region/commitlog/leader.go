@@ -78,6 +78,12 @@ func (s *Shard) currentLeader() *Leader {
 // Version returns the version of the entries that the shard writes. All its voters can read that version.
 func (l LeaderView) Version() uint32 { return l.shard.version() }
 
+// AwaitsDatabase reports whether the region's database may have records that the shard has lost. meta is the shard's.
+func (l LeaderView) AwaitsDatabase(meta *logpb.Meta) bool {
+	isRestored := meta.GetRestoredOrigin() == meta.GetBootstrap().GetOrigin()
+	return l.shard.hasDatabase && l.Version() >= state.VersionRestore && !isRestored
+}
+
 // Read calls f, and keeps the shard open until f returns. It returns a *NotLeader if the shard was closed or dropped.
 func (l *Leader) Read(f func(LeaderView) error) error {
 	if !l.shard.acquire() {

@@ -59,6 +59,8 @@ type Config struct {
 	// ObserveLeaderless receives how long a shard had no leader, when it has one again. Each voter that took part in the
 	// election calls it, if it has missed the leader for LeaderTimeout or more. It must not block. It may be nil.
 	ObserveLeaderless func(shard int, lasted time.Duration)
+	// HasDatabase means that the log is written to a database, from which it is restored after a recovery.
+	HasDatabase bool
 	// IsBacklogFull reports whether a shard must refuse new messages because too many wait to be written to the
 	// database. It must not block. Nil means never.
 	IsBacklogFull func(shard int) bool

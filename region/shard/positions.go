@@ -21,6 +21,7 @@ var bootstrapQuery = register(query[noArgs, *logpb.Bootstrap]{
 		b := meta.GetBootstrap()
 		if b != nil {
 			b.InUse, b.NewUsersHome, b.RemovedRegions = l.Version(), meta.GetNewUsersHome(), meta.GetRemovedRegions()
+			b.AwaitsDatabase = l.AwaitsDatabase(meta)
 		}
 		return b, err
 	},

@@ -11,6 +11,11 @@ type Backlog struct {
 	Bytes uint64        // an estimate
 	Age   time.Duration // time since the database last had all rows; 0 if it has them now
 	Err   error         // the error that stops writing; nil while rows are written
+
+	// Unrestored counts the conversations, users and records that could not be restored to a recovered log.
+	// UnrestoredWhy names up to maxNamed of them, each with its reason.
+	Unrestored    uint64
+	UnrestoredWhy []string
 }
 
 // Backlog returns the backlog of a shard that this node writes to the database. It returns false for other shards,
@@ -35,6 +40,7 @@ func (s *Store) Backlog(ctx context.Context, shard int) (b Backlog, known bool) 
 	if failure := w.failure.Load(); failure != nil {
 		b.Err = *failure
 	}
+	b.Unrestored, b.UnrestoredWhy = w.unrestored.describe()
 	return b, true
 }
 

@@ -8,6 +8,7 @@
 //   - Each region writes to its own partitions, and reads no others to serve its users.
 //   - After the recovery of a log, the writer first copies into it what the database has and the log lacks: events, and
 //     the records beside them, such as revocations and blocks. No secret of an invitation or a bot is in the database.
+//   - Bad data holds up neither that restore nor later rows. Backlog names it, and it is retried.
 //   - Sending a message does not wait for the database. While it is unavailable, the log keeps the rows that it lacks, up
 //     to Config.MaxBacklogBytes.
 //   - With a keyring, content, names and records are encrypted for their row. A row that can't be decrypted is an
@@ -21,6 +22,6 @@
 // # Ownership
 //
 // A Store owns its connection pool. For each shard that this node leads, one goroutine writes rows, and others copy
-// and expire older events, trim the log, and watch the backlog. The leader of shard 0 also rotates keys. Close ends
-// them all.
+// and expire older events, retry a restore, trim the log, and watch the backlog. The leader of shard 0 also rotates
+// keys. Close ends them all.
 package store

@@ -3,6 +3,7 @@ package store
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/keyring"
 )
 
 // The table records has a copy of each state.Record of a shard. A row only says which record has changed: the writer
@@ -43,7 +45,7 @@ func (w *writer) startRecords(ctx context.Context, at position, restored uint32)
 	}
 	if restored < state.VersionRecords {
 		early, late := state.RecordPrefixes(bootstrap.GetInUse())
-		if err := w.restoreRecords(ctx, slices.Concat(early, late)...); err != nil {
+		if err := w.restoreRecords(ctx, logpb.RestoreStep_LATE_RECORDS, slices.Concat(early, late)...); err != nil {
 			return false, err
 		}
 	}
@@ -170,14 +172,14 @@ func (w *writer) readRecords(ctx context.Context, prefix, from []byte) ([]stored
 }
 
 // restoreRecords merges the records whose keys begin with one of some prefixes into the log.
-func (w *writer) restoreRecords(ctx context.Context, prefixes ...[]byte) error {
+func (w *writer) restoreRecords(ctx context.Context, step logpb.RestoreStep, prefixes ...[]byte) error {
 	for _, prefix := range prefixes {
 		for from, more := prefix, true; more; {
 			page, err := w.readRecords(ctx, prefix, from)
 			if err != nil {
 				return err
 			}
-			if err := w.appendRecords(ctx, page); err != nil {
+			if err := w.appendPage(ctx, step, page); err != nil {
 				return err
 			}
 			if more = len(page) == restoreRows; more {
@@ -188,29 +190,63 @@ func (w *writer) restoreRecords(ctx context.Context, prefixes ...[]byte) error {
 	return nil
 }
 
-// appendRecords writes records into the log, in entries of about restoreBytes.
-func (w *writer) appendRecords(ctx context.Context, records []storedRecord) error {
+// appendPage is appendRecords, except that it sets bad records aside.
+func (w *writer) appendPage(ctx context.Context, step logpb.RestoreStep, page []storedRecord) error {
+	if err := w.appendRecords(ctx, step, page); !isBadData(err) {
+		return err
+	}
+	for i, r := range page {
+		err := w.appendRecords(ctx, step, page[i:i+1])
+		if err := w.recordOutcome(ctx, subject{kindRecord, string(r.key)}, err); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// restoreRecord merges one record into the log, if the table still has it.
+func (w *writer) restoreRecord(ctx context.Context, key []byte) error {
+	page, err := w.readRecords(ctx, key, key)
+	if err != nil || len(page) == 0 || !bytes.Equal(page[0].key, key) {
+		return err
+	}
+	return w.appendRecords(ctx, logpb.RestoreStep_LATE_RECORDS, page[:1])
+}
+
+// appendRecords writes records into the log, in entries of about restoreBytes. A missing key doesn't make a record
+// bad data: the writer has to wait for it, or it would replace the record with the log's older one.
+func (w *writer) appendRecords(ctx context.Context, step logpb.RestoreStep, records []storedRecord) error {
 	var items []*logpb.ReplicationItem
 	size := 0
 	for i, r := range records {
 		plain, err := w.s.decryptRecord(r)
-		if err != nil {
+		if errors.Is(err, keyring.ErrMissingKey) {
 			return err
 		}
 		if plain != nil {
-			item := &logpb.ReplicationItem{}
-			if err := item.UnmarshalVT(plain); err != nil {
-				return fmt.Errorf("record %q in the database: %w", r.key, err)
-			}
-			items = append(items, item)
+			items = append(items, &logpb.ReplicationItem{})
+			err = items[len(items)-1].UnmarshalVT(plain)
+		}
+		if err != nil {
+			return badDataError{err}
 		}
 		if size += len(plain); len(items) == 0 || size < restoreBytes && i+1 < len(records) {
 			continue
 		}
-		if err := w.appendToLog(ctx, items...); err != nil {
+		if err := w.appendToLog(ctx, step, items...); err != nil {
 			return err
 		}
 		items, size = nil, 0
 	}
 	return nil
+}
+
+// confirmRecords tells the log that it has the early records of the database. It returns false while the log's version
+// can't record that.
+func (w *writer) confirmRecords(ctx context.Context) (bool, error) {
+	bootstrap, err := w.shard.Bootstrap(ctx)
+	if err == nil && bootstrap.GetAwaitsDatabase() {
+		err = w.appendToLog(ctx, logpb.RestoreStep_EARLY_RECORDS_DONE)
+	}
+	return err == nil && bootstrap.GetInUse() >= state.VersionRestore, err
 }

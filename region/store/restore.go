@@ -1,8 +1,10 @@
 package store
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
+	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -11,11 +13,12 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 // A log that was recovered from a backup or from one voter may lack data that the database has. The writer copies
 // that data back into the log, as a link does with the data of another region. This may be interrupted and start
-// again, because the log skips what it has.
+// again, because the log skips what it has. What can't be restored is set aside: see unrestored.go.
 
 const (
 	// restoreRows is how many users, conversations or events are read at a time. restoreItems is how many members or marks
@@ -30,43 +33,68 @@ const (
 func (w *writer) restoreLog(ctx context.Context, version uint32) error {
 	w.log.Info("the commit log was bootstrapped again: restoring missing events from the database")
 	early, late := state.RecordPrefixes(version)
-	if err := w.restoreRecords(ctx, early...); err != nil {
+	if err := w.restoreRecords(ctx, logpb.RestoreStep_EARLY_RECORDS, early...); err != nil {
 		return err
+	}
+	if version >= state.VersionRestore {
+		if _, err := w.confirmRecords(ctx); err != nil {
+			return err
+		}
 	}
 	if err := w.restoreUsers(ctx); err != nil {
 		return err
 	}
-	events := 0
+	events, err := w.restoreConversations(ctx)
+	if err != nil {
+		return err
+	}
+	if err := w.restoreRecords(ctx, logpb.RestoreStep_LATE_RECORDS, late...); err != nil {
+		return err
+	}
+	unrestored, _ := w.unrestored.describe()
+	w.log.Info("restored the commit log from the database", "events", events, "unrestored", unrestored)
+	return nil
+}
+
+// restoreConversations restores the shard's conversations. It returns the number of events written.
+func (w *writer) restoreConversations(ctx context.Context) (events int, err error) {
 	for after := (event.Conv{}); ; {
 		all, err := queryPage(ctx, w.s, "restore_conversations", scanConversation, after, restoreRows)
-		if err != nil {
-			return err
-		}
-		if len(all) == 0 {
-			break
+		if err != nil || len(all) == 0 {
+			return events, err
 		}
 		after = all[len(all)-1].id
-		all = slices.DeleteFunc(all, func(c storedConversation) bool { return c.id.Shard(len(w.region.Shards())) != w.number })
+		all = slices.DeleteFunc(all, func(c storedConversation) bool {
+			return c.id.Shard(len(w.region.Shards())) != w.number
+		})
 		heads, err := w.heads(ctx, all)
 		if err != nil {
-			return err
+			return events, err
 		}
 		for _, c := range all {
-			if err := w.s.decryptName(&c); err != nil {
-				return err
-			}
 			n, err := w.restoreConversation(ctx, c, heads[c.id])
-			if err != nil {
-				return err
+			if err := w.recordOutcome(ctx, subject{kindConversation, string(c.id[:])}, err); err != nil {
+				return events, err
 			}
 			events += n
 		}
 	}
-	if err := w.restoreRecords(ctx, late...); err != nil {
+}
+
+// restoreAgain restores a conversation that was set aside, if the database still has it, and then its late records.
+func (w *writer) restoreAgain(ctx context.Context, conv event.Conv) error {
+	found, err := queryPage(ctx, w.s, "restore_conversation", scanConversation, conv)
+	if err != nil || len(found) == 0 {
 		return err
 	}
-	w.log.Info("restored the commit log from the database", "events", events)
-	return nil
+	heads, err := w.heads(ctx, found)
+	if err != nil {
+		return err
+	}
+	if _, err := w.restoreConversation(ctx, found[0], heads[conv]); err != nil {
+		return err
+	}
+	return w.restoreRecords(ctx, logpb.RestoreStep_LATE_RECORDS, state.ConversationRecordPrefixes(conv)...)
 }
 
 // queryPage runs a query whose first argument is the region, and collects its rows.
@@ -95,15 +123,22 @@ func (w *writer) restoreUsers(ctx context.Context) error {
 			if event.UserShard(name, len(w.region.Shards())) != w.number {
 				continue
 			}
-			home, err := w.shard.Home(ctx, name)
-			if err == nil && home == "" {
-				err = w.region.Homes.RegisterLocally(ctx, name)
-			}
-			if err != nil {
+			if err := w.recordOutcome(ctx, subject{kindUser, name}, w.restoreUser(ctx, name)); err != nil {
 				return err
 			}
 		}
 	}
+}
+
+func (w *writer) restoreUser(ctx context.Context, name string) error {
+	home, err := w.shard.Home(ctx, name)
+	if err == nil && home == "" {
+		err = w.region.Homes.RegisterLocally(ctx, name)
+	}
+	if errors.Is(err, shard.ErrNameReserved) || errors.As(err, new(*state.Refusal)) {
+		return badDataError{err}
+	}
+	return err
 }
 
 // storedConversation is a conversation in the database.
@@ -112,6 +147,11 @@ type storedConversation struct {
 	kind, name string
 	zone       *logpb.Zone // nil unless the room is pinned
 	sealed     []byte      // the name, if it is encrypted
+}
+
+// snapshot returns a snapshot without members and events.
+func (c storedConversation) snapshot() *logpb.ConversationSnapshot {
+	return &logpb.ConversationSnapshot{Conv: c.id[:], Kind: c.kind, Name: c.name, Zone: c.zone}
 }
 
 func scanConversation(row pgx.CollectableRow) (c storedConversation, err error) {
@@ -142,39 +182,51 @@ func (w *writer) heads(ctx context.Context, all []storedConversation) (map[event
 	return heads, err
 }
 
-// restoreConversation copies a conversation into the log. It returns the number of events written.
-func (w *writer) restoreConversation(ctx context.Context, c storedConversation, heads event.Cursor) (events int, err error) {
+// restoreConversation copies a conversation into the log. It returns the number of events written. After bad data, it
+// has still restored what it could.
+func (w *writer) restoreConversation(ctx context.Context, c storedConversation, heads event.Cursor) (int, error) {
 	own, err := w.shard.ConversationSnapshot(ctx, c.id)
-	if err != nil {
+	if err == nil && own == nil {
+		own, err = w.createConversation(ctx, c)
+	}
+	if err != nil || own.GetSettings().IsDeleted() {
 		return 0, err
 	}
-	if own == nil {
-		if err := w.restoreMembers(ctx, c); err != nil {
+	if c.kind == event.ConvDM { // also if the log has it: a user may have opened it since the early records
+		if err := w.restoreRecords(ctx, logpb.RestoreStep_EARLY_RECORDS, state.DirectRecordsPrefix(c.id)); err != nil {
 			return 0, err
 		}
 	}
-	if c.kind == event.ConvDM { // also if the log has it: a user may have opened it since the first records were restored
-		if err := w.restoreRecords(ctx, state.DirectRecordsPrefix(c.id)); err != nil {
-			return 0, err
+	events, bad := 0, error(nil)
+	if !logpb.ToCursor(own.GetHeads()).Covers(heads) || len(own.GetGaps()) > 0 {
+		if events, bad = w.restoreEvents(ctx, c.id, own); bad != nil && !isBadData(bad) {
+			return events, bad
 		}
 	}
-	have := logpb.ToCursor(own.GetHeads())
-	if !have.Covers(heads) || len(own.GetGaps()) > 0 {
-		if events, err = w.restoreEvents(ctx, c.id, own); err != nil {
+	if events > 0 || len(own.GetBans()) > 0 { // an interrupted attempt may have restored the bans
+		done := &logpb.ReplicationItem{Snapshot: c.snapshot()}
+		if err := w.appendToLog(ctx, logpb.RestoreStep_CONVERSATION_DONE, done); err != nil {
 			return events, err
 		}
 	}
-	return events, w.restoreMarks(ctx, c, own)
+	return events, cmp.Or(w.restoreMarks(ctx, c, own), bad)
 }
 
-// restoreMembers creates a conversation that the log lacks, with the members in the database. Its events, which
-// follow, have the exact memberships.
-func (w *writer) restoreMembers(ctx context.Context, c storedConversation) error {
+// errNeedsUpgrade is why a log of an earlier version doesn't take a conversation.
+var errNeedsUpgrade = fmt.Errorf("the region has no member in it, which needs entry version %d: "+
+	"run parley admin finalize-upgrade", state.VersionRestore)
+
+// createConversation creates a conversation that the log lacks, with the members in the database, and returns the log's
+// snapshot of it. Its events, which follow, have the exact memberships.
+func (w *writer) createConversation(ctx context.Context, c storedConversation) (*logpb.ConversationSnapshot, error) {
+	if err := w.s.decryptName(&c); err != nil {
+		return nil, badDataError{err}
+	}
 	members, err := queryPage(ctx, w.s, "restore_members", func(row pgx.CollectableRow) (m event.Member, err error) {
 		return m, row.Scan(&m.User, &m.Home, &m.Role)
 	}, c.id)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	rankHome := func(m event.Member) int {
 		if m.Home == w.s.cfg.Region {
@@ -182,17 +234,24 @@ func (w *writer) restoreMembers(ctx context.Context, c storedConversation) error
 		}
 		return 1
 	}
-	slices.SortStableFunc(members, func(a, b event.Member) int { return rankHome(a) - rankHome(b) }) // the log creates a replica only if it has members whose home is here
-	for some := range slices.Chunk(members, restoreItems) {
-		snapshot := &logpb.ConversationSnapshot{Conv: c.id[:], Kind: c.kind, Name: c.name, Zone: c.zone}
-		for _, m := range logpb.FromMembers(some) {
+	// Before state.VersionRestore, the first snapshot needs a member whose home is here.
+	slices.SortStableFunc(members, func(a, b event.Member) int { return rankHome(a) - rankHome(b) })
+	for more := true; more; more = len(members) > 0 {
+		n, snapshot := min(len(members), restoreItems), c.snapshot()
+		for _, m := range logpb.FromMembers(members[:n]) {
 			snapshot.Memberships = append(snapshot.Memberships, &logpb.Membership{Member: m})
 		}
-		if err := w.appendToLog(ctx, &logpb.ReplicationItem{Snapshot: snapshot}); err != nil {
-			return err
+		item := &logpb.ReplicationItem{Snapshot: snapshot}
+		if err := w.appendToLog(ctx, logpb.RestoreStep_CONVERSATION, item); err != nil {
+			return nil, err
 		}
+		members = members[n:]
 	}
-	return nil
+	own, err := w.shard.ConversationSnapshot(ctx, c.id)
+	if err == nil && own == nil {
+		return nil, badDataError{errNeedsUpgrade}
+	}
+	return own, err
 }
 
 // restoreMarks writes the read marks of members, if those in the log are lower.
@@ -218,101 +277,20 @@ func (w *writer) restoreMarks(ctx context.Context, c storedConversation, own *lo
 		}
 	}
 	for some := range slices.Chunk(marks, restoreItems) {
-		if err := w.appendToLog(ctx, &logpb.ReplicationItem{Snapshot: &logpb.ConversationSnapshot{Conv: c.id[:], Kind: c.kind, Name: c.name, Zone: c.zone, ReadMarks: some}}); err != nil {
+		item := &logpb.ReplicationItem{Snapshot: c.snapshot()}
+		item.Snapshot.ReadMarks = some
+		if err := w.appendToLog(ctx, logpb.RestoreStep_CONVERSATION, item); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// restoreEvents writes the events that the log lacks. own is the log's snapshot of the conversation.
-func (w *writer) restoreEvents(ctx context.Context, conv event.Conv, own *logpb.ConversationSnapshot) (events int, err error) {
-	heads := logpb.ToCursor(own.GetHeads())
-	seen := slices.Clone(heads) // events up to here are in the log, or read from the database already
-	for _, g := range own.GetGaps() {
-		seen = seen.With(g.GetOrigin(), min(seen.Get(g.GetOrigin()), g.GetAfter()))
-	}
-	var origins []string
-	var after []int64
-	for _, p := range seen {
-		origins, after = append(origins, p.Origin), append(after, int64(p.Seq)) //nolint:gosec // at most event.MaxSeq
-	}
-	var last event.Place
-	for {
-		page, err := queryPage(ctx, w.s, "restore_events", scanEvent, conv, last.Stamp.Packed(), int32(last.Stamp.N), last.Origin, origins, after, restoreRows)
-		if err != nil || len(page) == 0 {
-			return events, err
-		}
-		last = page[len(page)-1].Place()
-		var items []*logpb.ReplicationItem
-		size := 0
-		for i, stored := range page {
-			e := stored.Event
-			if err := w.s.decryptEvent(e, stored.sealed); err != nil {
-				return events, err
-			}
-			if e.Kind == event.KindJoin || e.ChangesRoom() && e.Key == e.ID().String() { // created by a server
-				e.Before = slices.Clone(seen)
-			}
-			if e.Seq > max(heads.Get(e.Origin), seen.Get(e.Origin))+1 {
-				items = append(items, &logpb.ReplicationItem{Lost: &logpb.LostEvents{Conv: conv[:], Heads: []*logpb.Pos{{Origin: e.Origin, Seq: e.Seq - 1}}}})
-			}
-			seen = seen.With(e.Origin, e.Seq)
-			items = append(items, &logpb.ReplicationItem{Event: logpb.FromEvent(e)})
-			if size += e.Size(); size < restoreBytes && i+1 < len(page) {
-				continue
-			}
-			if err := w.appendToLog(ctx, items...); err != nil {
-				return events, err
-			}
-			items, size = nil, 0
-		}
-		events += len(page)
-	}
-}
-
-// storedEvent is an event in the database.
-type storedEvent struct {
-	*event.Event
-	sealed []byte // its content, if that is encrypted
-}
-
-func scanEvent(row pgx.CollectableRow) (storedEvent, error) {
-	var (
-		e            = storedEvent{Event: &event.Event{}}
-		ts           int64
-		n            int32
-		raw, details []byte
-		mentions     []byte
-		refOrigin    *string
-		refSeq       *int64
-	)
-	err := row.Scan(&e.Conv, &ts, &n, &e.Origin, &e.Seq, &e.From, &e.Key, &e.Kind, &e.Text, &raw, &e.Data,
-		&refOrigin, &refSeq, &details, &mentions, &e.sealed)
-	if err != nil {
-		return e, err
-	}
-	e.Stamp = logpb.ToStamp(ts, uint32(n)) //nolint:gosec // as it was written
-	if raw != nil {
-		e.Text = string(raw)
-	}
-	if refOrigin != nil && refSeq != nil {
-		e.Ref = event.ID{Origin: *refOrigin, Seq: uint64(*refSeq)} //nolint:gosec // as it was written
-	}
-	members, other, err := decodeDetails(details)
-	e.Members, e.Files, e.Forwarded = members, other.Files, other.Forwarded
-	e.Thread, e.InThread = other.Thread, other.InThread
-	if mentions != nil && err == nil {
-		err = json.Unmarshal(mentions, &e.Mentions)
-	}
-	return e, err
-}
-
-// appendToLog writes items from the database into the log.
-func (w *writer) appendToLog(ctx context.Context, items ...*logpb.ReplicationItem) error {
-	r, err := w.shard.Replicate(ctx, &logpb.ReplicationBatch{Database: true, Items: items})
+// appendToLog writes items from the database into the log. If the log refuses them, the error is a badDataError.
+func (w *writer) appendToLog(ctx context.Context, step logpb.RestoreStep, items ...*logpb.ReplicationItem) error {
+	r, err := w.shard.Replicate(ctx, &logpb.ReplicationBatch{Database: true, RestoreStep: step, Items: items})
 	if err == nil && r.Refusal != nil {
-		return r.Refusal
+		return badDataError{r.Refusal}
 	}
 	return err
 }

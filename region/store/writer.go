@@ -43,6 +43,8 @@ type writer struct {
 	isBacklogFull atomic.Bool      // the backlog has reached MaxBacklogBytes
 
 	failure atomic.Pointer[error] // the error that stops writing; nil while rows are written
+
+	unrestored unrestoredSet
 }
 
 // Follow writes the shards of the region's log that this node leads, until Close. It must be called only once.
@@ -166,6 +168,10 @@ func (w *writer) follow(ctx context.Context) error {
 	if err := w.checkEncryption(ctx); err != nil {
 		return err
 	}
+	if err := w.loadMarks(ctx); err != nil {
+		return err
+	}
+	defer w.startRetries(ctx)()
 	feed, err := w.shard.Feed(ctx, after, "")
 	if errors.Is(err, shard.ErrCompacted) {
 		if at, err = w.copyState(ctx, at, bootstrap.GetOrigin()); err != nil {
@@ -181,10 +187,13 @@ func (w *writer) follow(ctx context.Context) error {
 	w.writtenUpTo.Store(after)
 	w.assumedUpTo.Store(0)
 	w.failure.Store(nil)
-	for hasRecords := false; ; {
+	for hasRecords, isConfirmed := false, false; ; {
 		b, err := feed.Next(ctx)
 		if err == nil && !hasRecords {
 			hasRecords, err = w.startRecords(ctx, at, restored)
+		}
+		if err == nil && hasRecords && !isConfirmed { // for a log that needed no restore, or had it before its upgrade
+			isConfirmed, err = w.confirmRecords(ctx)
 		}
 		if err != nil {
 			return err

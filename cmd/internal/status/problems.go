@@ -118,6 +118,15 @@ func (l *problemList) addShard(shard report.Shard, isPlaced bool) {
 		l.add(where, "%s (%s) waiting for the database for %s%s",
 			rowCount(b.Rows), size(b.Bytes), seconds(b.Seconds), because(b.Why))
 	}
+	if b := shard.Backlog; b != nil {
+		for _, why := range b.UnrestoredWhy {
+			l.add(where, "not restored from the database: %s", why)
+		}
+		if listed := uint64(len(b.UnrestoredWhy)); b.Unrestored > listed {
+			l.add(where, "not restored from the database: %d more, which the log of %s names",
+				b.Unrestored-listed, shard.Leader)
+		}
+	}
 }
 
 // addVoters adds shards whose voters differ, and a region that depends on a single voter.

@@ -23,6 +23,65 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// RestoreStep says which part of a restore from the database a batch belongs to.
+type RestoreStep int32
+
+const (
+	RestoreStep_RESTORE_STEP_UNSPECIFIED RestoreStep = 0
+	RestoreStep_EARLY_RECORDS            RestoreStep = 1 // records that precede the conversations
+	RestoreStep_EARLY_RECORDS_DONE       RestoreStep = 2 // no items: the log has all of these
+	RestoreStep_CONVERSATION             RestoreStep = 3 // the members, events or read marks of a conversation
+	RestoreStep_CONVERSATION_DONE        RestoreStep = 4 // a snapshot that only names a conversation whose events were restored
+	RestoreStep_LATE_RECORDS             RestoreStep = 5 // records that follow the conversations
+)
+
+// Enum value maps for RestoreStep.
+var (
+	RestoreStep_name = map[int32]string{
+		0: "RESTORE_STEP_UNSPECIFIED",
+		1: "EARLY_RECORDS",
+		2: "EARLY_RECORDS_DONE",
+		3: "CONVERSATION",
+		4: "CONVERSATION_DONE",
+		5: "LATE_RECORDS",
+	}
+	RestoreStep_value = map[string]int32{
+		"RESTORE_STEP_UNSPECIFIED": 0,
+		"EARLY_RECORDS":            1,
+		"EARLY_RECORDS_DONE":       2,
+		"CONVERSATION":             3,
+		"CONVERSATION_DONE":        4,
+		"LATE_RECORDS":             5,
+	}
+)
+
+func (x RestoreStep) Enum() *RestoreStep {
+	p := new(RestoreStep)
+	*p = x
+	return p
+}
+
+func (x RestoreStep) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (RestoreStep) Descriptor() protoreflect.EnumDescriptor {
+	return file_region_commitlog_logpb_log_proto_enumTypes[0].Descriptor()
+}
+
+func (RestoreStep) Type() protoreflect.EnumType {
+	return &file_region_commitlog_logpb_log_proto_enumTypes[0]
+}
+
+func (x RestoreStep) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use RestoreStep.Descriptor instead.
+func (RestoreStep) EnumDescriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{0}
+}
+
 type Event struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Conv          []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"` // 16 bytes
@@ -1829,11 +1888,12 @@ type Bootstrap struct {
 	Origin         string                 `protobuf:"bytes,1,opt,name=origin,proto3" json:"origin,omitempty"`
 	Shard          uint32                 `protobuf:"varint,2,opt,name=shard,proto3" json:"shard,omitempty"`
 	Shards         uint32                 `protobuf:"varint,3,opt,name=shards,proto3" json:"shards,omitempty"`
-	FirstOrigin    string                 `protobuf:"bytes,4,opt,name=first_origin,json=firstOrigin,proto3" json:"first_origin,omitempty"`            // origin of the first bootstrap, in later ones
-	Version        uint32                 `protobuf:"varint,5,opt,name=version,proto3" json:"version,omitempty"`                                      // the highest version of entries that may be written without an upgrade; 0 means 2
-	InUse          uint32                 `protobuf:"varint,90,opt,name=in_use,json=inUse,proto3" json:"in_use,omitempty"`                            // the version of entries that the shard writes; only in answers to a query
-	NewUsersHome   string                 `protobuf:"bytes,720,opt,name=new_users_home,json=newUsersHome,proto3" json:"new_users_home,omitempty"`     // as in Meta; only in answers to a query
-	RemovedRegions []*RemovedRegion       `protobuf:"bytes,950,rep,name=removed_regions,json=removedRegions,proto3" json:"removed_regions,omitempty"` // likewise
+	FirstOrigin    string                 `protobuf:"bytes,4,opt,name=first_origin,json=firstOrigin,proto3" json:"first_origin,omitempty"`              // origin of the first bootstrap, in later ones
+	Version        uint32                 `protobuf:"varint,5,opt,name=version,proto3" json:"version,omitempty"`                                        // the highest version of entries that may be written without an upgrade; 0 means 2
+	InUse          uint32                 `protobuf:"varint,90,opt,name=in_use,json=inUse,proto3" json:"in_use,omitempty"`                              // the version of entries that the shard writes; only in answers to a query
+	NewUsersHome   string                 `protobuf:"bytes,720,opt,name=new_users_home,json=newUsersHome,proto3" json:"new_users_home,omitempty"`       // as in Meta; only in answers to a query
+	RemovedRegions []*RemovedRegion       `protobuf:"bytes,950,rep,name=removed_regions,json=removedRegions,proto3" json:"removed_regions,omitempty"`   // likewise
+	AwaitsDatabase bool                   `protobuf:"varint,2150,opt,name=awaits_database,json=awaitsDatabase,proto3" json:"awaits_database,omitempty"` // the database may have records that the log lacks; only in answers to a query
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -1922,6 +1982,13 @@ func (x *Bootstrap) GetRemovedRegions() []*RemovedRegion {
 		return x.RemovedRegions
 	}
 	return nil
+}
+
+func (x *Bootstrap) GetAwaitsDatabase() bool {
+	if x != nil {
+		return x.AwaitsDatabase
+	}
+	return false
 }
 
 // Command is a request to change the state. Exactly one field is set, besides request_id.
@@ -5285,8 +5352,9 @@ type ReplicationBatch struct {
 	After          uint64                 `protobuf:"varint,3,opt,name=after,proto3" json:"after,omitempty"` // the position before the batch
 	Upto           uint64                 `protobuf:"varint,4,opt,name=upto,proto3" json:"upto,omitempty"`   // the position after it
 	Items          []*ReplicationItem     `protobuf:"bytes,5,rep,name=items,proto3" json:"items,omitempty"`
-	Reconciliation *Reconciliation        `protobuf:"bytes,6,opt,name=reconciliation,proto3" json:"reconciliation,omitempty"` // the items are from a reconciliation, which has no position
-	Database       bool                   `protobuf:"varint,225,opt,name=database,proto3" json:"database,omitempty"`          // the items are from this region's own database, without origin and position; from version 3 on
+	Reconciliation *Reconciliation        `protobuf:"bytes,6,opt,name=reconciliation,proto3" json:"reconciliation,omitempty"`                                                 // the items are from a reconciliation, which has no position
+	Database       bool                   `protobuf:"varint,225,opt,name=database,proto3" json:"database,omitempty"`                                                          // the items are from this region's own database, without origin and position; from version 3 on
+	RestoreStep    RestoreStep            `protobuf:"varint,2150,opt,name=restore_step,json=restoreStep,proto3,enum=parley.log.v1.RestoreStep" json:"restore_step,omitempty"` // with database; from version 5 on
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -5368,6 +5436,13 @@ func (x *ReplicationBatch) GetDatabase() bool {
 		return x.Database
 	}
 	return false
+}
+
+func (x *ReplicationBatch) GetRestoreStep() RestoreStep {
+	if x != nil {
+		return x.RestoreStep
+	}
+	return RestoreStep_RESTORE_STEP_UNSPECIFIED
 }
 
 // Reconciliation marks the batches by which a region without a usable position in another log finds the events that it lacks.
@@ -6122,6 +6197,7 @@ type Meta struct {
 	Unindexed          []byte                 `protobuf:"bytes,380,opt,name=unindexed,proto3" json:"unindexed,omitempty"`                                                  // where the index of threads continues; empty if it is complete
 	NewUsersHome       string                 `protobuf:"bytes,720,opt,name=new_users_home,json=newUsersHome,proto3" json:"new_users_home,omitempty"`                      // the home of users who would be registered with this region; empty means this region
 	RemovedRegions     []*RemovedRegion       `protobuf:"bytes,950,rep,name=removed_regions,json=removedRegions,proto3" json:"removed_regions,omitempty"`                  // from version 4 on
+	RestoredOrigin     string                 `protobuf:"bytes,2150,opt,name=restored_origin,json=restoredOrigin,proto3" json:"restored_origin,omitempty"`                 // the latest log that got the early records of the database; from version 5 on
 	LastDeletion       uint64                 `protobuf:"varint,850,opt,name=last_deletion,json=lastDeletion,proto3" json:"last_deletion,omitempty"`                       // index of the last entry that deleted content, or carried deleted content; from version 4 on
 	LastRowWithContent uint64                 `protobuf:"varint,851,opt,name=last_row_with_content,json=lastRowWithContent,proto3" json:"last_row_with_content,omitempty"` // number of the last row from before version 4 (see Row.lacks_content), or before the deletion of a room
 	unknownFields      protoimpl.UnknownFields
@@ -6268,6 +6344,13 @@ func (x *Meta) GetRemovedRegions() []*RemovedRegion {
 		return x.RemovedRegions
 	}
 	return nil
+}
+
+func (x *Meta) GetRestoredOrigin() string {
+	if x != nil {
+		return x.RestoredOrigin
+	}
+	return ""
 }
 
 func (x *Meta) GetLastDeletion() uint64 {
@@ -6837,7 +6920,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"replicated\x18\x05 \x01(\v2\x1f.parley.log.v1.ReplicationBatchR\n" +
 	"replicated\x12\x1f\n" +
 	"\vreceived_at\x18\x1e \x01(\x03R\n" +
-	"receivedAt\"\x94\x02\n" +
+	"receivedAt\"\xbe\x02\n" +
 	"\tBootstrap\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
@@ -6846,7 +6929,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\aversion\x18\x05 \x01(\rR\aversion\x12\x15\n" +
 	"\x06in_use\x18Z \x01(\rR\x05inUse\x12%\n" +
 	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12F\n" +
-	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\"\x93\x1e\n" +
+	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\x12(\n" +
+	"\x0fawaits_database\x18\xe6\x10 \x01(\bR\x0eawaitsDatabase\"\x93\x1e\n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
@@ -7206,7 +7290,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"invitation\x18\x01 \x01(\v2\x19.parley.log.v1.InvitationR\n" +
 	"invitation\x12+\n" +
 	"\x05joins\x18\x02 \x01(\v2\x15.parley.log.v1.MemberR\x05joins\x12!\n" +
-	"\fwithdrawn_by\x18\x03 \x01(\tR\vwithdrawnBy\"\x84\x02\n" +
+	"\fwithdrawn_by\x18\x03 \x01(\tR\vwithdrawnBy\"\xc4\x02\n" +
 	"\x10ReplicationBatch\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x14\n" +
@@ -7214,7 +7298,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x04upto\x18\x04 \x01(\x04R\x04upto\x124\n" +
 	"\x05items\x18\x05 \x03(\v2\x1e.parley.log.v1.ReplicationItemR\x05items\x12E\n" +
 	"\x0ereconciliation\x18\x06 \x01(\v2\x1d.parley.log.v1.ReconciliationR\x0ereconciliation\x12\x1b\n" +
-	"\bdatabase\x18\xe1\x01 \x01(\bR\bdatabase\"c\n" +
+	"\bdatabase\x18\xe1\x01 \x01(\bR\bdatabase\x12>\n" +
+	"\frestore_step\x18\xe6\x10 \x01(\x0e2\x1a.parley.log.v1.RestoreStepR\vrestoreStep\"c\n" +
 	"\x0eReconciliation\x12\x12\n" +
 	"\x04done\x18\x01 \x01(\bR\x04done\x12\x15\n" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12&\n" +
@@ -7284,7 +7369,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"duplicates\x18\x06 \x03(\v2\x12.parley.log.v1.PosR\n" +
 	"duplicates\x12\x18\n" +
-	"\adeleted\x18\a \x01(\bR\adeleted\"\xb6\x05\n" +
+	"\adeleted\x18\a \x01(\bR\adeleted\"\xe0\x05\n" +
 	"\x04Meta\x12\x18\n" +
 	"\aapplied\x18\x01 \x01(\x04R\aapplied\x12\x12\n" +
 	"\x04rows\x18\x02 \x01(\x04R\x04rows\x126\n" +
@@ -7301,7 +7386,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\raudit_entries\x18\xdc\v \x01(\x04R\fauditEntries\x12\x1d\n" +
 	"\tunindexed\x18\xfc\x02 \x01(\fR\tunindexed\x12%\n" +
 	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12F\n" +
-	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\x12$\n" +
+	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\x12(\n" +
+	"\x0frestored_origin\x18\xe6\x10 \x01(\tR\x0erestoredOrigin\x12$\n" +
 	"\rlast_deletion\x18\xd2\x06 \x01(\x04R\flastDeletion\x122\n" +
 	"\x15last_row_with_content\x18\xd3\x06 \x01(\x04R\x12lastRowWithContent\"m\n" +
 	"\fLinkPosition\x12\x16\n" +
@@ -7343,7 +7429,14 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x05topic\x18\xbe\x06 \x01(\tR\x05topic\x128\n" +
 	"\bsettings\x18\xf8\n" +
 	" \x01(\v2\x1b.parley.log.v1.RoomSettingsR\bsettings\x12(\n" +
-	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zoneB6Z4github.com/parley-chat/parley/region/commitlog/logpbP\vb\x06proto3"
+	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone*\x91\x01\n" +
+	"\vRestoreStep\x12\x1c\n" +
+	"\x18RESTORE_STEP_UNSPECIFIED\x10\x00\x12\x11\n" +
+	"\rEARLY_RECORDS\x10\x01\x12\x16\n" +
+	"\x12EARLY_RECORDS_DONE\x10\x02\x12\x10\n" +
+	"\fCONVERSATION\x10\x03\x12\x15\n" +
+	"\x11CONVERSATION_DONE\x10\x04\x12\x10\n" +
+	"\fLATE_RECORDS\x10\x05B6Z4github.com/parley-chat/parley/region/commitlog/logpbP\vb\x06proto3"
 
 var (
 	file_region_commitlog_logpb_log_proto_rawDescOnce sync.Once
@@ -7357,274 +7450,277 @@ func file_region_commitlog_logpb_log_proto_rawDescGZIP() []byte {
 	return file_region_commitlog_logpb_log_proto_rawDescData
 }
 
+var file_region_commitlog_logpb_log_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
 var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 66)
 var file_region_commitlog_logpb_log_proto_goTypes = []any{
-	(*Event)(nil),                // 0: parley.log.v1.Event
-	(*File)(nil),                 // 1: parley.log.v1.File
-	(*FileUse)(nil),              // 2: parley.log.v1.FileUse
-	(*Member)(nil),               // 3: parley.log.v1.Member
-	(*Membership)(nil),           // 4: parley.log.v1.Membership
-	(*ConversationSnapshot)(nil), // 5: parley.log.v1.ConversationSnapshot
-	(*Pin)(nil),                  // 6: parley.log.v1.Pin
-	(*Topic)(nil),                // 7: parley.log.v1.Topic
-	(*Role)(nil),                 // 8: parley.log.v1.Role
-	(*Gap)(nil),                  // 9: parley.log.v1.Gap
-	(*ReadMark)(nil),             // 10: parley.log.v1.ReadMark
-	(*ThreadMark)(nil),           // 11: parley.log.v1.ThreadMark
-	(*MarkThread)(nil),           // 12: parley.log.v1.MarkThread
-	(*ThreadsQuery)(nil),         // 13: parley.log.v1.ThreadsQuery
-	(*ThreadView)(nil),           // 14: parley.log.v1.ThreadView
-	(*Preview)(nil),              // 15: parley.log.v1.Preview
-	(*DMSettings)(nil),           // 16: parley.log.v1.DMSettings
-	(*Entry)(nil),                // 17: parley.log.v1.Entry
-	(*Bootstrap)(nil),            // 18: parley.log.v1.Bootstrap
-	(*Command)(nil),              // 19: parley.log.v1.Command
-	(*Revocation)(nil),           // 20: parley.log.v1.Revocation
-	(*Spared)(nil),               // 21: parley.log.v1.Spared
-	(*Bot)(nil),                  // 22: parley.log.v1.Bot
-	(*Outcome)(nil),              // 23: parley.log.v1.Outcome
-	(*Outcomes)(nil),             // 24: parley.log.v1.Outcomes
-	(*Compact)(nil),              // 25: parley.log.v1.Compact
-	(*PrepareMove)(nil),          // 26: parley.log.v1.PrepareMove
-	(*Moving)(nil),               // 27: parley.log.v1.Moving
-	(*Failover)(nil),             // 28: parley.log.v1.Failover
-	(*RemovedRegion)(nil),        // 29: parley.log.v1.RemovedRegion
-	(*ReaderPosition)(nil),       // 30: parley.log.v1.ReaderPosition
-	(*ExportPosition)(nil),       // 31: parley.log.v1.ExportPosition
-	(*EraseEvents)(nil),          // 32: parley.log.v1.EraseEvents
-	(*Backfill)(nil),             // 33: parley.log.v1.Backfill
-	(*DropReplica)(nil),          // 34: parley.log.v1.DropReplica
-	(*TrimContent)(nil),          // 35: parley.log.v1.TrimContent
-	(*ConversationChange)(nil),   // 36: parley.log.v1.ConversationChange
-	(*UserHome)(nil),             // 37: parley.log.v1.UserHome
-	(*Profile)(nil),              // 38: parley.log.v1.Profile
-	(*UserStatus)(nil),           // 39: parley.log.v1.UserStatus
-	(*ProfileChange)(nil),        // 40: parley.log.v1.ProfileChange
-	(*NotificationSettings)(nil), // 41: parley.log.v1.NotificationSettings
-	(*EmailCode)(nil),            // 42: parley.log.v1.EmailCode
-	(*MailQuota)(nil),            // 43: parley.log.v1.MailQuota
-	(*PushSubscription)(nil),     // 44: parley.log.v1.PushSubscription
-	(*QuietHours)(nil),           // 45: parley.log.v1.QuietHours
-	(*NotificationChange)(nil),   // 46: parley.log.v1.NotificationChange
-	(*Notice)(nil),               // 47: parley.log.v1.Notice
-	(*Notices)(nil),              // 48: parley.log.v1.Notices
-	(*Invitation)(nil),           // 49: parley.log.v1.Invitation
-	(*InvitationMove)(nil),       // 50: parley.log.v1.InvitationMove
-	(*Joins)(nil),                // 51: parley.log.v1.Joins
-	(*InvitationChange)(nil),     // 52: parley.log.v1.InvitationChange
-	(*ReplicationBatch)(nil),     // 53: parley.log.v1.ReplicationBatch
-	(*Reconciliation)(nil),       // 54: parley.log.v1.Reconciliation
-	(*ReplicationItem)(nil),      // 55: parley.log.v1.ReplicationItem
-	(*LostEvents)(nil),           // 56: parley.log.v1.LostEvents
-	(*Conversation)(nil),         // 57: parley.log.v1.Conversation
-	(*Thread)(nil),               // 58: parley.log.v1.Thread
-	(*EventRef)(nil),             // 59: parley.log.v1.EventRef
-	(*Replica)(nil),              // 60: parley.log.v1.Replica
-	(*IdempotencyKey)(nil),       // 61: parley.log.v1.IdempotencyKey
-	(*Meta)(nil),                 // 62: parley.log.v1.Meta
-	(*LinkPosition)(nil),         // 63: parley.log.v1.LinkPosition
-	(*Row)(nil),                  // 64: parley.log.v1.Row
-	(*ConversationInfo)(nil),     // 65: parley.log.v1.ConversationInfo
-	(*Pos)(nil),                  // 66: parley.log.v1.Pos
-	(*Ban)(nil),                  // 67: parley.log.v1.Ban
-	(*Decision)(nil),             // 68: parley.log.v1.Decision
-	(*RoomSettings)(nil),         // 69: parley.log.v1.RoomSettings
-	(*Zone)(nil),                 // 70: parley.log.v1.Zone
-	(*FieldStamps)(nil),          // 71: parley.log.v1.FieldStamps
-	(*Report)(nil),               // 72: parley.log.v1.Report
-	(*AddRecords)(nil),           // 73: parley.log.v1.AddRecords
-	(*Retention)(nil),            // 74: parley.log.v1.Retention
-	(*Measurements)(nil),         // 75: parley.log.v1.Measurements
-	(*AuditEntry)(nil),           // 76: parley.log.v1.AuditEntry
-	(*Seen)(nil),                 // 77: parley.log.v1.Seen
-	(*Binding)(nil),              // 78: parley.log.v1.Binding
-	(*Reservation)(nil),          // 79: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 80: parley.log.v1.LoginChange
-	(*Login)(nil),                // 81: parley.log.v1.Login
-	(*HiddenRoom)(nil),           // 82: parley.log.v1.HiddenRoom
-	(*Newcomers)(nil),            // 83: parley.log.v1.Newcomers
-	(*Account)(nil),              // 84: parley.log.v1.Account
-	(*KeysInUse)(nil),            // 85: parley.log.v1.KeysInUse
-	(*Placement)(nil),            // 86: parley.log.v1.Placement
-	(*RecordSet)(nil),            // 87: parley.log.v1.RecordSet
-	(*DeliveryTrace)(nil),        // 88: parley.log.v1.DeliveryTrace
+	(RestoreStep)(0),             // 0: parley.log.v1.RestoreStep
+	(*Event)(nil),                // 1: parley.log.v1.Event
+	(*File)(nil),                 // 2: parley.log.v1.File
+	(*FileUse)(nil),              // 3: parley.log.v1.FileUse
+	(*Member)(nil),               // 4: parley.log.v1.Member
+	(*Membership)(nil),           // 5: parley.log.v1.Membership
+	(*ConversationSnapshot)(nil), // 6: parley.log.v1.ConversationSnapshot
+	(*Pin)(nil),                  // 7: parley.log.v1.Pin
+	(*Topic)(nil),                // 8: parley.log.v1.Topic
+	(*Role)(nil),                 // 9: parley.log.v1.Role
+	(*Gap)(nil),                  // 10: parley.log.v1.Gap
+	(*ReadMark)(nil),             // 11: parley.log.v1.ReadMark
+	(*ThreadMark)(nil),           // 12: parley.log.v1.ThreadMark
+	(*MarkThread)(nil),           // 13: parley.log.v1.MarkThread
+	(*ThreadsQuery)(nil),         // 14: parley.log.v1.ThreadsQuery
+	(*ThreadView)(nil),           // 15: parley.log.v1.ThreadView
+	(*Preview)(nil),              // 16: parley.log.v1.Preview
+	(*DMSettings)(nil),           // 17: parley.log.v1.DMSettings
+	(*Entry)(nil),                // 18: parley.log.v1.Entry
+	(*Bootstrap)(nil),            // 19: parley.log.v1.Bootstrap
+	(*Command)(nil),              // 20: parley.log.v1.Command
+	(*Revocation)(nil),           // 21: parley.log.v1.Revocation
+	(*Spared)(nil),               // 22: parley.log.v1.Spared
+	(*Bot)(nil),                  // 23: parley.log.v1.Bot
+	(*Outcome)(nil),              // 24: parley.log.v1.Outcome
+	(*Outcomes)(nil),             // 25: parley.log.v1.Outcomes
+	(*Compact)(nil),              // 26: parley.log.v1.Compact
+	(*PrepareMove)(nil),          // 27: parley.log.v1.PrepareMove
+	(*Moving)(nil),               // 28: parley.log.v1.Moving
+	(*Failover)(nil),             // 29: parley.log.v1.Failover
+	(*RemovedRegion)(nil),        // 30: parley.log.v1.RemovedRegion
+	(*ReaderPosition)(nil),       // 31: parley.log.v1.ReaderPosition
+	(*ExportPosition)(nil),       // 32: parley.log.v1.ExportPosition
+	(*EraseEvents)(nil),          // 33: parley.log.v1.EraseEvents
+	(*Backfill)(nil),             // 34: parley.log.v1.Backfill
+	(*DropReplica)(nil),          // 35: parley.log.v1.DropReplica
+	(*TrimContent)(nil),          // 36: parley.log.v1.TrimContent
+	(*ConversationChange)(nil),   // 37: parley.log.v1.ConversationChange
+	(*UserHome)(nil),             // 38: parley.log.v1.UserHome
+	(*Profile)(nil),              // 39: parley.log.v1.Profile
+	(*UserStatus)(nil),           // 40: parley.log.v1.UserStatus
+	(*ProfileChange)(nil),        // 41: parley.log.v1.ProfileChange
+	(*NotificationSettings)(nil), // 42: parley.log.v1.NotificationSettings
+	(*EmailCode)(nil),            // 43: parley.log.v1.EmailCode
+	(*MailQuota)(nil),            // 44: parley.log.v1.MailQuota
+	(*PushSubscription)(nil),     // 45: parley.log.v1.PushSubscription
+	(*QuietHours)(nil),           // 46: parley.log.v1.QuietHours
+	(*NotificationChange)(nil),   // 47: parley.log.v1.NotificationChange
+	(*Notice)(nil),               // 48: parley.log.v1.Notice
+	(*Notices)(nil),              // 49: parley.log.v1.Notices
+	(*Invitation)(nil),           // 50: parley.log.v1.Invitation
+	(*InvitationMove)(nil),       // 51: parley.log.v1.InvitationMove
+	(*Joins)(nil),                // 52: parley.log.v1.Joins
+	(*InvitationChange)(nil),     // 53: parley.log.v1.InvitationChange
+	(*ReplicationBatch)(nil),     // 54: parley.log.v1.ReplicationBatch
+	(*Reconciliation)(nil),       // 55: parley.log.v1.Reconciliation
+	(*ReplicationItem)(nil),      // 56: parley.log.v1.ReplicationItem
+	(*LostEvents)(nil),           // 57: parley.log.v1.LostEvents
+	(*Conversation)(nil),         // 58: parley.log.v1.Conversation
+	(*Thread)(nil),               // 59: parley.log.v1.Thread
+	(*EventRef)(nil),             // 60: parley.log.v1.EventRef
+	(*Replica)(nil),              // 61: parley.log.v1.Replica
+	(*IdempotencyKey)(nil),       // 62: parley.log.v1.IdempotencyKey
+	(*Meta)(nil),                 // 63: parley.log.v1.Meta
+	(*LinkPosition)(nil),         // 64: parley.log.v1.LinkPosition
+	(*Row)(nil),                  // 65: parley.log.v1.Row
+	(*ConversationInfo)(nil),     // 66: parley.log.v1.ConversationInfo
+	(*Pos)(nil),                  // 67: parley.log.v1.Pos
+	(*Ban)(nil),                  // 68: parley.log.v1.Ban
+	(*Decision)(nil),             // 69: parley.log.v1.Decision
+	(*RoomSettings)(nil),         // 70: parley.log.v1.RoomSettings
+	(*Zone)(nil),                 // 71: parley.log.v1.Zone
+	(*FieldStamps)(nil),          // 72: parley.log.v1.FieldStamps
+	(*Report)(nil),               // 73: parley.log.v1.Report
+	(*AddRecords)(nil),           // 74: parley.log.v1.AddRecords
+	(*Retention)(nil),            // 75: parley.log.v1.Retention
+	(*Measurements)(nil),         // 76: parley.log.v1.Measurements
+	(*AuditEntry)(nil),           // 77: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 78: parley.log.v1.Seen
+	(*Binding)(nil),              // 79: parley.log.v1.Binding
+	(*Reservation)(nil),          // 80: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 81: parley.log.v1.LoginChange
+	(*Login)(nil),                // 82: parley.log.v1.Login
+	(*HiddenRoom)(nil),           // 83: parley.log.v1.HiddenRoom
+	(*Newcomers)(nil),            // 84: parley.log.v1.Newcomers
+	(*Account)(nil),              // 85: parley.log.v1.Account
+	(*KeysInUse)(nil),            // 86: parley.log.v1.KeysInUse
+	(*Placement)(nil),            // 87: parley.log.v1.Placement
+	(*RecordSet)(nil),            // 88: parley.log.v1.RecordSet
+	(*DeliveryTrace)(nil),        // 89: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
-	3,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
-	66,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
-	1,   // 2: parley.log.v1.Event.files:type_name -> parley.log.v1.File
-	3,   // 3: parley.log.v1.Membership.member:type_name -> parley.log.v1.Member
-	4,   // 4: parley.log.v1.ConversationSnapshot.memberships:type_name -> parley.log.v1.Membership
-	66,  // 5: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
-	9,   // 6: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
-	10,  // 7: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
-	8,   // 8: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
-	67,  // 9: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
-	68,  // 10: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
-	7,   // 11: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
-	6,   // 12: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
-	69,  // 13: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
-	70,  // 14: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
-	66,  // 15: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
-	66,  // 16: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
-	16,  // 17: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
-	11,  // 18: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
-	66,  // 19: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
-	66,  // 20: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
-	66,  // 21: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
-	66,  // 22: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
-	66,  // 23: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
-	66,  // 24: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
-	15,  // 25: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
-	15,  // 26: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
-	66,  // 27: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
-	66,  // 28: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
-	66,  // 29: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	71,  // 30: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	18,  // 31: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
-	19,  // 32: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
-	53,  // 33: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
-	29,  // 34: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	0,   // 35: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
-	36,  // 36: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
-	36,  // 37: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
-	36,  // 38: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
-	36,  // 39: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
-	37,  // 40: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
-	10,  // 41: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
-	35,  // 42: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
-	37,  // 43: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
-	33,  // 44: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
-	34,  // 45: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
-	32,  // 46: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	72,  // 47: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
-	73,  // 48: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
-	72,  // 49: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
-	36,  // 50: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
-	74,  // 51: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
-	75,  // 52: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	76,  // 53: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	77,  // 54: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
-	20,  // 55: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	78,  // 56: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	78,  // 57: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	79,  // 58: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	79,  // 59: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	80,  // 60: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	81,  // 61: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
-	10,  // 62: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
-	12,  // 63: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
-	36,  // 64: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	36,  // 65: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
-	36,  // 66: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	82,  // 67: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
-	51,  // 68: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	83,  // 69: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
-	25,  // 70: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	30,  // 71: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
-	26,  // 72: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
-	27,  // 73: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
-	28,  // 74: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	84,  // 75: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
-	22,  // 76: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
-	31,  // 77: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	38,  // 78: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	40,  // 79: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
-	52,  // 80: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	46,  // 81: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	48,  // 82: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	37,  // 83: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	29,  // 84: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	50,  // 85: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	43,  // 86: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	51,  // 87: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	85,  // 88: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
-	86,  // 89: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
-	21,  // 90: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
-	37,  // 91: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	37,  // 92: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	66,  // 93: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	7,   // 94: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	66,  // 95: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	0,   // 96: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	66,  // 97: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	3,   // 98: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	66,  // 99: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	70,  // 100: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	20,  // 101: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	38,  // 102: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	78,  // 103: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	81,  // 104: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
-	41,  // 105: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	22,  // 106: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	76,  // 107: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
-	74,  // 108: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
-	72,  // 109: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
-	87,  // 110: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
-	84,  // 111: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	48,  // 112: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	71,  // 113: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	39,  // 114: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	38,  // 115: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	39,  // 116: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	44,  // 117: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	45,  // 118: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	42,  // 119: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	71,  // 120: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	44,  // 121: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	45,  // 122: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	42,  // 123: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	66,  // 124: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	66,  // 125: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	66,  // 126: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	47,  // 127: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	47,  // 128: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	47,  // 129: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	47,  // 130: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	49,  // 131: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 132: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	49,  // 133: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	3,   // 134: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	55,  // 135: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	54,  // 136: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 137: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	5,   // 138: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	56,  // 139: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	10,  // 140: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	88,  // 141: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	37,  // 142: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	66,  // 143: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	66,  // 144: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	66,  // 145: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	60,  // 146: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	59,  // 147: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	9,   // 148: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	66,  // 149: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	66,  // 150: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	7,   // 151: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	69,  // 152: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	70,  // 153: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	66,  // 154: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	18,  // 155: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	24,  // 156: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	66,  // 157: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	29,  // 158: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	65,  // 159: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	5,   // 160: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	10,  // 161: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	88,  // 162: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	37,  // 163: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	10,  // 164: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	66,  // 165: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	3,   // 166: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	10,  // 167: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	69,  // 168: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	70,  // 169: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	170, // [170:170] is the sub-list for method output_type
-	170, // [170:170] is the sub-list for method input_type
-	170, // [170:170] is the sub-list for extension type_name
-	170, // [170:170] is the sub-list for extension extendee
-	0,   // [0:170] is the sub-list for field type_name
+	4,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
+	67,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
+	2,   // 2: parley.log.v1.Event.files:type_name -> parley.log.v1.File
+	4,   // 3: parley.log.v1.Membership.member:type_name -> parley.log.v1.Member
+	5,   // 4: parley.log.v1.ConversationSnapshot.memberships:type_name -> parley.log.v1.Membership
+	67,  // 5: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
+	10,  // 6: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
+	11,  // 7: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
+	9,   // 8: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
+	68,  // 9: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
+	69,  // 10: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
+	8,   // 11: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
+	7,   // 12: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
+	70,  // 13: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
+	71,  // 14: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
+	67,  // 15: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
+	67,  // 16: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
+	17,  // 17: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
+	12,  // 18: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
+	67,  // 19: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
+	67,  // 20: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
+	67,  // 21: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
+	67,  // 22: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
+	67,  // 23: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
+	67,  // 24: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
+	16,  // 25: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
+	16,  // 26: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
+	67,  // 27: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
+	67,  // 28: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
+	67,  // 29: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
+	72,  // 30: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	19,  // 31: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
+	20,  // 32: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
+	54,  // 33: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
+	30,  // 34: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	1,   // 35: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
+	37,  // 36: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
+	37,  // 37: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
+	37,  // 38: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
+	37,  // 39: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
+	38,  // 40: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
+	11,  // 41: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
+	36,  // 42: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
+	38,  // 43: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
+	34,  // 44: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
+	35,  // 45: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
+	33,  // 46: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
+	73,  // 47: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
+	74,  // 48: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
+	73,  // 49: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
+	37,  // 50: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
+	75,  // 51: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	76,  // 52: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	77,  // 53: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	78,  // 54: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	21,  // 55: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
+	79,  // 56: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	79,  // 57: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	80,  // 58: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	80,  // 59: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	81,  // 60: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	82,  // 61: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	11,  // 62: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
+	13,  // 63: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
+	37,  // 64: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	37,  // 65: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
+	37,  // 66: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
+	83,  // 67: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
+	52,  // 68: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	84,  // 69: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	26,  // 70: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
+	31,  // 71: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	27,  // 72: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
+	28,  // 73: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
+	29,  // 74: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
+	85,  // 75: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	23,  // 76: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
+	32,  // 77: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	39,  // 78: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	41,  // 79: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
+	53,  // 80: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	47,  // 81: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	49,  // 82: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	38,  // 83: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	30,  // 84: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
+	51,  // 85: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	44,  // 86: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	52,  // 87: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	86,  // 88: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
+	87,  // 89: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	22,  // 90: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
+	38,  // 91: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	38,  // 92: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	67,  // 93: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	8,   // 94: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	67,  // 95: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	1,   // 96: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	67,  // 97: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	4,   // 98: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	67,  // 99: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	71,  // 100: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	21,  // 101: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	39,  // 102: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	79,  // 103: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	82,  // 104: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
+	42,  // 105: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	23,  // 106: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	77,  // 107: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
+	75,  // 108: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
+	73,  // 109: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
+	88,  // 110: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
+	85,  // 111: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	49,  // 112: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	72,  // 113: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	40,  // 114: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	39,  // 115: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	40,  // 116: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	45,  // 117: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	46,  // 118: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	43,  // 119: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	72,  // 120: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	45,  // 121: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	46,  // 122: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	43,  // 123: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	67,  // 124: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	67,  // 125: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	67,  // 126: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	48,  // 127: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	48,  // 128: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	48,  // 129: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	48,  // 130: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	50,  // 131: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	4,   // 132: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	50,  // 133: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	4,   // 134: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	56,  // 135: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	55,  // 136: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 137: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
+	1,   // 138: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	6,   // 139: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	57,  // 140: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	11,  // 141: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	89,  // 142: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	38,  // 143: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	67,  // 144: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	67,  // 145: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	67,  // 146: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	61,  // 147: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	60,  // 148: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	10,  // 149: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	67,  // 150: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	67,  // 151: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	8,   // 152: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	70,  // 153: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	71,  // 154: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	67,  // 155: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	19,  // 156: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	25,  // 157: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	67,  // 158: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	30,  // 159: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	66,  // 160: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	6,   // 161: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	11,  // 162: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	89,  // 163: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	38,  // 164: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	11,  // 165: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	67,  // 166: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	4,   // 167: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	11,  // 168: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	70,  // 169: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	71,  // 170: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	171, // [171:171] is the sub-list for method output_type
+	171, // [171:171] is the sub-list for method input_type
+	171, // [171:171] is the sub-list for extension type_name
+	171, // [171:171] is the sub-list for extension extendee
+	0,   // [0:171] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -7655,13 +7751,14 @@ func file_region_commitlog_logpb_log_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_log_proto_rawDesc), len(file_region_commitlog_logpb_log_proto_rawDesc)),
-			NumEnums:      0,
+			NumEnums:      1,
 			NumMessages:   66,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
 		GoTypes:           file_region_commitlog_logpb_log_proto_goTypes,
 		DependencyIndexes: file_region_commitlog_logpb_log_proto_depIdxs,
+		EnumInfos:         file_region_commitlog_logpb_log_proto_enumTypes,
 		MessageInfos:      file_region_commitlog_logpb_log_proto_msgTypes,
 	}.Build()
 	File_region_commitlog_logpb_log_proto = out.File

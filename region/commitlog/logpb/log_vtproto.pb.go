@@ -1822,6 +1822,20 @@ func (m *Bootstrap) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.AwaitsDatabase {
+		i--
+		if m.AwaitsDatabase {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x86
+		i--
+		dAtA[i] = 0xb0
+	}
 	if len(m.RemovedRegions) > 0 {
 		for iNdEx := len(m.RemovedRegions) - 1; iNdEx >= 0; iNdEx-- {
 			size, err := m.RemovedRegions[iNdEx].MarshalToSizedBufferVT(dAtA[:i])
@@ -5429,6 +5443,15 @@ func (m *ReplicationBatch) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.RestoreStep != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.RestoreStep))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x86
+		i--
+		dAtA[i] = 0xb0
+	}
 	if m.Database {
 		i--
 		if m.Database {
@@ -6279,6 +6302,17 @@ func (m *Meta) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 			i--
 			dAtA[i] = 0x82
 		}
+	}
+	if len(m.RestoredOrigin) > 0 {
+		i -= len(m.RestoredOrigin)
+		copy(dAtA[i:], m.RestoredOrigin)
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.RestoredOrigin)))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x86
+		i--
+		dAtA[i] = 0xb2
 	}
 	if m.AuditEntries != 0 {
 		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.AuditEntries))
@@ -7581,6 +7615,9 @@ func (m *Bootstrap) SizeVT() (n int) {
 			l = e.SizeVT()
 			n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
 		}
+	}
+	if m.AwaitsDatabase {
+		n += 4
 	}
 	n += len(m.unknownFields)
 	return n
@@ -8979,6 +9016,9 @@ func (m *ReplicationBatch) SizeVT() (n int) {
 	if m.Database {
 		n += 3
 	}
+	if m.RestoreStep != 0 {
+		n += 3 + protohelpers.SizeOfVarint(uint64(m.RestoreStep))
+	}
 	n += len(m.unknownFields)
 	return n
 }
@@ -9340,6 +9380,10 @@ func (m *Meta) SizeVT() (n int) {
 	}
 	if m.AuditEntries != 0 {
 		n += 2 + protohelpers.SizeOfVarint(uint64(m.AuditEntries))
+	}
+	l = len(m.RestoredOrigin)
+	if l > 0 {
+		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
 	if len(m.AccountDecisions) > 0 {
 		for _, e := range m.AccountDecisions {
@@ -14615,6 +14659,26 @@ func (m *Bootstrap) UnmarshalVT(dAtA []byte) error {
 				return err
 			}
 			iNdEx = postIndex
+		case 2150:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field AwaitsDatabase", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.AwaitsDatabase = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
@@ -24425,6 +24489,25 @@ func (m *ReplicationBatch) UnmarshalVT(dAtA []byte) error {
 				}
 			}
 			m.Database = bool(v != 0)
+		case 2150:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field RestoreStep", wireType)
+			}
+			m.RestoreStep = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.RestoreStep |= RestoreStep(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
@@ -26763,6 +26846,38 @@ func (m *Meta) UnmarshalVT(dAtA []byte) error {
 					break
 				}
 			}
+		case 2150:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field RestoredOrigin", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.RestoredOrigin = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
 		case 2400:
 			if wireType != 2 {
 				return fmt.Errorf("proto: wrong wireType = %d for field AccountDecisions", wireType)

@@ -127,7 +127,7 @@ func (t *txn) mergeAccount(x *logpb.Account, isReplicated bool, destinations ...
 	if touched[activeRight(a)] {
 		alignTimes(a)
 	}
-	if err != nil || proto.Equal(a, old) {
+	if err != nil || proto.Equal(a, old) && t.restoreStep != logpb.RestoreStep_LATE_RECORDS { // see database.go
 		return err
 	}
 	if err := t.put(accountKey(a.GetUser()), a); err != nil {
@@ -240,6 +240,9 @@ func (t *txn) applyAccountToRoom(c *conversation, m *logpb.Membership, a *logpb.
 	}
 	if err := t.findSuccessor(c); err != nil || !IsDeactivated(a) || !t.canWriteIn(c) {
 		return err
+	}
+	if t.restoreStep == logpb.RestoreStep_EARLY_RECORDS {
+		return nil
 	}
 	if isReplicated {
 		if err := t.undoJoinsAfterDeactivation(c, m, a.GetDeactivated()); err != nil || home != t.s.region {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
 )
 
 // A region that no longer needs a replica gets no more events, but keeps the memberships. They count again when their
@@ -11,6 +12,9 @@ import (
 // the ended memberships and no heads, and therefore fetches no events.
 //
 // A replica may not know all former ones, so each region passes on the leaves that are new to it.
+//
+// A recovered region may get leaves and deletions of a conversation that it has lost. It keeps them, because its
+// database may bring the conversation back later, as it was before them.
 
 // versionFormerReplicas is the first version of entries that send leaves to former replicas.
 const versionFormerReplicas = 4
@@ -62,6 +66,52 @@ func (t *txn) applyLeaves(from string, c *conversation, snapshot *logpb.Conversa
 		return err
 	}
 	return t.addRow(&MembersChanged{Info: info, Snapshot: snapshot}, t.s.region)
+}
+
+// keepLeaves stores the ended memberships of a conversation that is unknown here, for withKeptLeaves.
+func (t *txn) keepLeaves(conv event.Conv, leaves []*logpb.Membership) error {
+	if t.version < VersionRestore {
+		return nil
+	}
+	for _, leave := range leaves {
+		user := leave.GetMember().GetUser()
+		old, err := t.Reader.membership(conv, user)
+		if err == nil && (old == nil || membershipPlace(old).Before(membershipPlace(leave))) {
+			err = t.put(membershipKey(conv, user), leave)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// withKeptLeaves returns the memberships with which a replica starts, preceded by the later ones of keepLeaves.
+func (t *txn) withKeptLeaves(conv event.Conv, memberships []*logpb.Membership) (all []*logpb.Membership, err error) {
+	if t.version >= VersionRestore {
+		err = t.eachMembership(conv, "", func(leave *logpb.Membership) bool {
+			all = append(all, leave)
+			return true
+		})
+	}
+	if len(all) > 0 {
+		places := make(map[string]event.Place, len(memberships))
+		for _, m := range memberships {
+			places[m.GetMember().GetUser()] = membershipPlace(m)
+		}
+		all = slices.DeleteFunc(all, func(leave *logpb.Membership) bool {
+			return !places[leave.GetMember().GetUser()].Before(membershipPlace(leave))
+		})
+	}
+	return append(all, memberships...), err
+}
+
+// keepDeletion records a deletion in a conversation that is unknown here.
+func (t *txn) keepDeletion(e *event.Event) error {
+	if t.version < VersionRestore {
+		return nil
+	}
+	return t.set(idKey(tablePendingDeletion, e.Conv, e.Ref), nil)
 }
 
 // hasOnlyLeaves reports whether a snapshot is like those of sendLeaves.

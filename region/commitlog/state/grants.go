@@ -106,7 +106,8 @@ func (t *txn) isReturnByOwnBot(former *logpb.Membership, by string) bool {
 
 // trackMemberEvent records what a join rests on, or whose backing a leave ends. An event from another region is
 // compared with those that this region has, in writeEvictions. An event of this region was written knowing all of them,
-// and one from the database or from below the history start was compared when it was new.
+// and one from the database or from below the history start was compared when it was new. A leave from the database is
+// compared again, with the joins that were written since the recovery.
 func (t *txn) trackMemberEvent(c *conversation, e *event.Event, source eventSource) error {
 	if t.version < versionGrants || c.kind != event.ConvRoom {
 		return nil
@@ -141,7 +142,7 @@ func (t *txn) trackLapse(c *conversation, backer string, e *event.Event, source 
 		return nil
 	}
 	l := newLapse(e.Place(), e.ID(), e.From)
-	if !source.isFromOtherThan(t.s.region) {
+	if !source.isFromOtherThan(t.s.region) && !t.isRestoringConversation() {
 		return t.put(lapseKey(c.id, backer, l), l)
 	}
 	t.comparisons = append(t.comparisons, func() error { return t.addLapse(c, backer, l) })

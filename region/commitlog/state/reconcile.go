@@ -184,15 +184,6 @@ func (t *txn) keepsPosition(batch *logpb.ReplicationBatch) bool {
 	return t.version >= VersionRemoval && batch.GetReconciliation().GetKeepsPosition()
 }
 
-// restoreFromDatabase writes what the region's database holds of a lost log. It skips what the log has already. The
-// regions with a replica fetch what they lack, as after a reconciliation.
-func (t *txn) restoreFromDatabase(batch *logpb.ReplicationBatch) (Result, error) {
-	if refusal, err := t.writeItems(t.s.region, batch); refusal != nil || err != nil {
-		return Result{Refusal: refusal}, err
-	}
-	return Result{}, t.forwardHeads(t.s.region, batch.GetItems())
-}
-
 // forwardHeads sends the heads of each conversation whose events were fetched to the other regions with a replica.
 // The events' own region may not know all of those regions.
 func (t *txn) forwardHeads(from string, items []*logpb.ReplicationItem) error {

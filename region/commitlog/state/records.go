@@ -77,6 +77,9 @@ func RecordPrefixes(version uint32) (early, late [][]byte) {
 			late = append(late, []byte{t.table})
 		}
 	}
+	if version >= VersionRestore {
+		early = slices.Insert(early, 0, []byte{tableAccount})
+	}
 	return early, late
 }
 

@@ -152,10 +152,11 @@ func (p *itemPlan) planSnapshot(snapshot *logpb.ConversationSnapshot) (*Refusal,
 	case known && !p.reconciling && !have.Covers(want):
 		return p.refuseMissing(id, want)
 	case !known && p.t.hasOnlyLeaves(snapshot):
-		return nil, nil // this region has no memberships to end
+		p.add(func() error { return p.t.keepLeaves(id, snapshot.GetMemberships()) })
+		return nil, nil
 	case !known && snapshot.GetBrief():
 		return p.refuseMissing(id, nil)
-	case !known && p.reconciling && !needsReplica(snapshot, p.t.s.region):
+	case !known && p.reconciling && !needsReplica(snapshot, p.t.s.region) && !p.t.isRestoringConversation():
 		return nil, nil // this region needs no replica, and has never had one
 	case !known && p.startsEmpty(snapshot):
 		p.heads[id] = nil
@@ -244,7 +245,8 @@ func (p *itemPlan) planEvent(item *logpb.ReplicationItem) (*Refusal, error) {
 		return nil, err
 	}
 	if !known && e.Kind == event.KindDelete {
-		return nil, nil // this region has held the conversation, and lost it with its log
+		p.add(func() error { return p.t.keepDeletion(e) }) // this region has lost the conversation with its log
+		return nil, nil
 	}
 	if !known {
 		return p.refuseMissing(e.Conv, nil)

@@ -151,7 +151,10 @@ func (t *txn) describe(c *conversation) (*logpb.ConversationSnapshot, error) {
 
 // addMemberships stores the memberships of a snapshot in a new replica, and returns them with the latest known homes.
 func (t *txn) addMemberships(c *conversation, snapshot *logpb.ConversationSnapshot) ([]*logpb.Membership, error) {
-	memberships := slices.Clone(snapshot.GetMemberships())
+	memberships, err := t.withKeptLeaves(c.id, snapshot.GetMemberships())
+	if err != nil {
+		return nil, err
+	}
 	byUser := func(a, b *logpb.Membership) int {
 		return strings.Compare(a.GetMember().GetUser(), b.GetMember().GetUser())
 	}
@@ -166,7 +169,6 @@ func (t *txn) addMemberships(c *conversation, snapshot *logpb.ConversationSnapsh
 	}
 	for i, membership := range memberships {
 		if t.version >= 3 && hasRole[membership.GetMember().GetUser()] {
-			var err error
 			if membership, err = t.withRole(c, membership); err != nil {
 				return nil, err
 			}

@@ -35,6 +35,7 @@ type txn struct {
 
 	basis     *logpb.Basis // of the command being applied; nil if nobody can withdraw it
 	unsettled []*unsettled // see conflicts.go
+	restoreStep logpb.RestoreStep // of the batch being applied; unspecified unless that is from the database
 
 	comparisons []func() error // of replicated joins and leaves: run at the end of a replication batch
 	evictions   []eviction     // written after the comparisons

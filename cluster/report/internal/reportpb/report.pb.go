@@ -1186,9 +1186,11 @@ func (x *Format) GetPossible() uint32 {
 type Backlog struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Rows          uint64                 `protobuf:"varint,1,opt,name=rows,proto3" json:"rows,omitempty"`
-	Bytes         uint64                 `protobuf:"varint,2,opt,name=bytes,proto3" json:"bytes,omitempty"`                    // an estimate
-	WaitsMs       int64                  `protobuf:"varint,3,opt,name=waits_ms,json=waitsMs,proto3" json:"waits_ms,omitempty"` // since the reader last had all rows
-	Error         string                 `protobuf:"bytes,4,opt,name=error,proto3" json:"error,omitempty"`                     // why rows cannot be written; empty if they can
+	Bytes         uint64                 `protobuf:"varint,2,opt,name=bytes,proto3" json:"bytes,omitempty"`                                        // an estimate
+	WaitsMs       int64                  `protobuf:"varint,3,opt,name=waits_ms,json=waitsMs,proto3" json:"waits_ms,omitempty"`                     // since the reader last had all rows
+	Error         string                 `protobuf:"bytes,4,opt,name=error,proto3" json:"error,omitempty"`                                         // why rows cannot be written; empty if they can
+	Unrestored    uint64                 `protobuf:"varint,2150,opt,name=unrestored,proto3" json:"unrestored,omitempty"`                           // how many things could not be restored from the database
+	UnrestoredWhy []string               `protobuf:"bytes,2151,rep,name=unrestored_why,json=unrestoredWhy,proto3" json:"unrestored_why,omitempty"` // names the first of them, each with its reason
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1249,6 +1251,20 @@ func (x *Backlog) GetError() string {
 		return x.Error
 	}
 	return ""
+}
+
+func (x *Backlog) GetUnrestored() uint64 {
+	if x != nil {
+		return x.Unrestored
+	}
+	return 0
+}
+
+func (x *Backlog) GetUnrestoredWhy() []string {
+	if x != nil {
+		return x.UnrestoredWhy
+	}
+	return nil
 }
 
 var File_cluster_report_internal_reportpb_report_proto protoreflect.FileDescriptor
@@ -1350,12 +1366,16 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\abacklog\x18\x02 \x01(\v2\x19.parley.report.v1.BacklogR\abacklog\";\n" +
 	"\x06Format\x12\x15\n" +
 	"\x06in_use\x18\x01 \x01(\rR\x05inUse\x12\x1a\n" +
-	"\bpossible\x18\x02 \x01(\rR\bpossible\"d\n" +
+	"\bpossible\x18\x02 \x01(\rR\bpossible\"\xad\x01\n" +
 	"\aBacklog\x12\x12\n" +
 	"\x04rows\x18\x01 \x01(\x04R\x04rows\x12\x14\n" +
 	"\x05bytes\x18\x02 \x01(\x04R\x05bytes\x12\x19\n" +
 	"\bwaits_ms\x18\x03 \x01(\x03R\awaitsMs\x12\x14\n" +
-	"\x05error\x18\x04 \x01(\tR\x05error2G\n" +
+	"\x05error\x18\x04 \x01(\tR\x05error\x12\x1f\n" +
+	"\n" +
+	"unrestored\x18\xe6\x10 \x01(\x04R\n" +
+	"unrestored\x12&\n" +
+	"\x0eunrestored_why\x18\xe7\x10 \x03(\tR\runrestoredWhy2G\n" +
 	"\x06Report\x12=\n" +
 	"\x04Tell\x12\x1d.parley.report.v1.TellRequest\x1a\x16.parley.report.v1.NodeB@Z>github.com/parley-chat/parley/cluster/report/internal/reportpbb\x06proto3"
 

@@ -1153,6 +1153,28 @@ func (m *Backlog) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if len(m.UnrestoredWhy) > 0 {
+		for iNdEx := len(m.UnrestoredWhy) - 1; iNdEx >= 0; iNdEx-- {
+			i -= len(m.UnrestoredWhy[iNdEx])
+			copy(dAtA[i:], m.UnrestoredWhy[iNdEx])
+			i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.UnrestoredWhy[iNdEx])))
+			i--
+			dAtA[i] = 0x1
+			i--
+			dAtA[i] = 0x86
+			i--
+			dAtA[i] = 0xba
+		}
+	}
+	if m.Unrestored != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.Unrestored))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x86
+		i--
+		dAtA[i] = 0xb0
+	}
 	if len(m.Error) > 0 {
 		i -= len(m.Error)
 		copy(dAtA[i:], m.Error)
@@ -1626,6 +1648,15 @@ func (m *Backlog) SizeVT() (n int) {
 	l = len(m.Error)
 	if l > 0 {
 		n += 1 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	if m.Unrestored != 0 {
+		n += 3 + protohelpers.SizeOfVarint(uint64(m.Unrestored))
+	}
+	if len(m.UnrestoredWhy) > 0 {
+		for _, s := range m.UnrestoredWhy {
+			l = len(s)
+			n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+		}
 	}
 	n += len(m.unknownFields)
 	return n
@@ -4553,6 +4584,57 @@ func (m *Backlog) UnmarshalVT(dAtA []byte) error {
 				return io.ErrUnexpectedEOF
 			}
 			m.Error = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2150:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Unrestored", wireType)
+			}
+			m.Unrestored = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Unrestored |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2151:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field UnrestoredWhy", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.UnrestoredWhy = append(m.UnrestoredWhy, string(dAtA[iNdEx:postIndex]))
 			iNdEx = postIndex
 		default:
 			iNdEx = preIndex

@@ -1,0 +1,115 @@
+package scenarios
+
+import (
+	"context"
+	"net/url"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/cluster/report"
+	"github.com/parley-chat/parley/cmd/internal/worldtest"
+	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/config/slowtest"
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/accounts"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/shard"
+	"github.com/parley-chat/parley/region/store/storetest"
+)
+
+// withDatabase starts a world in real time, with one database for all regions.
+func withDatabase(t *testing.T, regions ...string) *world {
+	t.Helper()
+	slowtest.Mark(t, "check-simulation")
+	return newWorld(t, worldtest.Config{Regions: regions, Database: storetest.Database(t)})
+}
+
+// waitUntilStored waits until the database has all rows of the region's commit log.
+func (s *site) waitUntilStored() {
+	s.t.Helper()
+	s.w.Eventually("the database has all of "+s.Name(), func() bool {
+		return !slices.ContainsFunc(s.status().Shards, func(sh report.Shard) bool {
+			return sh.Backlog == nil || sh.Backlog.Rows > 0 || sh.Backlog.Why != ""
+		})
+	})
+}
+
+// restoreWithoutDatabase destroys the region, and starts it from a backup while it can't open its database.
+func (s *site) restoreWithoutDatabase(backup string) {
+	s.t.Helper()
+	s.destroy()
+	s.nodes.Configure = func(c *config.Config) {
+		address, err := url.Parse(c.Store.URL)
+		require.NoError(s.t, err)
+		address.Path = "/missing"
+		c.Store.URL = address.String()
+	}
+	s.restore(backup)
+}
+
+// reconnectDatabase restarts the region with its database, and waits until it has restored what that has.
+func (s *site) reconnectDatabase() {
+	s.t.Helper()
+	s.nodes.Configure = nil
+	s.restart()
+	s.waitUntilStored()
+}
+
+func TestRecoveredRegionTakesNoPasswordUntilItsDatabaseResponds(t *testing.T) {
+	w := withDatabase(t, "aa")
+	aa := w.aa
+	old := aa.signUp("ann", proceed)
+	backup := aa.nodes.Backup()
+	require.NoError(t, aa.Logins.SetPassword(w.ctx, old, "new", ""))
+	aa.waitUntilStored()
+
+	aa.restoreWithoutDatabase(backup)
+	_, err := aa.Logins.AddDevice(w.ctx, aa.login("ann"), accounts.SignIn{Expires: time.Now().Add(time.Hour)})
+	require.ErrorIs(t, err, shard.ErrUnavailable)
+	require.ErrorIs(t, aa.Logins.SetPassword(w.ctx, aa.login("ann"), "stolen", ""), shard.ErrUnavailable)
+
+	aa.reconnectDatabase()
+	require.Equal(t, "new", aa.login("ann").PasswordHash)
+	aa.restoreWithoutDatabase(aa.nodes.Backup())
+	require.ErrorIs(t, aa.Logins.SetPassword(w.ctx, aa.login("ann"), "stolen", ""), shard.ErrUnavailable)
+
+	// Once restored, the region no longer depends on the database.
+	unreachable := aa.nodes.Configure
+	aa.reconnectDatabase()
+	aa.nodes.Configure = unreachable
+	aa.restart()
+	require.NoError(t, aa.Logins.SetPassword(w.ctx, aa.login("ann"), "newer", ""))
+}
+
+// aa has no member in the room, so its database misses a removal and a deletion. aa learns of both from bb while it
+// doesn't know the room, and the removed user moves there before the database brings the room back.
+func TestRestoredRoomKeepsTheLeavesAndDeletionsThatArrivedFirst(t *testing.T) {
+	w := withDatabase(t, "aa", "bb")
+	aa, bb := w.aa, w.bb
+	backup := aa.nodes.Backup()
+	tea := w.open("ben", "bea", "ann")
+	mistake := bb.say(tea, "ben", "a mistake")
+	w.waitForMessages(tea)
+	aa.remove(tea, "ann", "ann")
+	bb.waitFor(tea)
+	aa.waitUntilStored()
+	aa.stop()
+	bb.remove(tea, "ben", "bea")
+	bb.send(tea, "ben", wire.Send{Kind: event.KindDelete, Ref: mistake})
+
+	aa.restoreWithoutDatabase(backup)
+	w.waitUntilReconciled()
+	w.WaitUntil("bea has moved", func(context.Context) error { return bb.tryRehome("bea", "aa") })
+	aa.reconnectDatabase()
+	_, err := aa.ShardOf(tea.id).Execute(w.ctx, &logpb.Command{PostEvent: &logpb.Event{
+		Conv: tea.id[:], From: "bea", Key: "again", Kind: event.KindMessage, Text: "I'm back",
+	}})
+	require.ErrorContains(t, err, "you aren't a member")
+	e, err := aa.ShardOf(tea.id).Event(w.ctx, tea.id, mistake)
+	require.NoError(t, err)
+	require.True(t, e.IsDeleted())
+}

@@ -1,0 +1,63 @@
+package state
+
+import (
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// A recovered log gets back what its database has, in the steps of logpb.RestoreStep. The region serves clients and
+// reconciles meanwhile, so what is restored may be older than what the log has got since:
+//
+//   - A deactivation takes effect with the early records. The events that it calls for wait for the late ones, because
+//     the database usually has them, and the owners of a room aren't known before.
+//   - A conversation returns even if the region has no member in it, so that deletions reach its content. The leaves
+//     and deletions that have arrived first still apply (former_replicas.go).
+//   - Restored leaves and bans end the memberships that were granted without knowing of them.
+
+// VersionRestore is the first version of entries that know the steps of a restore.
+const VersionRestore = 5
+
+// restoreFromDatabase writes what the region's database holds of a lost log. It skips what the log has already. The
+// regions with a replica fetch what they lack, as after a reconciliation.
+func (t *txn) restoreFromDatabase(batch *logpb.ReplicationBatch) (Result, error) {
+	if t.version >= VersionRestore {
+		t.restoreStep = batch.GetRestoreStep()
+		defer func() { t.restoreStep = logpb.RestoreStep_RESTORE_STEP_UNSPECIFIED }()
+	}
+	switch t.restoreStep {
+	case logpb.RestoreStep_EARLY_RECORDS_DONE:
+		t.s.meta.RestoredOrigin = t.origin()
+		return Result{}, nil
+	case logpb.RestoreStep_CONVERSATION_DONE:
+		return Result{}, t.enforceRestoredBans(batch.GetItems())
+	default:
+		if refusal, err := t.writeItems(t.s.region, batch); refusal != nil || err != nil {
+			return Result{Refusal: refusal}, err
+		}
+		return Result{}, t.forwardHeads(t.s.region, batch.GetItems())
+	}
+}
+
+// enforceRestoredBans evicts the banned users who have joined the items' conversations since the recovery.
+func (t *txn) enforceRestoredBans(items []*logpb.ReplicationItem) error {
+	for _, item := range items {
+		c, err := t.loadConversation(ConvOf(item, t.version))
+		if err == nil && c != nil {
+			err = t.enforceBans(c)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return t.writeEvictions()
+}
+
+// isRestoringConversation reports whether the batch being applied has a conversation from the database.
+func (t *txn) isRestoringConversation() bool { return t.restoreStep == logpb.RestoreStep_CONVERSATION }
+
+// ConversationRecordPrefixes returns the beginnings of the keys of the late records that a log takes only if it has a
+// conversation.
+func ConversationRecordPrefixes(conv event.Conv) [][]byte {
+	threads, _ := ThreadRecordsRange(conv)
+	return [][]byte{threads, setKey(tableSignedRecord, &logpb.RecordSet{Conv: conv[:]})}
+}

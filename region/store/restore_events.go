@@ -1,0 +1,145 @@
+package store
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/keyring"
+)
+
+// restoreEvents writes the events that the log lacks. own is the log's snapshot of the conversation. A damaged event
+// leaves a gap, so that it doesn't hold up those that follow, and the first one is the error. A missing key ends the
+// attempt, because it is likely to be added.
+func (w *writer) restoreEvents(
+	ctx context.Context, conv event.Conv, own *logpb.ConversationSnapshot,
+) (events int, damage error) {
+	heads := logpb.ToCursor(own.GetHeads())
+	seen := completeUpTo(own) // events up to here are in the log, or read from the database already
+	var origins []string
+	var after []int64
+	for _, p := range seen {
+		origins, after = append(origins, p.Origin), append(after, int64(p.Seq)) //nolint:gosec // at most event.MaxSeq
+	}
+	for last := (event.Place{}); ; {
+		page, err := queryPage(ctx, w.s, "restore_events", scanEvent,
+			conv, last.Stamp.Packed(), int32(last.Stamp.N), last.Origin, origins, after, restoreRows)
+		if err != nil || len(page) == 0 {
+			return events, cmp.Or(err, damage)
+		}
+		last = page[len(page)-1].Place()
+		var items []*logpb.ReplicationItem
+		for _, e := range page {
+			if lacks(own, e.ID()) {
+				err := w.s.decodeEvent(e, seen)
+				if errors.Is(err, keyring.ErrMissingKey) {
+					return events, cmp.Or(w.appendEvents(ctx, items), err)
+				}
+				if damage = cmp.Or(damage, err); err != nil {
+					continue
+				}
+				if e.Seq > max(heads.Get(e.Origin), seen.Get(e.Origin))+1 {
+					lost := &logpb.LostEvents{Conv: conv[:], Heads: []*logpb.Pos{{Origin: e.Origin, Seq: e.Seq - 1}}}
+					items = append(items, &logpb.ReplicationItem{Lost: lost})
+				}
+				items, events = append(items, &logpb.ReplicationItem{Event: logpb.FromEvent(e.Event)}), events+1
+			}
+			seen = seen.With(e.Origin, e.Seq)
+		}
+		if err := w.appendEvents(ctx, items); err != nil {
+			return events, err
+		}
+	}
+}
+
+// completeUpTo returns the cursor that ends before the gaps of a snapshot.
+func completeUpTo(own *logpb.ConversationSnapshot) event.Cursor {
+	upto := logpb.ToCursor(own.GetHeads())
+	for _, g := range own.GetGaps() {
+		upto = upto.With(g.GetOrigin(), min(upto.Get(g.GetOrigin()), g.GetAfter()))
+	}
+	return upto
+}
+
+// lacks reports whether an event is above the heads of a snapshot, or in one of its gaps.
+func lacks(own *logpb.ConversationSnapshot, id event.ID) bool {
+	isAround := func(g *logpb.Gap) bool {
+		return g.GetOrigin() == id.Origin && g.GetAfter() < id.Seq && id.Seq <= g.GetUpto()
+	}
+	return id.Seq > logpb.ToCursor(own.GetHeads()).Get(id.Origin) || slices.ContainsFunc(own.GetGaps(), isAround)
+}
+
+// appendEvents writes events into the log, in entries of about restoreBytes.
+func (w *writer) appendEvents(ctx context.Context, items []*logpb.ReplicationItem) error {
+	for len(items) > 0 {
+		n := 0
+		for size := 0; n < len(items) && size < restoreBytes; n++ {
+			size += items[n].SizeVT()
+		}
+		if err := w.appendToLog(ctx, logpb.RestoreStep_CONVERSATION, items[:n]...); err != nil {
+			return err
+		}
+		items = items[n:]
+	}
+	return nil
+}
+
+// decodeEvent completes an event for the log, or returns a badDataError. before covers the events that precede it.
+func (s *Store) decodeEvent(e storedEvent, before event.Cursor) error {
+	if err := s.decryptEvent(e.Event, e.sealed); err != nil {
+		return badDataError{err}
+	}
+	if e.Kind == event.KindJoin || e.ChangesRoom() && e.Key == e.ID().String() { // created by a server
+		e.Before = slices.Clone(before)
+	}
+	if err := cmp.Or(e.damage, e.Check()); err != nil {
+		return badDataError{fmt.Errorf("event %s: %w", e.ID(), err)}
+	}
+	return nil
+}
+
+// storedEvent is an event in the database.
+type storedEvent struct {
+	*event.Event
+	sealed []byte // its content, if that is encrypted
+	damage error  // why its details are unreadable; that is no failure of the database
+}
+
+func scanEvent(row pgx.CollectableRow) (storedEvent, error) {
+	var (
+		e            = storedEvent{Event: &event.Event{}}
+		ts           int64
+		n            int32
+		raw, details []byte
+		mentions     []byte
+		refOrigin    *string
+		refSeq       *int64
+	)
+	err := row.Scan(&e.Conv, &ts, &n, &e.Origin, &e.Seq, &e.From, &e.Key, &e.Kind, &e.Text, &raw, &e.Data,
+		&refOrigin, &refSeq, &details, &mentions, &e.sealed)
+	if err != nil {
+		return e, err
+	}
+	e.Stamp = logpb.ToStamp(ts, uint32(n)) //nolint:gosec // as it was written
+	if raw != nil {
+		e.Text = string(raw)
+	}
+	if refOrigin != nil && refSeq != nil {
+		e.Ref = event.ID{Origin: *refOrigin, Seq: uint64(*refSeq)} //nolint:gosec // as it was written
+	}
+	members, other, err := decodeDetails(details)
+	e.Members, e.Files, e.Forwarded = members, other.Files, other.Forwarded
+	e.Thread, e.InThread = other.Thread, other.InThread
+	if mentions != nil && err == nil {
+		err = json.Unmarshal(mentions, &e.Mentions)
+	}
+	e.damage = err
+	return e, nil
+}

@@ -1,0 +1,190 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/retry"
+)
+
+// A restore sets aside each conversation, user and record that it can't bring back, and goes on. A row in the table
+// records marks each of them until a retry succeeds, so that the next leader knows them too.
+
+const (
+	// markPrefix begins the keys of those rows. No table of the state uses it.
+	markPrefix = "\x01"
+	// maxNamed is how many of them the status of a shard names.
+	maxNamed = 5
+	// maxRetryInterval is the longest time between two retries.
+	maxRetryInterval = time.Minute
+)
+
+// badDataError means that something in the database can't be restored as it is, although the database and the log work.
+type badDataError struct{ error }
+
+// Unwrap returns the reason.
+func (e badDataError) Unwrap() error { return e.error }
+
+func isBadData(err error) bool { return errors.As(err, new(badDataError)) }
+
+// The kinds of subjects.
+const kindConversation, kindUser, kindRecord = 'c', 'u', 'r'
+
+// subject is something that is restored on its own.
+type subject struct {
+	kind byte
+	id   string // the bytes of a conversation's ID, a user's name or a record's key
+}
+
+func (s subject) markKey() []byte { return append([]byte{markPrefix[0], s.kind}, s.id...) }
+
+// String names the subject for an operator.
+func (s subject) String() string {
+	switch s.kind {
+	case kindConversation:
+		conv, _ := event.ConvFromBytes([]byte(s.id)) // the retry reports an invalid one
+		return "conversation " + conv.String()
+	case kindUser:
+		return "user " + s.id
+	}
+	return fmt.Sprintf("record %q", s.id)
+}
+
+// unrestoredSet has the subjects that are set aside, with the reasons. It is safe for concurrent use.
+type unrestoredSet struct {
+	mu      sync.Mutex
+	reasons map[subject]string
+}
+
+// reason returns why a subject is set aside, or "" if it isn't.
+func (u *unrestoredSet) reason(s subject) string {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return u.reasons[s]
+}
+
+// set records why a subject is set aside, or with "" that it no longer is.
+func (u *unrestoredSet) set(s subject, reason string) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if u.reasons == nil {
+		u.reasons = make(map[subject]string)
+	}
+	if u.reasons[s] = reason; reason == "" {
+		delete(u.reasons, s)
+	}
+}
+
+// subjects returns the subjects in no order.
+func (u *unrestoredSet) subjects() []subject {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return slices.Collect(maps.Keys(u.reasons))
+}
+
+// describe returns the number of subjects, and the first maxNamed with their reasons.
+func (u *unrestoredSet) describe() (count uint64, named []string) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	for s, reason := range u.reasons {
+		named = append(named, s.String()+": "+reason)
+	}
+	slices.Sort(named)
+	return uint64(len(named)), named[:min(len(named), maxNamed)]
+}
+
+// recordOutcome records how an attempt to restore a subject has ended. It returns the attempt's error unless that is
+// about bad data.
+func (w *writer) recordOutcome(ctx context.Context, s subject, outcome error) error {
+	switch known := w.unrestored.reason(s); {
+	case outcome == nil && known != "":
+		w.log.Info("restored from the database after all", "what", s)
+		return w.mark(ctx, s, "")
+	case !isBadData(outcome):
+		return outcome
+	case outcome.Error() != known:
+		w.log.Error("cannot restore from the database: continuing with the rest", "what", s, "err", outcome)
+		return w.mark(ctx, s, outcome.Error())
+	}
+	return nil
+}
+
+// mark is unrestoredSet.set, in the table too. The row doesn't have the reason, which the next attempt finds again.
+func (w *writer) mark(ctx context.Context, s subject, reason string) error {
+	c := newChanges(w.s.cfg.Region)
+	if reason == "" {
+		c.records.removed = [][]byte{s.markKey()}
+	} else {
+		c.records.add(s.markKey(), []byte("unrestored"), 0)
+	}
+	if err := errors.Join(w.checkEncryption(ctx), w.s.encrypt(c)); err != nil {
+		return err
+	}
+	err := w.s.transact(ctx, func(b *pgx.Batch, queries map[string]string) { w.queueRecords(b, queries, c.records) })
+	if err != nil && !errors.Is(err, errPositionMoved) { // here that means that the row was gone already
+		return err
+	}
+	w.unrestored.set(s, reason)
+	return nil
+}
+
+// loadMarks adds the subjects that an earlier leader has set aside.
+func (w *writer) loadMarks(ctx context.Context) error {
+	for from, more := []byte(markPrefix), true; more; {
+		page, err := w.readRecords(ctx, []byte(markPrefix), from)
+		if err != nil {
+			return err
+		}
+		for _, r := range page {
+			s := subject{kind: r.key[1], id: string(r.key[2:])}
+			if from = append(s.markKey(), 0); w.unrestored.reason(s) == "" {
+				w.unrestored.set(s, "an earlier attempt failed")
+			}
+		}
+		more = len(page) == restoreRows
+	}
+	return nil
+}
+
+// startRetries retries what is set aside in the background, until stop is called.
+func (w *writer) startRetries(ctx context.Context) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	running.Go(func() {
+		delays := retry.New(time.Second, maxRetryInterval)
+		failures := retry.NewFailureLog(w.log, "cannot retry the restore from the database")
+		for more := true; more; more = retry.Sleep(ctx, delays.NextBackOff()) {
+			for _, s := range w.unrestored.subjects() {
+				if err := w.recordOutcome(ctx, s, w.restoreSubject(ctx, s)); ctx.Err() == nil {
+					failures.Record(err)
+				}
+			}
+		}
+	})
+	return func() {
+		cancel()
+		running.Wait()
+	}
+}
+
+func (w *writer) restoreSubject(ctx context.Context, s subject) error {
+	switch s.kind {
+	case kindConversation:
+		conv, err := event.ConvFromBytes([]byte(s.id))
+		if err != nil {
+			return badDataError{err}
+		}
+		return w.restoreAgain(ctx, conv)
+	case kindUser:
+		return w.restoreUser(ctx, s.id)
+	}
+	return w.restoreRecord(ctx, []byte(s.id))
+}
