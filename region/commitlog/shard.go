@@ -240,7 +240,7 @@ func (s *Shard) startRaft(ctx context.Context, cfg Config, number int, dir strin
 	if s.admittedAt, err = store.GetUint64(admittedAt); err != nil {
 		return err
 	}
-	stable := joiningStore{StableStore: store, admittedAt: s.admittedAt, raft: &s.started}
+	stable := voteStore{StableStore: store, admittedAt: s.admittedAt, raft: &s.started}
 	if s.raft, err = raft.NewRaft(c, fsm{s, snapshots}, store, stable, snapshots, s.transport); err != nil {
 		return err
 	}

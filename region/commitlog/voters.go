@@ -30,7 +30,7 @@ type BootstrapPlan struct {
 	Leader string
 	Term   uint64
 	// Committed is the last entry that was committed at that time, or 0. The voter takes no part in elections until it
-	// has that entry, see joiningStore.
+	// has that entry, see voteStore.
 	Committed uint64
 }
 

@@ -69,12 +69,9 @@ func (t *votingTransport) RequestPreVote(id raft.ServerID, to raft.ServerAddress
 	return err
 }
 
-// joiningStore keeps a replica out of elections until its log has all entries that were committed when it was admitted.
-//
-// While a new replica replays the log, it passes through old configurations. If it was a member before, it has a vote
-// in some of them, and could elect a leader together with another former member that has missed its own removal. Raft
-// stores each vote before it counts, also one for itself, so refusing to store it withholds the vote.
-type joiningStore struct {
+// voteStore is the stable store that Raft uses. Raft reads it before each vote, and writes it before the vote counts,
+// so it can withhold the votes that would be unsafe.
+type voteStore struct {
 	raft.StableStore
 	admittedAt uint64
 	raft       *atomic.Pointer[raft.Raft] // nil until it has started
@@ -82,8 +79,27 @@ type joiningStore struct {
 
 var errJoining = errors.New("this voter has not caught up yet")
 
-// SetUint64 implements raft.StableStore.
-func (s joiningStore) SetUint64(key []byte, value uint64) error {
+// nobody is a candidate that matches no voter's name.
+const nobody = "\x00"
+
+// Get implements raft.StableStore. It hides the candidate of the last vote, so Raft grants one request in each term.
+//
+// Raft stores a vote's term and then its candidate. A crash in between pairs the new term with the previous candidate,
+// whose request Raft would take for a repetition, and grant without comparing logs (hashicorp/raft#661). Such a pair
+// looks like a real vote, and may be from any release. Nothing needs the candidate, which asks only once in a term.
+func (s voteStore) Get(key []byte) ([]byte, error) {
+	if bytes.Equal(key, lastCandidate) {
+		return []byte(nobody), nil
+	}
+	return s.StableStore.Get(key)
+}
+
+// SetUint64 implements raft.StableStore. It keeps a replica out of elections, even as a candidate, until its log has
+// all entries that were committed when it was admitted.
+//
+// While a new replica replays the log, it passes through old configurations. If it was a member before, it has a vote
+// in some of them, and could elect a leader together with another former member that has missed its own removal.
+func (s voteStore) SetUint64(key []byte, value uint64) error {
 	if s.admittedAt > 0 && bytes.Equal(key, lastVoteTerm) {
 		if r := s.raft.Load(); r == nil || r.LastIndex() < s.admittedAt {
 			return errJoining
