@@ -323,7 +323,7 @@ func (t *txn) setMembership(c *conversation, membership *logpb.Membership) error
 		return err
 	}
 	t.recordUnneeded(c, old)
-	return nil
+	return t.handOverOnReturn(c, old, membership)
 }
 
 // putMembership stores and counts a membership. The caller has subtracted the user's former membership from the counts.

@@ -207,6 +207,24 @@ func (t *txn) applyUserHome(u *logpb.UserHome, destinations ...string) error {
 			return err
 		}
 	}
+	handovers, isComplete, err := t.alignMemberships(u)
+	if err != nil || !isComplete {
+		return err
+	}
+	if err := t.addRow(&RecordChanged{u}, destinations...); err != nil || t.version < 3 {
+		return err
+	}
+	for _, h := range handovers {
+		if err := t.handOver(h); err != nil {
+			return err
+		}
+	}
+	return t.moveNotices(old, u)
+}
+
+// alignMemberships updates all memberships of a user to their current home. It returns those whose thread marks this
+// region must hand over. It stops at a conversation that is missing.
+func (t *txn) alignMemberships(u *logpb.UserHome) (handovers []handover, isComplete bool, err error) {
 	var convs []event.Conv
 	prefix := joinedPrefix(u.GetUser())
 	err = t.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
@@ -215,21 +233,25 @@ func (t *txn) applyUserHome(u *logpb.UserHome, destinations ...string) error {
 		return true, err
 	})
 	if err != nil {
-		return err
+		return nil, false, err
 	}
 	for _, id := range convs {
 		c, err := t.loadConversation(id)
 		if err != nil || c == nil {
-			return err
+			return nil, false, err
+		}
+		old, err := t.membership(c, u.GetUser())
+		if err != nil {
+			return nil, false, err
+		}
+		if next := withHome(old, u); t.handsOver(old, next) {
+			handovers = append(handovers, handover{c, next})
 		}
 		if err := t.alignMembership(c, u); err != nil {
-			return err
+			return nil, false, err
 		}
 	}
-	if err := t.addRow(&RecordChanged{u}, destinations...); err != nil || t.version < 3 {
-		return err
-	}
-	return t.moveNotices(old, u)
+	return handovers, true, nil
 }
 
 // replaceHome replaces a membership with one that has another home.
@@ -249,7 +271,7 @@ func (t *txn) replaceHome(c *conversation, old, membership *logpb.Membership) er
 			return err
 		}
 	}
-	if err := cmp.Or(t.handOverThreadMarks(c, old, membership), t.backfillBeforeSourceLeaves(c)); err != nil {
+	if err := cmp.Or(t.handOverToNewRegions(c, old, membership), t.backfillBeforeSourceLeaves(c)); err != nil {
 		return err
 	}
 	if !needsReplicaIn(membership, t.s.region) || needsReplicaIn(old, t.s.region) {

@@ -12,8 +12,8 @@ import (
 
 // A thread mark says how far a user has read a thread, and whether they follow it. Its cursor only grows, and the
 // latest stamp decides about following, so marks may arrive in any order and more than once. They travel as rows of
-// read marks, to the regions with a replica. Snapshots don't have them: a new replica needs only those of users who
-// move there, which their home hands over.
+// read marks, to the regions with a replica. Snapshots don't have them: a new replica needs only those of the users
+// whom it may serve, which are handed over (see thread_handover.go).
 //
 // A reply makes its sender and the users that it mentions follow, with its own stamp, so that an earlier unfollow ends
 // and a later one holds. The author of the root and the users of a direct conversation follow without a stamp, which
@@ -312,10 +312,14 @@ func (t *txn) isThreadOver(c *conversation, root event.ID) (bool, error) {
 	if th.root != nil || hasExpired {
 		return true, nil
 	}
+	if t.version >= versionHandover && root.Seq <= c.historyStart.Get(root.Origin) {
+		return false, nil // its replies may be below the history start too
+	}
 	return t.isDeleted(c.id, root)
 }
 
-// endThread removes the marks of a thread if the event that was just deleted was its last message.
+// endThread removes the marks of a thread if the event that was just deleted was its last message. If only replies are
+// left, it repeats the marks: a region that lacked those replies has ended the thread.
 func (t *txn) endThread(c *conversation, deleted *event.Event) error {
 	if t.version < VersionThreads || deleted.Kind != event.KindMessage {
 		return nil
@@ -324,13 +328,20 @@ func (t *txn) endThread(c *conversation, deleted *event.Event) error {
 	if err != nil {
 		return err
 	}
-	if isOver, err := t.isThreadOver(c, th.id); err != nil || !isOver {
+	change := t.removeThreadMark
+	switch isOver, err := t.isThreadOver(c, th.id); {
+	case err != nil:
 		return err
+	case isOver:
+	case t.version >= versionHandover && th.root != nil && th.root.IsDeleted():
+		change = t.repeatThreadMark
+	default:
+		return nil
 	}
 	for _, root := range th.copies {
 		users, err := t.threadReaders(c.id, root, maxEndedMarks)
 		for _, user := range users {
-			err = errors.Join(err, t.removeThreadMark(c, user, root))
+			err = errors.Join(err, change(c, user, root))
 		}
 		if err != nil {
 			return err
@@ -345,25 +356,6 @@ func (t *txn) eraseThreadMarks(c *conversation, user string) error {
 	for _, m := range marks {
 		t.recordDeletion()
 		err = errors.Join(err, t.removeThreadMark(c, user, logpb.ToID(m.GetRoot())))
-	}
-	return err
-}
-
-// handOverThreadMarks sends the marks of a member whom this region may serve to their new home or standby.
-func (t *txn) handOverThreadMarks(c *conversation, old, membership *logpb.Membership) error {
-	if t.version < VersionThreads || !needsReplicaIn(old, t.s.region) {
-		return nil
-	}
-	to := slices.DeleteFunc(slices.Clone(c.replicaRegions(t.s.region)), func(region string) bool {
-		return needsReplicaIn(old, region) || !needsReplicaIn(membership, region)
-	})
-	if len(to) == 0 {
-		return nil
-	}
-	user := membership.GetMember().GetUser()
-	marks, err := t.threadMarksOf(c.id, user)
-	for _, m := range marks {
-		err = errors.Join(err, t.sendThreadMark(c, user, m, to...))
 	}
 	return err
 }

@@ -1,0 +1,77 @@
+package state
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// A user's home and next home need their thread marks, but may have begun their replica after the marks were sent. So
+// the marks are sent again whenever the user's regions change, and when the user returns to a room.
+
+// versionHandover is the first version of entries that hand thread marks over after the user's new regions.
+const versionHandover = 5
+
+// handover is a user's membership whose regions get their thread marks.
+type handover struct {
+	conv       *conversation
+	membership *logpb.Membership
+}
+
+// handsOver reports whether this region sends a member's marks after their regions were announced: it was their home,
+// or stops being their next home.
+func (t *txn) handsOver(old, membership *logpb.Membership) bool {
+	self := t.s.region
+	return t.version >= versionHandover && needsReplicaIn(old, self) &&
+		(old.GetMember().GetHome() == self || !needsReplicaIn(membership, self))
+}
+
+// handOver sends a member's marks to their home and next home. In a move, it must follow the row of the user's regions:
+// until a former replica has that, it may be dropped, and its marks with it.
+func (t *txn) handOver(h handover) error {
+	isElsewhere := func(region string) bool { return !needsReplicaIn(h.membership, region) }
+	return t.sendThreadMarks(h.conv, h.membership.GetMember().GetUser(), isElsewhere)
+}
+
+// handOverToNewRegions is handOver before versionHandover. It leaves out the regions that the member had before.
+func (t *txn) handOverToNewRegions(c *conversation, old, membership *logpb.Membership) error {
+	if t.version < VersionThreads || t.version >= versionHandover || !needsReplicaIn(old, t.s.region) {
+		return nil
+	}
+	return t.sendThreadMarks(c, membership.GetMember().GetUser(), func(region string) bool {
+		return needsReplicaIn(old, region) || !needsReplicaIn(membership, region)
+	})
+}
+
+// handOverOnReturn sends the marks of a user who is a member again. Their regions may have changed meanwhile, so every
+// region sends what it has.
+func (t *txn) handOverOnReturn(c *conversation, old, membership *logpb.Membership) error {
+	if t.version < versionHandover || !old.GetLeft() {
+		return nil
+	}
+	return t.handOver(handover{c, membership})
+}
+
+// sendThreadMarks sends a user's marks to the other regions with a replica that are not left out.
+func (t *txn) sendThreadMarks(c *conversation, user string, isLeftOut func(region string) bool) error {
+	to := slices.DeleteFunc(slices.Clone(c.replicaRegions(t.s.region)), isLeftOut)
+	if len(to) == 0 {
+		return nil
+	}
+	marks, err := t.threadMarksOf(c.id, user)
+	for _, m := range marks {
+		err = errors.Join(err, t.sendThreadMark(c, user, m, to...))
+	}
+	return err
+}
+
+// repeatThreadMark sends a stored mark to the other regions with a replica again.
+func (t *txn) repeatThreadMark(c *conversation, user string, root event.ID) error {
+	m, to := &logpb.ThreadMark{}, c.replicaRegions(t.s.region)
+	if exists, err := t.get(threadMarkKey(c.id, user, root), m); err != nil || !exists || len(to) == 0 {
+		return err
+	}
+	return t.sendThreadMark(c, user, m, to...)
+}
