@@ -137,7 +137,7 @@ type Log struct {
 	ElectionTimeout time.Duration `yaml:"election_timeout"`
 	// Keep is how long the log keeps the text of events that the database has.
 	Keep time.Duration `yaml:"keep"`
-	// PurgeWithin is how long deleted content may stay in the files of the log and the search index.
+	// PurgeWithin is how long deleted content may stay in the log's files, the search index and file storage.
 	PurgeWithin time.Duration `yaml:"purge_within"`
 	// ReserveBytes is the space that stays free on the disk of data_dir. 0 means 2 % of the disk, at most 1 GiB.
 	ReserveBytes int `yaml:"reserve_bytes"`

@@ -61,6 +61,9 @@ func (f *Files) BackUp(ctx context.Context, to Sink, mayHold func(*logpb.Zone) b
 		}
 		copying.Go(func() error {
 			d, err := f.describe(ctx, fileDir+id)
+			if d.isHeld() {
+				err = ErrNotFound
+			}
 			if err == nil && !hasContent {
 				_, isUnsent := slices.BinarySearch(unsent, id)
 				err = f.checkBackup(ctx, d, isUnsent, mayHold)

@@ -104,7 +104,8 @@ func (f *Files) removeDeleted(ctx context.Context, shard shard.Shard) error {
 // removeIfUnneeded removes a file that has lost a message in this region, if that was its last one.
 func (f *Files) removeIfUnneeded(ctx context.Context, x *findings) error {
 	if x.isDeleted() {
-		return f.removeEverywhere(ctx, x)
+		_, err := f.removeEverywhere(ctx, x)
+		return err
 	}
 	self := f.cfg.Region
 	if x.holdings[self].GetIsKept() && len(x.deleted) > 0 { // its other messages may call for other keepers

@@ -11,10 +11,12 @@
 //   - A file never changes. Its ID names the region to which it was uploaded, which need not have it any more.
 //   - What has arrived of an upload never shrinks, in whatever order the requests of several nodes write.
 //   - The type of a file fits its content, if files of that type have a known signature.
-//   - A region gives up a kept file only after all keepers have confirmed that they keep it. It evicts a cached copy
-//     only if another region keeps the file, or no region has a message with it.
+//   - A region gives up a kept file only after all keepers have confirmed that they keep it, and confirms nothing
+//     meanwhile. It evicts a cached copy only if another region keeps the file, or no region has a message with it.
 //   - A file is removed in all regions after its last message was deleted, also if a region or its store was away
 //     meanwhile. That a region lacks a file or its message never counts as a deletion.
+//   - While a region may still forward a deleted message, the keepers hold its file, which nobody can open. They
+//     remove it within Config.PurgeWithin in any case, and at once when its user is erased.
 //   - A region copies a file only if it may store a conversation with it. Otherwise it streams the file to its client.
 //   - A region that has no message with a file asks the others before it serves its cached copy.
 //   - A file that was not sent is removed after a day, or when its user is erased.

@@ -27,7 +27,7 @@ func (f *Files) Open(ctx context.Context, id string) (event.File, Object, error)
 	if HomeOf(id) == "" {
 		return event.File{}, nil, ErrNotFound
 	}
-	if d, content, err := f.openIn(ctx, fileDir, id); !errors.Is(err, ErrNotFound) {
+	if d, content, err := f.openKept(ctx, id); !errors.Is(err, ErrNotFound) {
 		return d.File, content, err
 	}
 	x := f.locateUses(ctx, id)

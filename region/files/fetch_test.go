@@ -50,13 +50,18 @@ func startSites(t *testing.T, newStore func(*testing.T) store) (home, other *sit
 	return home, other
 }
 
+const testPurgeWithin = 24 * time.Hour
+
 func startSite(t *testing.T, name string, s store) *site {
 	t.Helper()
 	logger := slog.New(slog.DiscardHandler)
 	shards := regiontest.OpenLog(t, commitlog.Config{Region: name}).Set
 	server := rpc.NewServer()
 	x := &site{t: t, store: s, shard: shards[0]}
-	x.Files = New(server, Config{Region: name, Bucket: s, MaxBytes: 10 << 20, CopyBytes: testCopyBytes, Logger: logger})
+	x.Files = New(server, Config{
+		Region: name, Bucket: s, MaxBytes: 10 << 20, CopyBytes: testCopyBytes, Logger: logger,
+		PurgeWithin: testPurgeWithin,
+	})
 	x.region.Store(region.New(name, shards, nil))
 	port, err := transport.TCP().Listen(t.Context(), "127.0.0.1:0")
 	require.NoError(t, err)

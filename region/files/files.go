@@ -41,6 +41,8 @@ type Config struct {
 	Types []string
 	// CopyBytes is the approximate size of the cached copies of files that other regions keep. A larger file gets no copy.
 	CopyBytes int64
+	// PurgeWithin is how long a deleted file may stay in the bucket (see hold.go); 0 means a day.
+	PurgeWithin time.Duration
 	// Regions returns the names of the other regions, sorted; nil means that there are none.
 	Regions func() []string
 	// Place returns where the bucket is declared to be. Nil means in this region.
@@ -99,6 +101,9 @@ func New(server grpc.ServiceRegistrar, cfg Config) *Files {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
+	if cfg.PurgeWithin == 0 {
+		cfg.PurgeWithin = 24 * time.Hour
+	}
 	_, isInFolder := cfg.Bucket.(*Folder)
 	f := &Files{
 		cfg: cfg, metrics: newMetrics(), logger: cfg.Logger, recent: make(map[string]description), pastUsages: make(map[string]pastUsage),
@@ -136,6 +141,8 @@ type description struct {
 	// Convs are the conversations in which this region last saw a message with it, sorted. They protect the file while no
 	// reachable log has these messages.
 	Convs convList `json:",omitempty"`
+	// Deleted is when the region began to hold the file, in Unix milliseconds, or 0: see hold.go.
+	Deleted int64 `json:",omitempty"`
 }
 
 // convList has conversations, which JSON shows in their usual form.
@@ -194,7 +201,7 @@ func (f *Files) Uploaded(ctx context.Context, id, user string) (event.File, erro
 	if errors.Is(err, ErrNotFound) && HomeOf(id) != f.cfg.Region && slices.Contains(f.regions(), HomeOf(id)) {
 		return f.uploadedElsewhere(ctx, id, user)
 	}
-	if err == nil && d.User != user {
+	if err == nil && (d.User != user || d.isHeld()) {
 		return event.File{}, ErrNotFound
 	}
 	return d.File, err

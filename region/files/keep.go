@@ -17,9 +17,8 @@ import (
 
 // One rule, keepers, says which regions keep a file. Moves, standbys, recoveries and removed regions only change its
 // result. A region applies the rule to its own bucket, by its own findings, and asks the others to do the same. It gives
-// a file up only after each keeper has confirmed that it has the file and counts itself as a keeper. So regions that
-// disagree keep a file too often rather than lose it. The last check and the removal are not atomic, however: if the
-// owner's homes change between them, two regions can both give the file up.
+// a file up only after each keeper has confirmed that it has the file and counts itself as a keeper (see give_up.go).
+// So regions that disagree keep a file too often rather than lose it.
 
 const (
 	// versionHandover is the version of entries from which regions look for a file beyond the region in its ID.
@@ -75,9 +74,9 @@ func (f *Files) keepers(x *findings, owner homes) []string {
 // settle applies the rule to a file in this region and in the others. isDone is false if something is left for the time
 // when all regions answer.
 func (f *Files) settle(ctx context.Context, x *findings) (isDone bool, err error) {
-	if x.isDeleted() {
-		err := f.removeEverywhere(ctx, x)
-		return err == nil, err
+	// A hold must end even if the regions that know of the deletions no longer respond.
+	if x.isDeleted() || x.holdings[f.cfg.Region].GetIsHeld() && !x.isUsed() {
+		return f.removeEverywhere(ctx, x)
 	}
 	owner, err := f.homesOf(ctx, x.owner())
 	if err != nil {
@@ -94,7 +93,7 @@ func (f *Files) settle(ctx context.Context, x *findings) (isDone bool, err error
 		case name == f.cfg.Region || x.isUnsupported(name):
 		case x.failures[name] != nil:
 			isDone = false
-		case mayDrop || x.lacksConvs(name),
+		case x.lacksConvs(name),
 			!x.holdings[name].GetIsKept() && (len(x.holdings) > 0 || x.isUnsupported(HomeOf(x.id))):
 			errs = append(errs, f.askToKeep(ctx, name, x))
 		}
@@ -102,10 +101,7 @@ func (f *Files) settle(ctx context.Context, x *findings) (isDone bool, err error
 	if err := errors.Join(errs...); err != nil || !mayDrop {
 		return isDone && err == nil, err
 	}
-	now, err := f.homesOf(ctx, x.owner())
-	if err == nil && now == owner { // otherwise the change starts another sweep
-		err = f.removeFrom(ctx, fileDir, x.id)
-	}
+	err = f.giveUp(ctx, x, keepers)
 	return err == nil, err
 }
 
@@ -117,9 +113,9 @@ func (f *Files) canHandOver(ctx context.Context) bool {
 }
 
 // removeEverywhere removes a deleted file here, and tells its other holders, which may not have the message. One that
-// misses this finds out in its next sweep.
-func (f *Files) removeEverywhere(ctx context.Context, x *findings) error {
-	err := f.remove(ctx, x.id)
+// misses this finds out in its next sweep. isDone is false while this region holds the file.
+func (f *Files) removeEverywhere(ctx context.Context, x *findings) (isDone bool, err error) {
+	isHeld, err := f.removeOrHold(ctx, x)
 	ctx, cancel := context.WithTimeout(ctx, smallTimeout)
 	defer cancel()
 	for name := range x.holdings {
@@ -127,7 +123,7 @@ func (f *Files) removeEverywhere(ctx context.Context, x *findings) error {
 			_, _ = f.askToSettle(ctx, name, x.id)
 		}
 	}
-	return err
+	return !isHeld && err == nil, err
 }
 
 // askToKeep asks a keeper to fetch a file. It fails unless that region confirms that it keeps the file.
@@ -155,12 +151,16 @@ func (f *Files) askToSettle(ctx context.Context, name, id string) (isKeeper bool
 
 // answerSettle applies the rule to a file in this region, and reports whether the region keeps it.
 func (f *Files) answerSettle(ctx context.Context, id string) (isKeeper bool, err error) {
+	if isLeaving, err := f.isLeaving(ctx, id); err != nil || isLeaving { // before the file is looked for
+		return false, err
+	}
 	found, err := f.locate(ctx, id)
 	if err != nil {
 		return false, err
 	}
 	if found[0].isDeleted() {
-		return false, f.remove(ctx, id)
+		_, err := f.removeOrHold(ctx, found[0])
+		return false, err
 	}
 	owner, err := f.homesOf(ctx, found[0].owner())
 	if err != nil {
@@ -233,24 +233,32 @@ func (f *Files) keep(ctx context.Context, x *findings) error {
 	return f.removeFrom(ctx, copyDir, x.id)
 }
 
-// recordConvs updates the conversations in the description of a kept file. One stays until its deletion is known.
+// recordConvs updates the conversations in the description of a kept file. One stays until its deletion is known. A
+// message ends the file's hold.
 func (f *Files) recordConvs(ctx context.Context, x *findings) error {
-	recorded := toConvs(x.holdings[f.cfg.Region].GetConvs())
+	own := x.holdings[f.cfg.Region]
+	recorded := toConvs(own.GetConvs())
 	convs := slices.DeleteFunc(slices.Clone(recorded), func(conv event.Conv) bool { return x.deleted[conv] })
-	if convs = sorted(append(convs, x.convsFor(f.cfg.Region)...)); slices.Equal(convs, recorded) {
+	convs = sorted(append(convs, x.convsFor(f.cfg.Region)...))
+	if own.GetIsHeld() && !x.isUsed() || !own.GetIsHeld() && slices.Equal(convs, recorded) {
 		return nil
 	}
 	d, err := f.describe(ctx, fileDir+x.id)
 	if err != nil {
 		return err
 	}
-	d.Convs = convs
-	if err := f.write(ctx, fileDir+x.id+infoSuffix, d); err != nil {
+	d.Convs, d.Deleted = convs, 0
+	return f.redescribe(ctx, d)
+}
+
+// redescribe replaces the description of a kept file.
+func (f *Files) redescribe(ctx context.Context, d description) error {
+	if err := f.write(ctx, fileDir+d.ID+infoSuffix, d); err != nil {
 		return err
 	}
-	_, content, err := f.openIn(ctx, fileDir, x.id)
+	_, content, err := f.openIn(ctx, fileDir, d.ID)
 	if errors.Is(err, ErrNotFound) { // it was removed meanwhile, and the description must not bring its name back
-		return errors.Join(err, f.removeFrom(ctx, fileDir, x.id))
+		return errors.Join(err, f.removeFrom(ctx, fileDir, d.ID))
 	}
 	if err != nil {
 		return err

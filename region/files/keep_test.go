@@ -77,9 +77,9 @@ func TestStandbyThatWasAwayGetsFilesAndDeletions(t *testing.T) {
 	room.send(missed)
 	w.work()
 	require.NoError(t, w.sweepers[eu].step(t.Context()))
-	w.requireKept(deleted, eu)
+	w.requireKept(deleted, us, eu) // us holds it
 	unsettled := w.sites[us].metrics.unsettled.WithLabelValues("sent")
-	require.Equal(t, 1.0, testutil.ToFloat64(unsettled))
+	require.Equal(t, 2.0, testutil.ToFloat64(unsettled))
 	w.setDown(eu, false)
 	w.work()
 	w.requireGone(deleted)
@@ -157,6 +157,9 @@ func TestFileIsDeletedWithItsLastMessageInAnyRegion(t *testing.T) {
 	w.work()
 	w.sites[ap].requireContent(file.ID, "hello")
 	first.delete(original)
+	w.work()
+	w.requireKept(file, us) // eu can still forward it
+	second.catchUp(eu)
 	w.work()
 	w.requireGone(file)
 }

@@ -300,6 +300,7 @@ func (f *Files) holdings(ctx context.Context, ids []string) ([]*filespb.Holding,
 				}
 				d.Preview = nil // a message has it, and it makes the reply large
 				found[i] = &filespb.Holding{File: fromFile(d.File), Owner: d.User, IsKept: dir == fileDir && !isDamaged}
+				found[i].IsHeld = d.isHeld()
 				for _, conv := range d.Convs {
 					found[i].Convs = append(found[i].Convs, conv[:])
 				}

@@ -104,7 +104,7 @@ func (s *service) Read(q *filespb.ReadRequest, to grpc.ServerStreamingServer[fil
 	if HomeOf(q.GetId()) == "" {
 		return toStatus(ErrNotFound)
 	}
-	file, content, err := s.files.openIn(to.Context(), fileDir, q.GetId())
+	file, content, err := s.files.openKept(to.Context(), q.GetId())
 	if errors.Is(err, ErrNotFound) && q.GetIsUsed() {
 		file, content, err = s.files.openIn(to.Context(), copyDir, q.GetId())
 	}

@@ -89,7 +89,8 @@ func (p *pause) run(task func() error) error {
 func (s *sweeper) step(ctx context.Context) error {
 	s.watchRegions(ctx)
 	err := s.sending.run(func() error { return s.settleSent(ctx) })
-	if s.isDue = s.homesChanged.Swap(false) || s.isDue || time.Since(s.sweptAt) >= cleanInterval; !s.isDue {
+	interval := min(cleanInterval, s.holdTime()/2)
+	if s.isDue = s.homesChanged.Swap(false) || s.isDue || time.Since(s.sweptAt) >= interval; !s.isDue {
 		return err
 	}
 	return errors.Join(err, s.sweeping.run(func() error {

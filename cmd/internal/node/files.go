@@ -37,18 +37,19 @@ func filesPart(n *Node) part {
 	return part{
 		open: func(context.Context) error {
 			n.files = files.New(n.peerServer, files.Config{
-				Region:    n.cfg.Region,
-				Bucket:    n.loaded.fileStorage,
-				Keys:      n.keyring,
-				MaxBytes:  int64(n.cfg.Files.FileBytes),
-				UserBytes: int64(n.cfg.Files.UserBytes),
-				CopyBytes: int64(n.cfg.Files.CopyBytes),
-				Types:     n.cfg.Files.Types,
-				Place:     n.placeOf(storage.Files),
-				Conn:      func(region string) (grpc.ClientConnInterface, error) { return n.links.Conn(region) },
-				Regions:   func() []string { return n.links.Names() },
-				Now:       n.now,
-				Logger:    n.log,
+				Region:      n.cfg.Region,
+				Bucket:      n.loaded.fileStorage,
+				Keys:        n.keyring,
+				MaxBytes:    int64(n.cfg.Files.FileBytes),
+				UserBytes:   int64(n.cfg.Files.UserBytes),
+				CopyBytes:   int64(n.cfg.Files.CopyBytes),
+				PurgeWithin: n.cfg.Log.PurgeWithin,
+				Types:       n.cfg.Files.Types,
+				Place:       n.placeOf(storage.Files),
+				Conn:        func(region string) (grpc.ClientConnInterface, error) { return n.links.Conn(region) },
+				Regions:     func() []string { return n.links.Names() },
+				Now:         n.now,
+				Logger:      n.log,
 			})
 			n.metrics.register(n.files)
 			return nil

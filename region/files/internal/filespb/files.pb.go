@@ -516,9 +516,10 @@ func (x *LocateReply) GetZones() []string {
 type Holding struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	File          *logpb.File            `protobuf:"bytes,1,opt,name=file,proto3" json:"file,omitempty"`
-	Owner         string                 `protobuf:"bytes,2,opt,name=owner,proto3" json:"owner,omitempty"`                  // empty in a copy that an earlier version has cached
-	IsKept        bool                   `protobuf:"varint,3,opt,name=is_kept,json=isKept,proto3" json:"is_kept,omitempty"` // otherwise it is only cached
-	Convs         [][]byte               `protobuf:"bytes,4,rep,name=convs,proto3" json:"convs,omitempty"`                  // the conversations in which the region last saw a message with it
+	Owner         string                 `protobuf:"bytes,2,opt,name=owner,proto3" json:"owner,omitempty"`                     // empty in a copy that an earlier version has cached
+	IsKept        bool                   `protobuf:"varint,3,opt,name=is_kept,json=isKept,proto3" json:"is_kept,omitempty"`    // otherwise it is only cached
+	Convs         [][]byte               `protobuf:"bytes,4,rep,name=convs,proto3" json:"convs,omitempty"`                     // the conversations in which the region last saw a message with it
+	IsHeld        bool                   `protobuf:"varint,2200,opt,name=is_held,json=isHeld,proto3" json:"is_held,omitempty"` // its messages were deleted, but another region may have forwarded one
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -579,6 +580,13 @@ func (x *Holding) GetConvs() [][]byte {
 		return x.Convs
 	}
 	return nil
+}
+
+func (x *Holding) GetIsHeld() bool {
+	if x != nil {
+		return x.IsHeld
+	}
+	return false
 }
 
 type SettleRequest struct {
@@ -828,12 +836,13 @@ const file_region_files_internal_filespb_files_proto_rawDesc = "" +
 	"\n" +
 	"generation\x18\x04 \x01(\tR\n" +
 	"generation\x12\x14\n" +
-	"\x05zones\x18\x05 \x03(\tR\x05zones\"w\n" +
+	"\x05zones\x18\x05 \x03(\tR\x05zones\"\x91\x01\n" +
 	"\aHolding\x12'\n" +
 	"\x04file\x18\x01 \x01(\v2\x13.parley.log.v1.FileR\x04file\x12\x14\n" +
 	"\x05owner\x18\x02 \x01(\tR\x05owner\x12\x17\n" +
 	"\ais_kept\x18\x03 \x01(\bR\x06isKept\x12\x14\n" +
-	"\x05convs\x18\x04 \x03(\fR\x05convs\"\x1f\n" +
+	"\x05convs\x18\x04 \x03(\fR\x05convs\x12\x18\n" +
+	"\ais_held\x18\x98\x11 \x01(\bR\x06isHeld\"\x1f\n" +
 	"\rSettleRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\"*\n" +
 	"\vSettleReply\x12\x1b\n" +

@@ -528,6 +528,20 @@ func (m *Holding) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.IsHeld {
+		i--
+		if m.IsHeld {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x89
+		i--
+		dAtA[i] = 0xc0
+	}
 	if len(m.Convs) > 0 {
 		for iNdEx := len(m.Convs) - 1; iNdEx >= 0; iNdEx-- {
 			i -= len(m.Convs[iNdEx])
@@ -964,6 +978,9 @@ func (m *Holding) SizeVT() (n int) {
 			l = len(b)
 			n += 1 + l + protohelpers.SizeOfVarint(uint64(l))
 		}
+	}
+	if m.IsHeld {
+		n += 4
 	}
 	n += len(m.unknownFields)
 	return n
@@ -2289,6 +2306,26 @@ func (m *Holding) UnmarshalVT(dAtA []byte) error {
 			m.Convs = append(m.Convs, make([]byte, postIndex-iNdEx))
 			copy(m.Convs[len(m.Convs)-1], dAtA[iNdEx:postIndex])
 			iNdEx = postIndex
+		case 2200:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field IsHeld", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.IsHeld = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

@@ -1,0 +1,59 @@
+package files
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"strings"
+	"time"
+)
+
+// Two regions can each find that only the other one should keep a file, for example while its owner's homes change. So
+// a region first marks the file as leaving in its bucket, and only then asks the keepers to confirm. Until the attempt
+// has ended, none of its nodes confirms that file to others. Of two regions that try at once, the later one thus finds
+// the other's mark, or finds that the other has already removed the file and has to fetch it again.
+
+const (
+	// giveUpTimeout bounds an attempt to give a file up.
+	giveUpTimeout = time.Minute
+	// leavingTime is the age at which the mark of an interrupted attempt stops counting.
+	leavingTime = 10 * giveUpTimeout
+)
+
+// giveUp removes a kept file from this region if all keepers confirm that they keep it.
+func (f *Files) giveUp(ctx context.Context, x *findings, keepers []string) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, giveUpTimeout)
+	defer cancel()
+	mark := leavingDir + x.id + "." + rand.Text() // several nodes may try
+	defer func() {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), smallTimeout)
+		defer cancel()
+		err = errors.Join(err, f.bucketError(f.cfg.Bucket.Remove(ctx, mark)))
+	}()
+	if err := f.cfg.Bucket.Put(ctx, mark, newBytes(nil), 0); err != nil {
+		return f.bucketError(err)
+	}
+	for _, name := range keepers {
+		if err := f.askToKeep(ctx, name, x); err != nil {
+			return err
+		}
+	}
+	return f.removeFrom(ctx, fileDir, x.id)
+}
+
+// isLeaving reports whether this region is giving a file up. It removes the marks of interrupted attempts.
+func (f *Files) isLeaving(ctx context.Context, id string) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, smallTimeout)
+	defer cancel()
+	for mark, err := range f.cfg.Bucket.List(ctx, leavingDir) {
+		if err == nil && f.cfg.Now().Sub(mark.Written) > leavingTime {
+			err = f.cfg.Bucket.Remove(ctx, mark.Name)
+		} else if err == nil && strings.HasPrefix(mark.Name, leavingDir+id+".") {
+			return true, nil
+		}
+		if err != nil {
+			return false, f.bucketError(err)
+		}
+	}
+	return false, nil
+}
