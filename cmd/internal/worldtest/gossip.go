@@ -80,7 +80,7 @@ func (g *gossipTransport) WriteTo(packet []byte, address string) (time.Time, err
 	to := g.all.ports[address]
 	g.all.mu.Unlock()
 	now := time.Now()
-	if to != nil && !g.host.isUnplugged() {
+	if to != nil && g.host.reaches(address) {
 		select {
 		case to.packets <- &memberlist.Packet{Buf: bytes.Clone(packet), From: g.address, Timestamp: now}:
 		default:

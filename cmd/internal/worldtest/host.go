@@ -3,6 +3,7 @@ package worldtest
 import (
 	"context"
 	"net"
+	"slices"
 	"sync"
 	"syscall"
 
@@ -13,8 +14,9 @@ import (
 type host struct {
 	base transport.Network
 
-	mu    sync.Mutex
-	conns map[*hostConn]bool // nil once the host is unplugged
+	mu      sync.Mutex
+	conns   map[*hostConn]bool // nil once the host is unplugged
+	blocked []string           // the IP addresses that it cannot reach
 }
 
 func newHost(base transport.Network) *host {
@@ -32,21 +34,44 @@ func (h *host) unplug() {
 	}
 }
 
-func (h *host) isUnplugged() bool {
+// block replaces the IP addresses that the host cannot reach, and closes the connections that it has dialed to them.
+func (h *host) block(ips []string) {
 	h.mu.Lock()
-	defer h.mu.Unlock()
-	return h.conns == nil
+	h.blocked = ips
+	var broken []*hostConn
+	for c := range h.conns {
+		if !h.reachesLocked(c.dialed) {
+			broken = append(broken, c)
+		}
+	}
+	h.mu.Unlock()
+	for _, c := range broken {
+		_ = c.Close() // it may be closed already
+	}
 }
 
-// adopt returns a connection that unplug closes, or closes it and returns nil if the host is unplugged.
-func (h *host) adopt(conn net.Conn) net.Conn {
+// reaches reports whether the host can send to an address.
+func (h *host) reaches(address string) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.conns == nil {
+	return h.reachesLocked(address)
+}
+
+func (h *host) reachesLocked(address string) bool {
+	ip, _, _ := net.SplitHostPort(address) // an accepted connection has no address
+	return h.conns != nil && !slices.Contains(h.blocked, ip)
+}
+
+// adopt returns a connection that unplug closes, or closes it and returns nil if the host cannot use it. dialed is ""
+// for one that the host has accepted.
+func (h *host) adopt(conn net.Conn, dialed string) net.Conn {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if !h.reachesLocked(dialed) {
 		_ = conn.Close() // nothing was written
 		return nil
 	}
-	c := &hostConn{Conn: conn, host: h}
+	c := &hostConn{Conn: conn, host: h, dialed: dialed}
 	h.conns[c] = true
 	return c
 }
@@ -57,7 +82,7 @@ func (h *host) Dial(ctx context.Context, address string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	if conn = h.adopt(conn); conn == nil {
+	if conn = h.adopt(conn, address); conn == nil {
 		return nil, syscall.ENETDOWN
 	}
 	return conn, nil
@@ -85,7 +110,7 @@ func (l hostListener) Accept() (net.Conn, error) {
 		if err != nil {
 			return nil, err
 		}
-		if conn = l.host.adopt(conn); conn != nil {
+		if conn = l.host.adopt(conn, ""); conn != nil {
 			return conn, nil
 		}
 	}
@@ -94,7 +119,8 @@ func (l hostListener) Accept() (net.Conn, error) {
 type hostConn struct {
 	net.Conn
 
-	host *host
+	host   *host
+	dialed string // the address; "" if the host has accepted the connection
 }
 
 // Close implements net.Conn.

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/parley-chat/parley/cmd/internal/admin"
 	"github.com/parley-chat/parley/cmd/internal/node"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/region/clock"
@@ -45,6 +46,11 @@ func (n *Node) IsRunning() bool { return n.running != nil }
 
 // URL returns the node's URL for clients.
 func (n *Node) URL() string { return "http://" + n.address(edgePort) }
+
+// Admin returns an operator's client for the node.
+func (n *Node) Admin() *admin.Client {
+	return &admin.Client{URL: "http://" + n.address(adminPort), HTTP: n.region.world.HTTP}
+}
 
 func (n *Node) address(port string) string { return net.JoinHostPort(n.ip, port) }
 

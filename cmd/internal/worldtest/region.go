@@ -69,9 +69,7 @@ func (r *Region) URLs() (all []string) {
 }
 
 // Admin returns an operator's client for a running node.
-func (r *Region) Admin() *admin.Client {
-	return &admin.Client{URL: "http://" + r.firstRunning().address(adminPort), HTTP: r.world.HTTP}
-}
+func (r *Region) Admin() *admin.Client { return r.firstRunning().Admin() }
 
 // Dir returns the directory that has the data of the region's nodes, and its file storage.
 func (r *Region) Dir() string { return filepath.Join(r.world.dir, r.Name) }

@@ -171,8 +171,25 @@ func (w *World) Cut(a, b string) { require.NoError(w.t, w.WAN.Cut(a, b)) }
 // Isolate cuts a region off from all others.
 func (w *World) Isolate(region string) { require.NoError(w.t, w.WAN.Isolate(region)) }
 
-// Heal ends all cuts.
-func (w *World) Heal() { w.WAN.ResetAll() }
+// Split cuts some nodes off from all other nodes, including those of their own region. Unlike Cut, it breaks
+// connections at once. Clients and operators still reach both sides. All nodes must keep running until Heal.
+func (w *World) Split(side ...*Node) {
+	for _, n := range w.nodes() {
+		var ips []string
+		for _, other := range w.nodes() {
+			if slices.Contains(side, n) != slices.Contains(side, other) {
+				ips = append(ips, other.ip)
+			}
+		}
+		n.host.block(ips)
+	}
+}
+
+// Heal ends all cuts, and the split.
+func (w *World) Heal() {
+	w.WAN.ResetAll()
+	w.Split()
+}
 
 // WaitLinked waits until every running region has read the commit logs of all other running regions to their ends.
 func (w *World) WaitLinked() {
