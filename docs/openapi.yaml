@@ -974,6 +974,7 @@ paths:
                 required: [user]
                 properties:
                   user: { type: string }
+                  pending: { type: boolean, description: Revoked sessions behind a partition may stay open until it heals }
         default: { $ref: '#/components/responses/problem' }
   /v1/login/email:
     post:
@@ -1068,6 +1069,7 @@ paths:
               properties:
                 password: { $ref: '#/components/schemas/newPassword' }
       responses:
+        '202': { $ref: '#/components/responses/pending' }
         '204': { description: The password is set and your other devices are signed out }
         default: { $ref: '#/components/responses/problem' }
   /v1/account/email:
@@ -1114,6 +1116,7 @@ paths:
       summary: Sign out a device
       tags: [accounts]
       responses:
+        '202': { $ref: '#/components/responses/pending' }
         '204': { description: The device is signed out in all regions }
         default: { $ref: '#/components/responses/problem' }
   /v1/passkeys/request-options:
@@ -1249,6 +1252,7 @@ paths:
       summary: Revoke the current token
       tags: [users]
       responses:
+        '202': { $ref: '#/components/responses/pending' }
         '204': { description: The token is revoked in all regions }
         default: { $ref: '#/components/responses/problem' }
   /v1/sessions:
@@ -1258,6 +1262,7 @@ paths:
       description: Your bots' tokens remain valid.
       tags: [users]
       responses:
+        '202': { $ref: '#/components/responses/pending' }
         '204': { description: The tokens are revoked in all regions }
         default: { $ref: '#/components/responses/problem' }
   /v1/presence:
@@ -1935,6 +1940,15 @@ components:
         application/json:
           schema: { type: object, required: [user], properties: { user: { type: string } } }
   responses:
+    pending:
+      description: The request has succeeded, but a shard is unavailable. Revoked sessions behind a partition may stay open until it heals
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [pending]
+            properties:
+              pending: { type: boolean }
     archive:
       description: A ZIP file, whose `manifest.json` lists what was left out or is missing. An error after it has begun aborts the connection
       content: { application/zip: { schema: { type: string, contentMediaType: application/zip } } }

@@ -2,6 +2,7 @@ package edge
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -109,12 +110,13 @@ func (n signInNode) RevokeUser(ctx context.Context, user string) error {
 	if last := n.LastTokenExpiry(); !last.IsZero() {
 		x.Expires = last.UnixMilli()
 	}
-	if err := n.region.Accounts.Revoke(ctx, x); err != nil {
+	err := n.region.Accounts.Revoke(ctx, x)
+	if err != nil && !errors.Is(err, accounts.ErrPending) {
 		return err
 	}
 	select {
 	case <-secondEnds:
-		return nil
+		return err
 	case <-ctx.Done():
 		return ctx.Err()
 	}

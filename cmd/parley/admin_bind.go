@@ -32,6 +32,7 @@ Run this against any node in any region. Unreachable regions catch up when they 
 			case r.Replaced:
 				note = " (was bound to someone else: tokens revoked)"
 			}
+			warnPending(cmd, r.Pending)
 			return printf(cmd, "bound: %s to %q at %s%s\n", req.User, req.Subject, r.Issuer, note)
 		},
 	}
@@ -62,6 +63,7 @@ Run this against any node in any region. Unreachable regions catch up when they 
 			if err != nil {
 				return err
 			}
+			warnPending(cmd, r.Pending)
 			return printf(cmd, "accounts unbound: %d\n", r.Accounts)
 		},
 	}
@@ -70,4 +72,11 @@ Run this against any node in any region. Unreachable regions catch up when they 
 	c.MarkFlagsOneRequired("user", "issuer")
 	c.MarkFlagsMutuallyExclusive("user", "issuer")
 	return c
+}
+
+// warnPending names the regions in which revoked sessions may still be open.
+func warnPending(cmd *cobra.Command, pending []admin.PendingRegion) {
+	for _, p := range pending {
+		warnf(cmd, "the revocation is pending in %s: %s", p.Region, p.Why)
+	}
 }

@@ -25,8 +25,8 @@ needed in that case.
 If the user has never signed in, the command prints a warning and still revokes their tokens. A token
 without an issue time (iat) always counts as revoked, so the user's new tokens must have one.
 
-Run this against any node in any region. The command lists unreachable regions, which catch up when
-they are back.`,
+Run this against any node in any region. The command lists the regions in which sessions may still
+be open, because they are unreachable or split. They catch up when they are back.`,
 		Example: `  parley admin revoke --user bob
   parley admin revoke --token-id 5f0c2b9e`,
 		Args: cobra.NoArgs,

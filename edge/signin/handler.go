@@ -41,7 +41,8 @@ type Node interface {
 	// Authenticate returns the identity of a person's token. The error wraps auth.ErrInvalid or auth.ErrExpired if the token is
 	// not valid.
 	Authenticate(ctx context.Context, token string) (auth.Identity, error)
-	// RevokeToken refuses the token of an identity from now on, in all regions, and ends its sessions.
+	// RevokeToken refuses the token of an identity from now on, in all regions, and ends its sessions. Like
+	// RevokeUser, it may return accounts.ErrPending.
 	RevokeToken(ctx context.Context, identity auth.Identity) error
 	// RevokeUser refuses all tokens that were issued to a user until now, in all regions, and ends their sessions. It returns
 	// once new tokens are valid.

@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/internal/api"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/accounts"
 )
 
 // ticketLife is how long a session may take from one region to another.
@@ -144,14 +145,21 @@ func (h *Handler) signOutEverywhere(w http.ResponseWriter, r *http.Request) {
 
 // signedOut answers a request to sign out, and removes the cookie if that has succeeded.
 func (h *Handler) signedOut(w http.ResponseWriter, r *http.Request, err error) {
-	if err != nil {
+	isPending := errors.Is(err, accounts.ErrPending)
+	if err != nil && !isPending {
 		refuse(w, codeOf(err), err.Error())
 		return
 	}
 	if _, ok := sessionOf(r); ok {
 		removeSession(w)
 	}
-	w.WriteHeader(http.StatusNoContent)
+	if !isPending {
+		w.WriteHeader(http.StatusNoContent)
+		return
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(http.StatusAccepted)
+	_ = json.NewEncoder(w).Encode(map[string]bool{"pending": true}) // the client may have disconnected
 }
 
 // bearer returns the token in the Authorization header, or "".

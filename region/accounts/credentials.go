@@ -85,17 +85,22 @@ func (ls *Logins) changeAtHome(ctx context.Context, l *Login, c *logpb.LoginChan
 }
 
 // SetPassword sets the hash of a user's password, or removes it if hash is "". It ends the user's links, and signs out
-// all devices but one, including those that an unreachable standby signs in with the old password.
+// all devices but one, including those that an unreachable standby signs in with the old password. It may return
+// ErrPending.
 func (ls *Logins) SetPassword(ctx context.Context, l *Login, hash, keepDeviceID string) error {
 	if hash == "" && len(l.Passkeys) == 0 {
 		return ErrLastCredential
 	}
-	return ls.changeAtHome(ctx, l, &logpb.LoginChange{
+	err := ls.changeAtHome(ctx, l, &logpb.LoginChange{
 		Set:         []*logpb.LoginField{passwordField(hash)},
 		Remove:      []string{state.FieldLink},
 		SignsOut:    true,
 		KeepsDevice: keepDeviceID,
 	})
+	if err != nil {
+		return err
+	}
+	return ls.copySignOuts(ctx, l.Devices, keepDeviceID)
 }
 
 // AddPasskey adds a passkey to an account.

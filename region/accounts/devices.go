@@ -3,9 +3,12 @@ package accounts
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -38,6 +41,10 @@ type SignIn struct {
 
 // IsDeviceID reports whether a token ID is that of a Device. Only such tokens are valid for a built-in account.
 func IsDeviceID(tokenID string) bool { return state.IsDeviceID(tokenID) }
+
+func (d Device) revocation() *logpb.Revocation {
+	return state.DeviceRevocation(d.ID, d.Expires.UnixMilli())
+}
 
 func devicesOf(record *logpb.Login) (all []Device) {
 	for _, f := range slices.Backward(state.LoginFields(record, state.FieldDevice)) {
@@ -109,7 +116,7 @@ func (ls *Logins) AddDevice(ctx context.Context, l *Login, s SignIn) (Device, er
 }
 
 // SignOut revokes the tokens of one of a user's devices. The devices that it has approved stay signed in if this region
-// knows them.
+// knows them. It may return ErrPending.
 func (ls *Logins) SignOut(ctx context.Context, user, deviceID string) error {
 	l, err := toLogin(readLogin(ctx, ls.shards.OfUser(user), user))
 	if err != nil {
@@ -124,21 +131,38 @@ func (ls *Logins) SignOut(ctx context.Context, user, deviceID string) error {
 	if !ok {
 		return ErrNotFound
 	}
-	if err := ls.accounts.RevokeTokenOf(ctx, user, state.DeviceRevocation(d.ID, d.Expires.UnixMilli())); err != nil {
+	err = ls.accounts.RevokeTokenOf(ctx, user, d.revocation())
+	if err != nil && !errors.Is(err, ErrPending) {
 		return err
 	}
 	// The link carries the revocation too. This is for the caller's next Latest, and for sessions to end sooner.
 	ctx, cancel := context.WithTimeout(ctx, finishTimeout)
 	defer cancel()
 	_, _ = ls.change(ctx, l, &logpb.LoginChange{Remove: []string{d.ID}})
-	return nil
+	return err
 }
 
-// SignOutOthers signs out all of a user's devices but one, including those that only an unreachable region knows.
+// SignOutOthers signs out all of a user's devices but one, including those that only an unreachable region knows. It
+// may return ErrPending.
 func (ls *Logins) SignOutOthers(ctx context.Context, user, keepDeviceID string) error {
 	l, err := toLogin(readLogin(ctx, ls.shards.OfUser(user), user))
 	if err == nil {
 		_, err = ls.change(ctx, l, &logpb.LoginChange{SignsOut: true, KeepsDevice: keepDeviceID})
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return ls.copySignOuts(ctx, l.Devices, keepDeviceID)
+}
+
+// copySignOuts follows a change that has signed out all devices but one, in the user's shard only. It writes their
+// revocations to the other shards, as Accounts.Revoke does. Its only error is ErrPending.
+func (ls *Logins) copySignOuts(ctx context.Context, devices []Device, keepDeviceID string) error {
+	var copying errgroup.Group
+	for _, d := range devices {
+		if d.ID != keepDeviceID {
+			copying.Go(func() error { return ls.accounts.copyRevocation(ctx, d.revocation()) })
+		}
+	}
+	return pending(copying.Wait())
 }

@@ -10,6 +10,8 @@
 // # Guarantees
 //
 //   - Deactivation, revocation and erasure are idempotent. After an error, repeating the call completes them.
+//   - A call that ends sessions succeeds only if every shard of this region has the revocation. So it reaches the
+//     nodes on both sides of a partition. Otherwise the call fails, or returns ErrPending.
 //   - Two people never claim the same account in one region. If they do so in two regions during a partition, the
 //     commit logs settle on one binding.
 //   - A built-in account never gets a name that a user of a linked region has, in any case. Afterward, no token and no

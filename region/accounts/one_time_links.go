@@ -142,7 +142,8 @@ func (ls *Logins) CheckLink(ctx context.Context, secret string) (Link, error) {
 
 // ResetPassword spends a reset link. It replaces the user's password with a hash, which may be "", and adds a passkey,
 // which may be nil. It also ends their other links, and signs out all devices. An administrator's link removes the
-// former passkeys and the e-mail address too, since they may be lost, or an intruder's.
+// former passkeys and the e-mail address too, since they may be lost, or an intruder's. It may return the account
+// with ErrPending.
 func (ls *Logins) ResetPassword(ctx context.Context, secret, hash string, p *Passkey) (*Login, error) {
 	fields, err := credentialFields(hash, p)
 	if err != nil {
@@ -156,7 +157,11 @@ func (ls *Logins) ResetPassword(ctx context.Context, secret, hash string, p *Pas
 	if o.is(ResetByAdministrator) {
 		c.Remove = append(c.Remove, state.FieldPasskey, state.FieldEmail)
 	}
-	return toLogin(ls.redeem(ctx, o, c))
+	l, err := toLogin(ls.redeem(ctx, o, c))
+	if err != nil {
+		return nil, err
+	}
+	return l, ls.copySignOuts(ctx, devicesOf(o.record), "")
 }
 
 // ConfirmEmail spends a link that confirms an address. A reset link that was sent to the former address ends.

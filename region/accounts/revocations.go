@@ -12,10 +12,23 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
+// ErrPending means that a revocation is in force, but that a shard of this region doesn't have it. If the region is
+// split, nodes that reach only such shards keep the revoked sessions open until it heals. Nothing has to be repeated.
+var ErrPending = errors.New("a shard is unavailable, so nodes behind a partition may still serve the sessions")
+
+// pending converts the failure to copy a revocation to an ErrPending.
+func pending(copyErr error) error {
+	if copyErr != nil {
+		return ErrPending
+	}
+	return nil
+}
+
 // Revoke writes a revocation to the log, from which it reaches all regions. It may be called again.
 //
 // Sign-ins look for a revocation in one shard, but it goes to all of them. So it also ends sessions in a region that
-// has lost that shard. If this region has, the sessions end and Revoke fails.
+// has lost that shard. If this region has, the sessions end and Revoke fails. If it has lost another shard, the error
+// for a user's tokens is ErrPending.
 func (a *Accounts) Revoke(ctx context.Context, x *logpb.Revocation) error {
 	if state.IsBot(x.GetUser()) {
 		x.Expires = 0 // the tokens of bots do not expire
@@ -24,10 +37,11 @@ func (a *Accounts) Revoke(ctx context.Context, x *logpb.Revocation) error {
 	if err != nil && !errors.Is(err, shard.ErrLost) {
 		return err
 	}
-	if copyErr := a.copyRevocation(ctx, x); x.GetTokenId() != "" { // any shard may have the token's push subscriptions
+	copyErr := a.copyRevocation(ctx, x)
+	if x.GetTokenId() != "" { // any shard may have the token's push subscriptions
 		return cmp.Or(err, copyErr)
 	}
-	return err
+	return cmp.Or(err, pending(copyErr))
 }
 
 // copyRevocation writes a revocation to all shards but the one in which sign-ins look for it.
@@ -37,7 +51,7 @@ func (a *Accounts) copyRevocation(ctx context.Context, x *logpb.Revocation) erro
 }
 
 // RevokeTokenOf is Revoke for one token whose user is known. The token stays valid until its push subscriptions have
-// ended, so that its holder can repeat a request that has failed.
+// ended, so that its holder can repeat a request that has failed. It may return ErrPending.
 func (a *Accounts) RevokeTokenOf(ctx context.Context, user string, x *logpb.Revocation) error {
 	if err := revokeIn(ctx, a.shards.OfUser(user), x); err != nil {
 		return err
@@ -45,8 +59,7 @@ func (a *Accounts) RevokeTokenOf(ctx context.Context, user string, x *logpb.Revo
 	if err := revokeIn(ctx, a.revocationShard(x), x); err != nil {
 		return err
 	}
-	_ = a.copyRevocation(ctx, x) // the revocation is in force without the copies
-	return nil
+	return pending(a.copyRevocation(ctx, x))
 }
 
 // Spend records that a user has used a one-time value, such as a challenge, and reports whether that was its first use.

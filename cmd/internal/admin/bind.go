@@ -24,6 +24,8 @@ type BindResult struct {
 	Issuer   string `json:"issuer"`
 	IsNew    bool   `json:"new,omitempty"`      // no region knows the user yet
 	Replaced bool   `json:"replaced,omitempty"` // the account was bound to another person
+	// Pending has the regions in which the previous person's sessions may still be open.
+	Pending []PendingRegion `json:"pending,omitempty"`
 }
 
 // Bind links an account to a single sign-on identity.
@@ -52,7 +54,12 @@ func (b *Backend) bind(ctx context.Context, req BindRequest) (BindResult, error)
 	result.IsNew = old == nil
 	result.Replaced = state.IsBound(old) &&
 		string(old.GetSubject()) != string(state.HashSubject(result.Issuer, req.Subject))
-	return result, b.Region.Bindings.Bind(ctx, req.User, result.Issuer, req.Subject)
+	if err := b.Region.Bindings.Bind(ctx, req.User, result.Issuer, req.Subject); err != nil || !result.Replaced {
+		return result, err
+	}
+	revoked, err := b.revoke(ctx, RevokeRequest{User: req.User}) // the binding has revoked the tokens in one shard only
+	result.Pending = revoked.Pending
+	return result, err
 }
 
 // UnbindRequest names one account, or an issuer for all of its accounts.
@@ -64,6 +71,8 @@ type UnbindRequest struct {
 // UnbindResult counts the accounts that were unbound.
 type UnbindResult struct {
 	Accounts int `json:"accounts"`
+	// Pending has the regions in which the user's sessions may still be open.
+	Pending []PendingRegion `json:"pending,omitempty"`
 }
 
 // Unbind removes the link between accounts and their single sign-on identities.
@@ -97,10 +106,11 @@ func (b *Backend) unbind(ctx context.Context, req UnbindRequest) (result UnbindR
 		return result, fmt.Errorf("user: %s is not bound: check the name", req.User)
 	}
 	// Revoking first keeps the previous person's clients from binding the account again.
-	if _, err := b.revoke(ctx, RevokeRequest{User: req.User}); err != nil {
+	revoked, err := b.revoke(ctx, RevokeRequest{User: req.User})
+	if err != nil {
 		return result, err
 	}
-	return UnbindResult{Accounts: 1}, b.Region.Bindings.Unbind(ctx, req.User)
+	return UnbindResult{Accounts: 1, Pending: revoked.Pending}, b.Region.Bindings.Unbind(ctx, req.User)
 }
 
 // checkPerson returns an error unless user is a valid name for a person.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/peers"
@@ -71,7 +72,9 @@ func (b *Backend) revoke(ctx context.Context, req RevokeRequest) (result RevokeR
 		nextSecond = time.Now().Add(upto.Add(time.Second).Sub(now))
 		revocation.User, revocation.Upto, result.Upto = req.User, upto.Unix(), &upto
 	}
-	if err := b.Region.Accounts.Revoke(ctx, revocation); err != nil {
+	if err := b.Region.Accounts.Revoke(ctx, revocation); errors.Is(err, accounts.ErrPending) {
+		result.Pending = []PendingRegion{{Region: b.RegionName, Why: err.Error()}}
+	} else if err != nil {
 		return result, err
 	}
 	othersCtx, cancel := context.WithTimeout(ctx, otherRegionsTimeout)

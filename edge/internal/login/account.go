@@ -118,10 +118,11 @@ func (h *Handler) changePassword(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := h.region.Logins.SetPassword(c.ctx, c.login, hash, c.identity.TokenID); err != nil {
+	response, err := signedOut(c, h.region.Logins.SetPassword(c.ctx, c.login, hash, c.identity.TokenID))
+	if err != nil {
 		return nil, err
 	}
 	rememberBrowser(c, c.login.User, hash)
 	h.announce(c, c.login, "password was changed")
-	return nil, nil //nolint:nilnil // no body
+	return response, nil
 }

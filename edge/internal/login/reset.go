@@ -95,12 +95,15 @@ func (h *Handler) reset(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, err := h.region.Logins.ResetPassword(c.ctx, link.Secret, hash, passkey); err != nil {
+	response := map[string]any{"user": l.User}
+	if _, err := h.region.Logins.ResetPassword(c.ctx, link.Secret, hash, passkey); errors.Is(err, accounts.ErrPending) {
+		response["pending"] = true
+	} else if err != nil {
 		return nil, err
 	}
 	h.throttle.forgiveGuesses(l.User)
 	h.throttle.forgiveGuesses(browserCounter(l.User))
 	rememberBrowser(c, l.User, hash)
 	h.announce(c, l, "password was reset")
-	return map[string]string{"user": l.User}, nil
+	return response, nil
 }

@@ -2,6 +2,8 @@ package login
 
 import (
 	"cmp"
+	"errors"
+	"net/http"
 	"strings"
 	"time"
 	"unicode"
@@ -147,5 +149,15 @@ func (h *Handler) listDevices(c *call) (any, error) {
 }
 
 func (h *Handler) signOutDevice(c *call) (any, error) {
-	return nil, h.region.Logins.SignOut(c.ctx, c.login.User, c.r.PathValue("id"))
+	return signedOut(c, h.region.Logins.SignOut(c.ctx, c.login.User, c.r.PathValue("id")))
+}
+
+// signedOut returns the response to a request that has signed out devices with the result err. It has a body only if
+// their sessions may still be open.
+func signedOut(c *call, err error) (any, error) {
+	if !errors.Is(err, accounts.ErrPending) {
+		return nil, err
+	}
+	c.status = http.StatusAccepted
+	return map[string]bool{"pending": true}, nil
 }

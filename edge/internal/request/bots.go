@@ -3,6 +3,7 @@ package request
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -188,7 +189,8 @@ func deleteBot(ctx context.Context, s *Session, id uint64, bot *logpb.Bot) (wire
 	user := bot.GetUser()
 	// Only the revocation closes the bot's connections, and once the record is gone, a request can't be repeated.
 	if isLive(bot) {
-		if err := s.Region.Accounts.Revoke(ctx, accounts.BotRevocation(bot, time.Now())); err != nil {
+		err := s.Region.Accounts.Revoke(ctx, accounts.BotRevocation(bot, time.Now()))
+		if err != nil && !errors.Is(err, accounts.ErrPending) { // the request then fails below, at the same shard
 			return nil, err
 		}
 	}

@@ -57,23 +57,22 @@ export class Proof {
   }
 
   /**
-   * Sends a request that needs a proof. Resolves to false if the user declines to confirm.
+   * Sends a request that needs a proof. Resolves to the response, or to null if the user declines to confirm.
    * @param {Account} account
    * @param {string} method
    * @param {string} path
    * @param {object} [body]
-   * @returns {Promise<boolean>}
+   * @returns {Promise<{pending?: boolean} | null>}
    */
   async send(account, method, path, body) {
     while (await this.require(account)) {
       try {
-        await call(method, path, { token: this.#token, proof: this.#value, body });
-        return true;
+        return await call(method, path, { token: this.#token, proof: this.#value, body });
       } catch (error) {
         if (!(error instanceof AccountError && error.field === 'proof')) throw error;
         this.#value = ''; // it has expired
       }
     }
-    return false;
+    return null;
   }
 }

@@ -136,10 +136,12 @@ class AccountDialog {
           if (current.input.value) await this.#proof.obtain({ password: current.input.value });
           delete current.input.dataset.field;
         }
-        if (!await this.#proof.send(account, 'PUT', '/v1/account/password', { password: next.input.value })) return;
+        const saved = await this.#proof.send(account, 'PUT', '/v1/account/password', { password: next.input.value });
+        if (!saved) return;
         box.close();
         await this.#password.run(async () => {
           await this.#reload();
+          if (saved.pending) return 'Password saved. Your other devices may stay connected until an outage ends.';
           return 'Password saved. Your other devices were signed out.';
         });
       }, knownUsername(account.user), current && current.el, next.el));
@@ -202,8 +204,10 @@ class AccountDialog {
   /** @param {Item[]} devices */
   #drawDevices(devices) {
     const signOut = async (/** @type {Item} */ { id, name }) => {
-      await call('DELETE', `/v1/account/devices/${encodeURIComponent(id)}`, { token: this.#token });
+      const path = `/v1/account/devices/${encodeURIComponent(id)}`;
+      const { pending } = await call('DELETE', path, { token: this.#token });
       await this.#reload();
+      if (pending) return `${name} was signed out, but may stay connected until an outage ends.`;
       return `${name} was signed out.`;
     };
     this.#devices.draw(list(devices, 'Signed in', (device) => (device.current
