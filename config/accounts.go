@@ -11,6 +11,9 @@ import (
 type Accounts struct {
 	Enabled bool `yaml:"enabled"`
 	SignUp  bool `yaml:"sign_up"` // anyone may create an account
+	// RegistrationOnly means that tokens and single sign-on create no users. A majority of the regions can then
+	// register a name. It applies even without Enabled, because other regions may have accounts.
+	RegistrationOnly bool `yaml:"registration_only"`
 	// Inviters says whose invitations admit people without an account: everyone, admins or none.
 	Inviters string `yaml:"inviters"`
 	// PasskeyDomain is the parent domain that all regions share; "" for the host of Edge.Advertise.

@@ -84,7 +84,7 @@ notifications: { push_key_file: push.key, contact: ops@example.net, push_hosts: 
 auth:   { keys: [ { id: k1, alg: HS256, secret_file: /secret } ], leeway: 1m, oidc: { issuer: "https://accounts.example.net", client_id: parley, secret_file: client, scopes: [email], user_claim: email, audiences: [chat], session_life: 24h,
   subject_claim: oid, require_verified_email: true, domains: [example.net], groups: [staff], groups_claim: roles },
   accounts: { enabled: true, sign_up: true, inviters: admins, passkey_domain: example.net, session_life: 48h,
-    attempts_per_address: 5 } }
+    attempts_per_address: 5, registration_only: true } }
 users:  { directory: all }
 limits: { frame_bytes: 300000, sends_per_second: 5, send_burst: 20, connections_per_user: 7, connections_per_address: 70 }
 `
@@ -133,7 +133,7 @@ func TestEveryKey(t *testing.T) {
 			SubjectClaim: "oid", RequireVerifiedEmail: true, Domains: []string{"example.net"}, Groups: []string{"staff"}, GroupsClaim: "roles",
 		}, Accounts: Accounts{
 			Enabled: true, SignUp: true, Inviters: "admins", PasskeyDomain: "example.net", SessionLife: 48 * time.Hour,
-			AttemptsPerAddress: 5,
+			AttemptsPerAddress: 5, RegistrationOnly: true,
 		}},
 		Users:  Users{Directory: "all"},
 		Limits: Limits{FrameBytes: 300000, SendsPerSecond: 5, SendBurst: 20, ConnectionsPerUser: 7, ConnectionsPerAddress: 70, RequestsPerSecond: 500, RequestBurst: 20000, ChangesPerSecond: 20, ChangeBurst: 1000, ReconnectsPerSecond: 1000, QueueDelay: 500 * time.Millisecond},

@@ -908,7 +908,7 @@ paths:
     post:
       operationId: register
       summary: Create an account and sign in
-      description: Send a password or a passkey. A `setup` link creates the first administrator, and a `join` link adds the user to its room. Without a link, sign-up must be open. Returns 503 unless all regions are reachable.
+      description: Send a password or a passkey. A `setup` link creates the first administrator, and a `join` link adds the user to its room. Without a link, sign-up must be open. Returns 503 unless all regions are reachable, or a majority with `auth.accounts.registration_only`.
       tags: [accounts]
       security: []
       requestBody:

@@ -18,6 +18,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/shard"
+	"github.com/parley-chat/parley/region/signup"
 	"github.com/parley-chat/parley/region/slo"
 )
 
@@ -165,7 +166,7 @@ func (s *Server) findHome(ctx context.Context, h *clientHello, entry entryPoint)
 		if errors.Is(err, homes.ErrAway) && h.isOfNewUser() {
 			h.home, err = s.region.Homes.RegisterNew(ctx, h.identity.User)
 		}
-		if errors.Is(err, homes.ErrAdministratorName) {
+		if errors.Is(err, homes.ErrAdministratorName) || errors.Is(err, signup.ErrNotRegistered) {
 			return refuseToken(h, "token: "+err.Error(), "the token was rejected")
 		}
 		if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) { // a built-in account may have the name

@@ -16,6 +16,7 @@ import (
 	"github.com/parley-chat/parley/region/removal"
 	"github.com/parley-chat/parley/region/rooms"
 	"github.com/parley-chat/parley/region/shard"
+	"github.com/parley-chat/parley/region/signup"
 )
 
 // OtherRegions sends requests to the other regions. Each part of a Region gets only the requests that it needs. If a
@@ -28,6 +29,7 @@ type OtherRegions interface {
 	invitations.Remote
 	rooms.Remote
 	removal.Remote
+	signup.Remote
 }
 
 // Region is the region to which this node belongs: the shards of its commit log, and the parts that work on them.
@@ -43,6 +45,7 @@ type Region struct {
 	Accounts  *accounts.Accounts  // deactivation, revocations, bots and notification settings
 	Bindings  *accounts.Bindings  // which account a person signs in to
 	Logins    *accounts.Logins    // built-in accounts and administrators
+	SignUp    *signup.Agreement   // which regions a registration needs
 	Directory *accounts.Directory // profiles and contacts
 	Eraser    *accounts.Eraser    // erases a user's content
 
@@ -74,10 +77,12 @@ func New(name string, clients []shard.Shard, others OtherRegions) *Region {
 	r.Rooms = rooms.New(rooms.Config{
 		Region: name, Shards: shards, Peers: r.Peers, Zones: r.Zones, Invitations: r.Invitations, Remote: others,
 	})
-	r.Accounts, r.Bindings, r.Directory, r.Eraser = accounts.New(name, shards, r.Peers, r.History, others)
-	r.Homes, r.Moves, r.Standby, r.Failovers = homes.New(name, shards, r.Peers, r.Zones, r.Invitations, others)
+	r.SignUp = signup.New(name, shards, r.Peers, others)
+	r.Accounts, r.Bindings, r.Directory, r.Eraser = accounts.New(name, shards, r.Peers, r.History, r.SignUp, others)
+	r.Homes, r.Moves, r.Standby, r.Failovers = homes.New(
+		name, shards, r.Peers, r.Zones, r.Invitations, r.SignUp, others)
 	r.Recipients = accounts.NewRecipients(name, r.Accounts, r.Homes, others)
-	r.Logins = accounts.NewLogins(name, r.Accounts, r.Peers, r.Homes, others)
+	r.Logins = accounts.NewLogins(name, r.Accounts, r.Peers, r.Homes, r.SignUp, others)
 	r.Remover = removal.New(removal.Config{
 		Region:      name,
 		Shards:      shards,
@@ -126,6 +131,7 @@ func (r *Region) Run(ctx context.Context, b Background) {
 	running.Go(func() { r.Standby.Prepare(ctx, b.Leadership, b.Logger) })
 	running.Go(func() { r.Moves.EndInterrupted(ctx, b.Leadership, b.Logger) })
 	running.Go(func() { r.Logins.SettleReservations(ctx, b.Leadership, b.Logger) })
+	running.Go(func() { r.SignUp.Run(ctx, b.Leadership, b.Logger) })
 	running.Go(func() { r.History.Backfill(ctx, b.Leadership, b.Logger) })
 	running.Go(func() { r.Rooms.Run(ctx, b.Leadership, b.Logger) })
 	running.Go(func() { r.Compactor.Run(ctx, b.Leadership, b.StoredUpTo, b.Logger) })

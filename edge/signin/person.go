@@ -78,6 +78,17 @@ func NameTaken(p accounts.Person, err error) error {
 	}
 }
 
+// NotRegistered returns the error for a person whose account was refused with signup.ErrNotRegistered. It wraps
+// auth.ErrInvalid.
+func NotRegistered(p accounts.Person, err error) error {
+	return &refusal{
+		problem: fmt.Sprintf("There is no account with the username %s.", p.Name),
+		remedy: "Single sign-on works only for existing accounts here. " +
+			"Ask your Parley administrator for an invite link to create one.",
+		detail: err.Error(),
+	}
+}
+
 // personIn returns the person in valid claims. It does not check whether they may sign in: admit does.
 func (i *Issuer) personIn(m *metadata, claims claimSet) (accounts.Person, error) {
 	claim := i.cfg.UserClaim

@@ -8,6 +8,7 @@ import (
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/querypb"
 	"github.com/parley-chat/parley/region/shard"
+	"github.com/parley-chat/parley/region/signup"
 )
 
 // Remote sends requests about accounts to another region.
@@ -27,10 +28,10 @@ type Accounts struct{ shards shard.Set }
 
 // New returns the parts of this package for the region with a name.
 func New(
-	name string, shards shard.Set, p *peers.Peers, h *history.History, remote Remote,
+	name string, shards shard.Set, p *peers.Peers, h *history.History, s *signup.Agreement, remote Remote,
 ) (*Accounts, *Bindings, *Directory, *Eraser) {
 	a, d := &Accounts{shards: shards}, &Directory{shards: shards}
-	bindings := &Bindings{name: name, shards: shards, peers: p, remote: remote}
+	bindings := &Bindings{name: name, shards: shards, peers: p, signUp: s, remote: remote}
 	eraser := &Eraser{name: name, shards: shards, peers: p, remote: remote, accounts: a, directory: d, history: h}
 	return a, bindings, d, eraser
 }

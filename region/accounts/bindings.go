@@ -16,6 +16,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
+	"github.com/parley-chat/parley/region/signup"
 )
 
 const (
@@ -57,6 +58,7 @@ type Bindings struct {
 	name   string // of this region
 	shards shard.Set
 	peers  *peers.Peers
+	signUp *signup.Agreement
 	remote Remote // nil if the region never has links
 }
 
@@ -76,7 +78,8 @@ func (bs *Bindings) Select(ctx context.Context, q *logpb.BindingsQuery) ([]*logp
 }
 
 // FindAccount returns the account that is bound to a person, or else the one that their name selects. It changes
-// nothing. The error wraps ErrNameTaken if that account is not theirs.
+// nothing. The error wraps ErrNameTaken if that account is not theirs, and signup.ErrNotRegistered if it would be new
+// and only registration creates users.
 //
 // Until all regions have finalized the upgrade that introduced bindings, the exact name selects the account and there
 // is nothing to claim, so that all regions agree on who a token belongs to.
@@ -126,7 +129,7 @@ func (bs *Bindings) accountNamed(ctx context.Context, name string) (Account, err
 	}
 	b, err := selectByName(name, false, known)
 	if err == nil {
-		err = bs.checkNotClaimed(ctx, name)
+		err = bs.checkName(ctx, name)
 	}
 	return Account{User: b.GetUser()}, err
 }
@@ -147,7 +150,7 @@ func (bs *Bindings) searchAccount(ctx context.Context, p Person) (Account, error
 	}
 	b, err := selectByName(p.Name, !p.IsCaseSensitive, known)
 	if err == nil {
-		err = bs.checkNotClaimed(ctx, b.GetUser())
+		err = bs.checkName(ctx, b.GetUser())
 	}
 	if err != nil {
 		return Account{}, err
@@ -156,13 +159,17 @@ func (bs *Bindings) searchAccount(ctx context.Context, p Person) (Account, error
 	return Account{User: b.GetUser(), Claim: claim}, nil
 }
 
-// checkNotClaimed returns an error that wraps ErrNameTaken if a built-in account has a user's name.
-func (bs *Bindings) checkNotClaimed(ctx context.Context, user string) error {
+// checkName returns an error that wraps ErrNameTaken if a built-in account has a user's name, or else that of
+// signup.Agreement.CheckUser.
+func (bs *Bindings) checkName(ctx context.Context, user string) error {
 	x, err := bs.shards.OfUser(user).Revocation(ctx, &logpb.Revocation{User: user})
 	if x.GetClaimed() {
 		return fmt.Errorf("%w: %s belongs to a built-in account", ErrNameTaken, user)
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return bs.signUp.CheckUser(ctx, user)
 }
 
 // bindingOf returns the binding of the account that a subject signs in to, or nil. A subject has several accounts if an
@@ -277,6 +284,9 @@ func (bs *Bindings) ClaimAccount(ctx context.Context, claim *logpb.Binding) erro
 // someone else, its tokens are revoked. An account that the person had before stays closed to everybody else.
 func (bs *Bindings) Bind(ctx context.Context, user, issuer, subject string) error {
 	if err := bs.checkBindingVersion(ctx, user); err != nil {
+		return err
+	}
+	if err := bs.signUp.CheckUser(ctx, user); err != nil {
 		return err
 	}
 	b := &logpb.Binding{User: user, Issuer: issuer, Subject: state.HashSubject(issuer, subject)}

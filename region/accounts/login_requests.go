@@ -20,9 +20,14 @@ import (
 // reconcileTimeout is how long a request waits for a shard to reconcile with the other regions.
 const reconcileTimeout = 3 * time.Second
 
-// ask sends a request to a region, which may be this one, and converts a refusal to an error of this package.
-func (ls *Logins) ask(ctx context.Context, region string, q *logpb.LoginRequest) (_ *logpb.Login, err error) {
-	var reply *logpb.LoginReply
+// ask is send for a request that returns a login.
+func (ls *Logins) ask(ctx context.Context, region string, q *logpb.LoginRequest) (*logpb.Login, error) {
+	reply, err := ls.send(ctx, region, q)
+	return reply.GetLogin(), err
+}
+
+// send sends a request to a region, which may be this one, and converts a refusal to an error of this package.
+func (ls *Logins) send(ctx context.Context, region string, q *logpb.LoginRequest) (reply *logpb.LoginReply, err error) {
 	if region == ls.name {
 		reply, err = ls.ServeLocal(ctx, q)
 	} else {
@@ -33,7 +38,7 @@ func (ls *Logins) ask(ctx context.Context, region string, q *logpb.LoginRequest)
 	case code == state.Unsupported || errors.Is(err, shard.ErrUnsupported):
 		return nil, fmt.Errorf("%s: %w", region, peers.ErrEarlierVersion)
 	case err != nil || code == "":
-		return reply.GetLogin(), err
+		return reply, err
 	case code == state.Conflict && q.GetChange() == nil:
 		return nil, ErrNameTaken
 	case refusalErrors[code] != nil:
@@ -50,26 +55,23 @@ var refusalErrors = map[state.Code]error{
 	state.NotFound:     ErrNoAccount,
 }
 
-// askAll sends a request to regions in parallel. If one of them says that a name is taken, that is the error.
+// askAll sends a request to regions in parallel.
 func (ls *Logins) askAll(ctx context.Context, regions []string, q *logpb.LoginRequest) ([]*logpb.Login, error) {
-	records, errs := make([]*logpb.Login, len(regions)), make([]error, len(regions))
+	records := make([]*logpb.Login, len(regions))
 	var asking errgroup.Group
 	for i, region := range regions {
-		asking.Go(func() error {
-			records[i], errs[i] = ls.ask(ctx, region, q)
-			return errs[i]
+		asking.Go(func() (err error) {
+			records[i], err = ls.ask(ctx, region, q)
+			return err
 		})
 	}
-	err := asking.Wait()
-	if errors.Is(errors.Join(errs...), ErrNameTaken) {
-		err = ErrNameTaken
-	}
-	return records, err
+	return records, asking.Wait()
 }
 
 // ServeLocal handles a request from any region in this one.
 func (ls *Logins) ServeLocal(ctx context.Context, q *logpb.LoginRequest) (*logpb.LoginReply, error) {
 	var record *logpb.Login
+	var votesAmong []string
 	var err error
 	switch {
 	case q.GetRead() != "":
@@ -80,9 +82,9 @@ func (ls *Logins) ServeLocal(ctx context.Context, q *logpb.LoginRequest) (*logpb
 	case q.GetSettle() != nil:
 		record, err = ls.executeAndRead(ctx, q.GetSettle().GetUser(), &logpb.Command{ReleaseName: q.GetSettle()}, true)
 	case q.GetCheck() != "":
-		err = ls.inAllShards(q.GetCheck(), func(sh shard.Shard) error { return ls.checkFree(ctx, sh, q.GetCheck()) })
+		votesAmong, err = ls.signUp.Vote(ctx, func() error { return ls.checkLocal(ctx, q.GetCheck()) })
 	case q.GetReserve() != nil:
-		err = ls.reserveLocal(ctx, q.GetReserve())
+		votesAmong, err = ls.signUp.Vote(ctx, func() error { return ls.reserveLocal(ctx, q.GetReserve()) })
 	case q.GetRelease() != nil:
 		err = ls.inAllShards(q.GetRelease().GetUser(), execute(ctx, &logpb.Command{ReleaseName: q.GetRelease()}))
 	case q.GetClaim() != nil:
@@ -93,7 +95,7 @@ func (ls *Logins) ServeLocal(ctx context.Context, q *logpb.LoginRequest) (*logpb
 	if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) {
 		return &logpb.LoginReply{Code: string(refusal.Code), Message: refusal.Message}, nil
 	}
-	return &logpb.LoginReply{Login: record}, err
+	return &logpb.LoginReply{Login: record, VotesAmong: votesAmong}, err
 }
 
 // executeAndRead executes a command, unless it is nil, in a user's shard, and returns their record. isIrreversible is

@@ -15,6 +15,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
+	"github.com/parley-chat/parley/region/signup"
 )
 
 // Errors of Logins. Its methods also return ErrNameTaken, peers.ErrEarlierVersion and shard.ErrUnavailable.
@@ -93,12 +94,13 @@ type Logins struct {
 	accounts *Accounts
 	peers    *peers.Peers
 	homes    Homes
+	signUp   *signup.Agreement
 	remote   Remote // nil if the region never has links
 }
 
 // NewLogins returns the Logins of the region with a name.
-func NewLogins(name string, a *Accounts, p *peers.Peers, homes Homes, remote Remote) *Logins {
-	return &Logins{name: name, shards: a.shards, accounts: a, peers: p, homes: homes, remote: remote}
+func NewLogins(name string, a *Accounts, p *peers.Peers, homes Homes, s *signup.Agreement, remote Remote) *Logins {
+	return &Logins{name: name, shards: a.shards, accounts: a, peers: p, homes: homes, signUp: s, remote: remote}
 }
 
 // Get returns this region's copy of the account with a name in any case. The copy may lag, which AddDevice and all

@@ -14,6 +14,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
+	"github.com/parley-chat/parley/region/signup"
 )
 
 // This file runs the two-phase commit that state/claims.go describes.
@@ -38,8 +39,8 @@ type Registration struct {
 	Passkey      *Passkey
 	// SetupLink is the secret from CreateSetupLink that makes the user an administrator, or "".
 	SetupLink string
-	// Admit may be nil. It is called when the name is reserved in all regions, as the last step before the account
-	// exists. If it fails, so does the registration. A name that it has added to a room stays taken until it leaves.
+	// Admit may be nil. It is called when the name is reserved, as the last step before the account exists. If it
+	// fails, so does the registration. A name that it has added to a room stays taken there until it leaves.
 	Admit func(ctx context.Context, user, home string) error
 }
 
@@ -75,8 +76,13 @@ func (ls *Logins) CheckName(ctx context.Context, name string) error {
 	if err := ls.checkVersions(); err != nil {
 		return err
 	}
-	_, err = ls.askAll(ctx, ls.regions(), &logpb.LoginRequest{Check: name})
+	_, err = ls.askQuorum(ctx, &logpb.LoginRequest{Check: name})
 	return err
+}
+
+// checkLocal returns a refusal if this region knows a user with a name.
+func (ls *Logins) checkLocal(ctx context.Context, name string) error {
+	return ls.inAllShards(name, func(sh shard.Shard) error { return ls.checkFree(ctx, sh, name) })
 }
 
 // checkFree returns a refusal if a shard knows a user with a name.
@@ -91,8 +97,8 @@ func (ls *Logins) checkFree(ctx context.Context, sh shard.Shard, name string) er
 	return err
 }
 
-// Register creates a built-in account, and gives its user a home. It needs all linked regions. After an error that
-// wraps shard.ErrUnavailable, the account may exist nevertheless.
+// Register creates a built-in account, and gives its user a home. It needs all linked regions, or the majority that
+// package signup allows. After an error that wraps shard.ErrUnavailable, the account may exist nevertheless.
 func (ls *Logins) Register(ctx context.Context, r Registration) (*Login, error) {
 	user, err := NormalizeName(r.Name)
 	if err != nil {
@@ -111,12 +117,12 @@ func (ls *Logins) Register(ctx context.Context, r Registration) (*Login, error) 
 		}
 		c.Set = append(c.Set, &logpb.LoginField{Name: state.FieldAdministrator})
 	}
-	x, err := ls.reserve(ctx, user)
+	x, holders, err := ls.reserve(ctx, user)
 	if err != nil {
 		return nil, err
 	}
 	if err := ls.admit(ctx, user, r); err != nil {
-		ls.finish(ctx, &logpb.LoginRequest{Release: x})
+		ls.finish(ctx, holders, &logpb.LoginRequest{Release: x})
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), commitTimeout)
@@ -124,10 +130,10 @@ func (ls *Logins) Register(ctx context.Context, r Registration) (*Login, error) 
 	c.Claim = x.GetClaim()
 	l, err := toLogin(ls.changeIn(ctx, ls.name, c))
 	if err != nil {
-		ls.abandon(ctx, x)
+		ls.abandon(ctx, x, holders)
 		return nil, err
 	}
-	ls.finish(ctx, &logpb.LoginRequest{Claim: l.record})
+	ls.finish(ctx, holders, &logpb.LoginRequest{Claim: l.record})
 	if r.SetupLink != "" {
 		ls.endSetupLinks(ctx)
 	}
@@ -152,27 +158,24 @@ func (ls *Logins) admit(ctx context.Context, user string, r Registration) error 
 	return r.Admit(ctx, user, home)
 }
 
-// reserve reserves a name in all regions. Two registrations may each get some of them, so both back off and try again.
-func (ls *Logins) reserve(ctx context.Context, user string) (*logpb.Reservation, error) {
+// reserve reserves a name in enough regions, and returns those too. Two registrations may each get some of them, so
+// both back off and try again.
+func (ls *Logins) reserve(ctx context.Context, user string) (*logpb.Reservation, signup.Grants, error) {
 	delays := retry.New(50*time.Millisecond, time.Second)
 	delays.RandomizationFactor = 1
 	for attempt := 1; ; attempt++ {
 		// The check keeps reservations, which hold up sign-ins, away from the names of users, and out of partitions.
 		if err := ls.CheckName(ctx, user); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		x := &logpb.Reservation{User: user, Claim: []byte(rand.Text()), Region: ls.name}
-		// This region is first. So if it lacks a reservation that another one has, the registration is decided.
-		_, err := ls.ask(ctx, ls.name, &logpb.LoginRequest{Reserve: x})
+		holders, err := ls.askQuorum(ctx, &logpb.LoginRequest{Reserve: x})
 		if err == nil {
-			_, err = ls.askAll(ctx, ls.peers.Names(), &logpb.LoginRequest{Reserve: x})
+			return x, holders, nil
 		}
-		if err == nil {
-			return x, nil
-		}
-		ls.finish(ctx, &logpb.LoginRequest{Release: x})
+		ls.finish(ctx, holders, &logpb.LoginRequest{Release: x})
 		if !errors.Is(err, shard.ErrNameReserved) || attempt == reserveAttempts || !delays.Wait(ctx) {
-			return nil, err
+			return nil, nil, err
 		}
 	}
 }
@@ -194,23 +197,16 @@ func (ls *Logins) claimLocal(ctx context.Context, record *logpb.Login) error {
 	return ls.accounts.inOtherShards(user, execute(ctx, &logpb.Command{MergeLogin: state.ClaimOf(record)}))
 }
 
-// finish tells all regions that answer how a registration has ended, even if its client has left.
-func (ls *Logins) finish(ctx context.Context, q *logpb.LoginRequest) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), finishTimeout)
-	defer cancel()
-	_, _ = ls.askAll(ctx, ls.regions(), q)
-}
-
 // abandon finishes a registration whose deciding command has failed, and may or may not have been applied.
-func (ls *Logins) abandon(ctx context.Context, x *logpb.Reservation) {
+func (ls *Logins) abandon(ctx context.Context, x *logpb.Reservation, holders signup.Grants) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), finishTimeout)
 	defer cancel()
 	switch record, err := ls.outcome(ctx, x); {
 	case err != nil:
 	case state.IsClaimed(record):
-		ls.finish(ctx, &logpb.LoginRequest{Claim: record})
+		ls.finish(ctx, holders, &logpb.LoginRequest{Claim: record})
 	default:
-		ls.finish(ctx, &logpb.LoginRequest{Release: x})
+		ls.finish(ctx, holders, &logpb.LoginRequest{Release: x})
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/parley-chat/parley/region/internal/zones"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
+	"github.com/parley-chat/parley/region/signup"
 )
 
 // Remote sends requests about users' homes to other regions. The parameter lost is a result of Failovers.Lost.
@@ -31,13 +32,14 @@ type Invitations interface {
 
 // New returns the parts of this package for the region with a name.
 func New(
-	name string, shards shard.Set, p *peers.Peers, z *zones.Zones, invitations Invitations, remote Remote,
+	name string, shards shard.Set, p *peers.Peers, z *zones.Zones, invitations Invitations, s *signup.Agreement,
+	remote Remote,
 ) (*Homes, *Moves, *Standby, *Failovers) {
 	l := &local{name: name, shards: shards, peers: p, remote: remote}
 	moves := &Moves{local: l, zones: z, invitations: invitations}
 	standby := &Standby{local: l, moves: moves}
 	failovers := &Failovers{local: l, standby: standby}
-	return &Homes{local: l, moves: moves, standby: standby, failovers: failovers}, moves, standby, failovers
+	return &Homes{local: l, moves: moves, standby: standby, failovers: failovers, signUp: s}, moves, standby, failovers
 }
 
 // local is the region in which the parts of this package run.

@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
+	"github.com/parley-chat/parley/region/signup"
 )
 
 // ErrAway is a shard.ErrUnavailable: some regions have been unreachable for longer than a short interruption.
@@ -27,6 +28,7 @@ type Homes struct {
 	moves     *Moves
 	standby   *Standby
 	failovers *Failovers
+	signUp    *signup.Agreement
 }
 
 // Home returns a user's home region, or "" if no region knows the user. It stores a home that another region returns.
@@ -69,6 +71,7 @@ func (h *Homes) learnHome(ctx context.Context, user string) (string, error) {
 //
 // SignIn registers an unknown user. Their home becomes tokenHome, the region that their token names. If tokenHome is
 // "", their home becomes this region, and SignIn fails with ErrUnavailable or ErrAway while a region does not answer.
+// If only registration creates users, it fails with signup.ErrNotRegistered instead, once all regions have answered.
 //
 // For a user who has just moved here, SignIn waits until this region has replicated their earlier messages. Before
 // that, the region could accept a repeated message as new.
@@ -102,12 +105,16 @@ func (h *Homes) register(ctx context.Context, user, tokenHome string, lacksAnswe
 		return "", ErrAdministratorName
 	}
 	lost := h.failovers.Lost()
-	switch home := cmp.Or(tokenHome, h.name); {
-	case home != h.name && lost[home] == h.name:
+	home := cmp.Or(tokenHome, h.name)
+	if home != h.name && lost[home] != h.name {
+		return cmp.Or(lost[home], home), nil // that region registers the user when they connect there
+	}
+	if err := h.checkNewUser(ctx, user, lacksAnswers || len(lost) > 0); err != nil {
+		return "", err
+	}
+	if home != h.name {
 		_, err := h.RegisterForAll(ctx, &logpb.UserHome{User: user, Home: home, NextHome: h.name})
 		return h.name, err
-	case home != h.name:
-		return cmp.Or(lost[home], home), nil // that region registers the user when they connect there
 	}
 	if next, err := h.NewUsersHome(ctx); err != nil || next != h.name {
 		if err == nil { // recorded here, because a token that names this region would send the user back
@@ -119,7 +126,6 @@ func (h *Homes) register(ctx context.Context, user, tokenHome string, lacksAnswe
 		return h.registerHere(ctx, user)
 	}
 	// Two regions may register the same user at the same time, so one region decides for all.
-	home := h.name
 	if h.remote != nil {
 		decided, err := h.remote.AssignHome(ctx, h.name, user, home, lost)
 		if err != nil {
@@ -135,6 +141,16 @@ func (h *Homes) register(ctx context.Context, user, tokenHome string, lacksAnswe
 		_ = h.standby.addStandby(ctx, &logpb.UserHome{User: user}) // Standby.Prepare repeats it
 	}
 	return home, err
+}
+
+// checkNewUser returns an error if a user must register first. While some regions can't be asked, the user may have
+// registered there, and their client must keep its token.
+func (h *Homes) checkNewUser(ctx context.Context, user string, lacksAnswers bool) error {
+	err := h.signUp.CheckUser(ctx, user)
+	if lacksAnswers && errors.Is(err, signup.ErrNotRegistered) {
+		return fmt.Errorf("%w: no reachable region knows %s", shard.ErrUnavailable, user)
+	}
+	return err
 }
 
 // registerHere registers a user with this region as home while not all regions can be asked.
@@ -211,6 +227,11 @@ const maxHomeLookups = 16
 
 // RegisterLocally registers an existing user with this region as home, without asking the other regions.
 func (h *Homes) RegisterLocally(ctx context.Context, user string) error {
-	_, err := h.recordHome(ctx, &logpb.UserHome{User: user, Home: h.name, Existing: true})
+	return h.RegisterExisting(ctx, user, h.name)
+}
+
+// RegisterExisting is RegisterAt for a user who is not new, although this region may have no other record of them.
+func (h *Homes) RegisterExisting(ctx context.Context, user, home string) error {
+	_, err := h.recordHome(ctx, &logpb.UserHome{User: user, Home: home, Existing: true})
 	return err
 }

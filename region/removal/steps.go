@@ -219,7 +219,7 @@ func (a *attempt) takeOverUsers(ctx context.Context) error {
 		return err
 	}
 	for user := range pinned { // MoveUser needs a registration, and only the lost region may have had one
-		if _, err := a.own.Homes.RegisterAt(ctx, user, a.Region); err != nil {
+		if err := a.own.Homes.RegisterExisting(ctx, user, a.Region); err != nil {
 			return err
 		}
 		delete(users, user)

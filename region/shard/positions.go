@@ -22,6 +22,7 @@ var bootstrapQuery = register(query[noArgs, *logpb.Bootstrap]{
 		if b != nil {
 			b.InUse, b.NewUsersHome, b.RemovedRegions = l.Version(), meta.GetNewUsersHome(), meta.GetRemovedRegions()
 			b.AwaitsDatabase = l.AwaitsDatabase(meta)
+			b.SignUpRule = meta.GetSignUpRule()
 		}
 		return b, err
 	},

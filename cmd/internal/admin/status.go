@@ -8,6 +8,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/region/homes"
+	"github.com/parley-chat/parley/region/signup"
 	"github.com/parley-chat/parley/region/slo"
 )
 
@@ -27,6 +28,8 @@ type Status struct {
 	NewUsersHome string           `json:"new_users_home,omitempty"`
 	Failovers    []FailoverStatus `json:"failovers,omitempty"` // the regions whose standby this one is
 	Residency    []StorageProblem `json:"residency,omitempty"` // of the node that was asked
+	// SignUp is nil unless auth.accounts.registration_only is set or still in force.
+	SignUp *signup.Status `json:"sign_up,omitempty"`
 }
 
 // LinkStatus is the state of the link to another region.
@@ -84,6 +87,7 @@ func (b *Backend) status(ctx context.Context, _ struct{}) (Status, error) {
 			s.NewUsersHome = home
 		}
 	})
+	queries.Go(func() { s.SignUp, _ = b.Region.SignUp.Status(ctx) }) // s.Region shows why it fails
 	var probes map[string]string
 	queries.Go(func() { probes, _ = b.Latency.LatestProbes(ctx, probesWithin) }) // s.Region shows why it fails
 	queries.Wait()

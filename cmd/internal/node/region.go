@@ -30,10 +30,12 @@ func regionPart(n *Node) part {
 			n.cluster.UseRegionClocks(ctx, n.links.Clocks)
 			n.region = region.New(n.cfg.Region, n.cluster.Shards(), n.links)
 			n.region.Standby.Set(n.cfg.Standby)
+			n.region.SignUp.Configure(n.cfg.Auth.Accounts.RegistrationOnly)
 			n.region.Zones.Set(n.cfg.HeldZones(), n.storage.Load().regions()...)
 			return nil
 		},
 		reload: func(r *reload) {
+			n.region.SignUp.Configure(r.next.Auth.Accounts.RegistrationOnly) // edgePart claims auth
 			n.links.SetDetours(detoursOf(r.next))
 			r.inUse.Links, r.inUse.Detours = r.next.Links, r.next.Detours // the reloader has set the addresses
 			r.claim("links", "detours.")

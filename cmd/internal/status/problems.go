@@ -52,6 +52,7 @@ func Problems(s *admin.Status) []Problem {
 	l.addEncryption(s.Encryption)
 	l.addLinks(s)
 	l.addHomes(s)
+	l.addSignUp(s.SignUp)
 	l.addUpgrade(s)
 	return l
 }

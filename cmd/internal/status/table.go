@@ -40,6 +40,7 @@ func Print(out io.Writer, s *admin.Status) error {
 	printSearch(w, s)
 	printLinks(w, s)
 	printStandby(w, s)
+	printSignUp(w, s.SignUp)
 	printMisrouted(w, s)
 	if err := w.Flush(); err != nil {
 		return err

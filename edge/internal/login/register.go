@@ -11,7 +11,7 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// registerTimeout bounds the wait for all regions to reserve a name.
+// registerTimeout bounds the wait for the regions to reserve a name.
 const registerTimeout = 12 * time.Second
 
 // credential has the fields of a request that presents or sets a password or a passkey.

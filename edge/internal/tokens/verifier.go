@@ -14,6 +14,7 @@ import (
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/accounts"
+	"github.com/parley-chat/parley/region/signup"
 )
 
 // Verifier checks the tokens that clients present.
@@ -108,6 +109,9 @@ func (v *Verifier) Account(ctx context.Context, p accounts.Person, token auth.Id
 	}
 	if errors.Is(err, accounts.ErrNameTaken) {
 		return "", signin.NameTaken(p, err)
+	}
+	if errors.Is(err, signup.ErrNotRegistered) {
+		return "", signin.NotRegistered(p, err)
 	}
 	return account.User, err
 }

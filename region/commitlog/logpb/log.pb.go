@@ -1894,6 +1894,7 @@ type Bootstrap struct {
 	NewUsersHome   string                 `protobuf:"bytes,720,opt,name=new_users_home,json=newUsersHome,proto3" json:"new_users_home,omitempty"`       // as in Meta; only in answers to a query
 	RemovedRegions []*RemovedRegion       `protobuf:"bytes,950,rep,name=removed_regions,json=removedRegions,proto3" json:"removed_regions,omitempty"`   // likewise
 	AwaitsDatabase bool                   `protobuf:"varint,2150,opt,name=awaits_database,json=awaitsDatabase,proto3" json:"awaits_database,omitempty"` // the database may have records that the log lacks; only in answers to a query
+	SignUpRule     *SignUpRule            `protobuf:"bytes,2250,opt,name=sign_up_rule,json=signUpRule,proto3" json:"sign_up_rule,omitempty"`            // as in Meta; only in answers to a query
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -1991,6 +1992,13 @@ func (x *Bootstrap) GetAwaitsDatabase() bool {
 	return false
 }
 
+func (x *Bootstrap) GetSignUpRule() *SignUpRule {
+	if x != nil {
+		return x.SignUpRule
+	}
+	return nil
+}
+
 // Command is a request to change the state. Exactly one field is set, besides request_id.
 type Command struct {
 	state               protoimpl.MessageState `protogen:"open.v1"`
@@ -2056,6 +2064,7 @@ type Command struct {
 	MoveInvitation      *InvitationMove        `protobuf:"bytes,951,opt,name=move_invitation,json=moveInvitation,proto3" json:"move_invitation,omitempty"`                // from version 4 on
 	MailQuota           *MailQuota             `protobuf:"bytes,650,opt,name=mail_quota,json=mailQuota,proto3" json:"mail_quota,omitempty"`                               // from version 3 on
 	Joins               *Joins                 `protobuf:"bytes,800,opt,name=joins,proto3" json:"joins,omitempty"`                                                        // from version 4 on
+	SetSignUpRule       *SignUpRule            `protobuf:"bytes,2250,opt,name=set_sign_up_rule,json=setSignUpRule,proto3" json:"set_sign_up_rule,omitempty"`              // from version 5 on: its revision must follow the stored one
 	SetKeysInUse        *KeysInUse             `protobuf:"bytes,1900,opt,name=set_keys_in_use,json=setKeysInUse,proto3" json:"set_keys_in_use,omitempty"`                 // from version 4 on, in shard 0: its revision must follow the stored one
 	SetPlacement        *Placement             `protobuf:"bytes,1100,opt,name=set_placement,json=setPlacement,proto3" json:"set_placement,omitempty"`                     // from version 4 on, in shard 0: its revision must follow that of the stored table
 	AcceptedBy          string                 `protobuf:"bytes,32,opt,name=accepted_by,json=acceptedBy,proto3" json:"accepted_by,omitempty"`                             // the node that received the request, for the traces of its events; from version 4 on
@@ -2528,6 +2537,13 @@ func (x *Command) GetJoins() *Joins {
 	return nil
 }
 
+func (x *Command) GetSetSignUpRule() *SignUpRule {
+	if x != nil {
+		return x.SetSignUpRule
+	}
+	return nil
+}
+
 func (x *Command) GetSetKeysInUse() *KeysInUse {
 	if x != nil {
 		return x.SetKeysInUse
@@ -2566,6 +2582,7 @@ type Revocation struct {
 	Expires       int64                  `protobuf:"varint,4,opt,name=expires,proto3" json:"expires,omitempty"`               // when all of these tokens have expired, Unix milliseconds; 0 for never
 	Claimed       bool                   `protobuf:"varint,1300,opt,name=claimed,proto3" json:"claimed,omitempty"`            // never stored: a built-in account has the name, so only the tokens of its devices are valid
 	Reserved      bool                   `protobuf:"varint,1301,opt,name=reserved,proto3" json:"reserved,omitempty"`          // never stored: the name is being registered
+	Claim         []byte                 `protobuf:"bytes,2250,opt,name=claim,proto3" json:"claim,omitempty"`                 // never stored: with claimed, that of the account
 	Spared        *Spared                `protobuf:"bytes,2350,opt,name=spared,proto3" json:"spared,omitempty"`               // of a device; absent if it spares all. Set by the state, from version 5 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2641,6 +2658,13 @@ func (x *Revocation) GetReserved() bool {
 		return x.Reserved
 	}
 	return false
+}
+
+func (x *Revocation) GetClaim() []byte {
+	if x != nil {
+		return x.Claim
+	}
+	return nil
 }
 
 func (x *Revocation) GetSpared() *Spared {
@@ -6198,6 +6222,7 @@ type Meta struct {
 	NewUsersHome       string                 `protobuf:"bytes,720,opt,name=new_users_home,json=newUsersHome,proto3" json:"new_users_home,omitempty"`                      // the home of users who would be registered with this region; empty means this region
 	RemovedRegions     []*RemovedRegion       `protobuf:"bytes,950,rep,name=removed_regions,json=removedRegions,proto3" json:"removed_regions,omitempty"`                  // from version 4 on
 	RestoredOrigin     string                 `protobuf:"bytes,2150,opt,name=restored_origin,json=restoredOrigin,proto3" json:"restored_origin,omitempty"`                 // the latest log that got the early records of the database; from version 5 on
+	SignUpRule         *SignUpRule            `protobuf:"bytes,2250,opt,name=sign_up_rule,json=signUpRule,proto3" json:"sign_up_rule,omitempty"`                           // from version 5 on
 	LastDeletion       uint64                 `protobuf:"varint,850,opt,name=last_deletion,json=lastDeletion,proto3" json:"last_deletion,omitempty"`                       // index of the last entry that deleted content, or carried deleted content; from version 4 on
 	LastRowWithContent uint64                 `protobuf:"varint,851,opt,name=last_row_with_content,json=lastRowWithContent,proto3" json:"last_row_with_content,omitempty"` // number of the last row from before version 4 (see Row.lacks_content), or before the deletion of a room
 	unknownFields      protoimpl.UnknownFields
@@ -6351,6 +6376,13 @@ func (x *Meta) GetRestoredOrigin() string {
 		return x.RestoredOrigin
 	}
 	return ""
+}
+
+func (x *Meta) GetSignUpRule() *SignUpRule {
+	if x != nil {
+		return x.SignUpRule
+	}
+	return nil
 }
 
 func (x *Meta) GetLastDeletion() uint64 {
@@ -6738,7 +6770,7 @@ var File_region_commitlog_logpb_log_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
-	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a%region/commitlog/logpb/decision.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a#region/commitlog/logpb/fields.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xf7\x04\n" +
+	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a%region/commitlog/logpb/decision.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a#region/commitlog/logpb/fields.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a$region/commitlog/logpb/sign_up.proto\x1a!region/commitlog/logpb/zone.proto\"\xf7\x04\n" +
 	"\x05Event\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -6920,7 +6952,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"replicated\x18\x05 \x01(\v2\x1f.parley.log.v1.ReplicationBatchR\n" +
 	"replicated\x12\x1f\n" +
 	"\vreceived_at\x18\x1e \x01(\x03R\n" +
-	"receivedAt\"\xbe\x02\n" +
+	"receivedAt\"\xfc\x02\n" +
 	"\tBootstrap\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
@@ -6930,7 +6962,9 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x06in_use\x18Z \x01(\rR\x05inUse\x12%\n" +
 	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12F\n" +
 	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\x12(\n" +
-	"\x0fawaits_database\x18\xe6\x10 \x01(\bR\x0eawaitsDatabase\"\x93\x1e\n" +
+	"\x0fawaits_database\x18\xe6\x10 \x01(\bR\x0eawaitsDatabase\x12<\n" +
+	"\fsign_up_rule\x18\xca\x11 \x01(\v2\x19.parley.log.v1.SignUpRuleR\n" +
+	"signUpRule\"\xd8\x1e\n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
@@ -7017,13 +7051,14 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x0fmove_invitation\x18\xb7\a \x01(\v2\x1d.parley.log.v1.InvitationMoveR\x0emoveInvitation\x128\n" +
 	"\n" +
 	"mail_quota\x18\x8a\x05 \x01(\v2\x18.parley.log.v1.MailQuotaR\tmailQuota\x12+\n" +
-	"\x05joins\x18\xa0\x06 \x01(\v2\x14.parley.log.v1.JoinsR\x05joins\x12@\n" +
+	"\x05joins\x18\xa0\x06 \x01(\v2\x14.parley.log.v1.JoinsR\x05joins\x12C\n" +
+	"\x10set_sign_up_rule\x18\xca\x11 \x01(\v2\x19.parley.log.v1.SignUpRuleR\rsetSignUpRule\x12@\n" +
 	"\x0fset_keys_in_use\x18\xec\x0e \x01(\v2\x18.parley.log.v1.KeysInUseR\fsetKeysInUse\x12>\n" +
 	"\rset_placement\x18\xcc\b \x01(\v2\x18.parley.log.v1.PlacementR\fsetPlacement\x12\x1f\n" +
 	"\vaccepted_by\x18  \x01(\tR\n" +
 	"acceptedBy\x12\x1d\n" +
 	"\n" +
-	"request_id\x18< \x01(\fR\trequestId\"\xd1\x01\n" +
+	"request_id\x18< \x01(\fR\trequestId\"\xe8\x01\n" +
 	"\n" +
 	"Revocation\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x19\n" +
@@ -7033,7 +7068,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\aclaimed\x18\x94\n" +
 	" \x01(\bR\aclaimed\x12\x1b\n" +
 	"\breserved\x18\x95\n" +
-	" \x01(\bR\breserved\x12.\n" +
+	" \x01(\bR\breserved\x12\x15\n" +
+	"\x05claim\x18\xca\x11 \x01(\fR\x05claim\x12.\n" +
 	"\x06spared\x18\xae\x12 \x01(\v2\x15.parley.log.v1.SparedR\x06spared\"\"\n" +
 	"\x06Spared\x12\x18\n" +
 	"\adevices\x18\x01 \x03(\tR\adevices\"\xc2\x01\n" +
@@ -7369,7 +7405,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"duplicates\x18\x06 \x03(\v2\x12.parley.log.v1.PosR\n" +
 	"duplicates\x12\x18\n" +
-	"\adeleted\x18\a \x01(\bR\adeleted\"\xe0\x05\n" +
+	"\adeleted\x18\a \x01(\bR\adeleted\"\x9e\x06\n" +
 	"\x04Meta\x12\x18\n" +
 	"\aapplied\x18\x01 \x01(\x04R\aapplied\x12\x12\n" +
 	"\x04rows\x18\x02 \x01(\x04R\x04rows\x126\n" +
@@ -7387,7 +7423,9 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\tunindexed\x18\xfc\x02 \x01(\fR\tunindexed\x12%\n" +
 	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12F\n" +
 	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\x12(\n" +
-	"\x0frestored_origin\x18\xe6\x10 \x01(\tR\x0erestoredOrigin\x12$\n" +
+	"\x0frestored_origin\x18\xe6\x10 \x01(\tR\x0erestoredOrigin\x12<\n" +
+	"\fsign_up_rule\x18\xca\x11 \x01(\v2\x19.parley.log.v1.SignUpRuleR\n" +
+	"signUpRule\x12$\n" +
 	"\rlast_deletion\x18\xd2\x06 \x01(\x04R\flastDeletion\x122\n" +
 	"\x15last_row_with_content\x18\xd3\x06 \x01(\x04R\x12lastRowWithContent\"m\n" +
 	"\fLinkPosition\x12\x16\n" +
@@ -7526,23 +7564,24 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*RoomSettings)(nil),         // 70: parley.log.v1.RoomSettings
 	(*Zone)(nil),                 // 71: parley.log.v1.Zone
 	(*FieldStamps)(nil),          // 72: parley.log.v1.FieldStamps
-	(*Report)(nil),               // 73: parley.log.v1.Report
-	(*AddRecords)(nil),           // 74: parley.log.v1.AddRecords
-	(*Retention)(nil),            // 75: parley.log.v1.Retention
-	(*Measurements)(nil),         // 76: parley.log.v1.Measurements
-	(*AuditEntry)(nil),           // 77: parley.log.v1.AuditEntry
-	(*Seen)(nil),                 // 78: parley.log.v1.Seen
-	(*Binding)(nil),              // 79: parley.log.v1.Binding
-	(*Reservation)(nil),          // 80: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 81: parley.log.v1.LoginChange
-	(*Login)(nil),                // 82: parley.log.v1.Login
-	(*HiddenRoom)(nil),           // 83: parley.log.v1.HiddenRoom
-	(*Newcomers)(nil),            // 84: parley.log.v1.Newcomers
-	(*Account)(nil),              // 85: parley.log.v1.Account
-	(*KeysInUse)(nil),            // 86: parley.log.v1.KeysInUse
-	(*Placement)(nil),            // 87: parley.log.v1.Placement
-	(*RecordSet)(nil),            // 88: parley.log.v1.RecordSet
-	(*DeliveryTrace)(nil),        // 89: parley.log.v1.DeliveryTrace
+	(*SignUpRule)(nil),           // 73: parley.log.v1.SignUpRule
+	(*Report)(nil),               // 74: parley.log.v1.Report
+	(*AddRecords)(nil),           // 75: parley.log.v1.AddRecords
+	(*Retention)(nil),            // 76: parley.log.v1.Retention
+	(*Measurements)(nil),         // 77: parley.log.v1.Measurements
+	(*AuditEntry)(nil),           // 78: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 79: parley.log.v1.Seen
+	(*Binding)(nil),              // 80: parley.log.v1.Binding
+	(*Reservation)(nil),          // 81: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 82: parley.log.v1.LoginChange
+	(*Login)(nil),                // 83: parley.log.v1.Login
+	(*HiddenRoom)(nil),           // 84: parley.log.v1.HiddenRoom
+	(*Newcomers)(nil),            // 85: parley.log.v1.Newcomers
+	(*Account)(nil),              // 86: parley.log.v1.Account
+	(*KeysInUse)(nil),            // 87: parley.log.v1.KeysInUse
+	(*Placement)(nil),            // 88: parley.log.v1.Placement
+	(*RecordSet)(nil),            // 89: parley.log.v1.RecordSet
+	(*DeliveryTrace)(nil),        // 90: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	4,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
@@ -7580,147 +7619,150 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	20,  // 32: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
 	54,  // 33: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
 	30,  // 34: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	1,   // 35: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
-	37,  // 36: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
-	37,  // 37: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
-	37,  // 38: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
-	37,  // 39: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
-	38,  // 40: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
-	11,  // 41: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
-	36,  // 42: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
-	38,  // 43: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
-	34,  // 44: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
-	35,  // 45: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
-	33,  // 46: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	73,  // 47: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
-	74,  // 48: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
-	73,  // 49: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
-	37,  // 50: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
-	75,  // 51: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
-	76,  // 52: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	77,  // 53: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	78,  // 54: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
-	21,  // 55: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	79,  // 56: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	79,  // 57: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	80,  // 58: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	80,  // 59: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	81,  // 60: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	82,  // 61: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
-	11,  // 62: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
-	13,  // 63: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
-	37,  // 64: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	37,  // 65: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
-	37,  // 66: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	83,  // 67: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
-	52,  // 68: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	84,  // 69: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
-	26,  // 70: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	31,  // 71: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
-	27,  // 72: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
-	28,  // 73: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
-	29,  // 74: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	85,  // 75: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
-	23,  // 76: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
-	32,  // 77: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	39,  // 78: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	41,  // 79: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
-	53,  // 80: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	47,  // 81: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	49,  // 82: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	38,  // 83: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	30,  // 84: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	51,  // 85: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	44,  // 86: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	52,  // 87: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	86,  // 88: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
-	87,  // 89: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
-	22,  // 90: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
-	38,  // 91: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	38,  // 92: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	67,  // 93: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	8,   // 94: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	67,  // 95: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	1,   // 96: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	67,  // 97: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	4,   // 98: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	67,  // 99: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	71,  // 100: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	21,  // 101: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	39,  // 102: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	79,  // 103: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	82,  // 104: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
-	42,  // 105: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	23,  // 106: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	77,  // 107: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
-	75,  // 108: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
-	73,  // 109: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
-	88,  // 110: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
-	85,  // 111: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	49,  // 112: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	72,  // 113: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	40,  // 114: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	39,  // 115: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	40,  // 116: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	45,  // 117: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	46,  // 118: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	43,  // 119: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	72,  // 120: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	45,  // 121: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	46,  // 122: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	43,  // 123: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	67,  // 124: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	67,  // 125: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	67,  // 126: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	48,  // 127: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	48,  // 128: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	48,  // 129: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	48,  // 130: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	50,  // 131: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	4,   // 132: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	50,  // 133: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	4,   // 134: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	56,  // 135: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	55,  // 136: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 137: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
-	1,   // 138: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	6,   // 139: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	57,  // 140: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	11,  // 141: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	89,  // 142: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	38,  // 143: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	67,  // 144: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	67,  // 145: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	67,  // 146: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	61,  // 147: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	60,  // 148: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	10,  // 149: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	67,  // 150: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	67,  // 151: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	8,   // 152: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	70,  // 153: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	71,  // 154: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	67,  // 155: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	19,  // 156: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	25,  // 157: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	67,  // 158: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	30,  // 159: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	66,  // 160: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	6,   // 161: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	11,  // 162: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	89,  // 163: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	38,  // 164: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	11,  // 165: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	67,  // 166: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	4,   // 167: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	11,  // 168: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	70,  // 169: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	71,  // 170: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	171, // [171:171] is the sub-list for method output_type
-	171, // [171:171] is the sub-list for method input_type
-	171, // [171:171] is the sub-list for extension type_name
-	171, // [171:171] is the sub-list for extension extendee
-	0,   // [0:171] is the sub-list for field type_name
+	73,  // 35: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	1,   // 36: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
+	37,  // 37: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
+	37,  // 38: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
+	37,  // 39: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
+	37,  // 40: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
+	38,  // 41: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
+	11,  // 42: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
+	36,  // 43: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
+	38,  // 44: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
+	34,  // 45: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
+	35,  // 46: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
+	33,  // 47: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
+	74,  // 48: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
+	75,  // 49: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
+	74,  // 50: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
+	37,  // 51: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
+	76,  // 52: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	77,  // 53: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	78,  // 54: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	79,  // 55: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	21,  // 56: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
+	80,  // 57: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	80,  // 58: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	81,  // 59: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	81,  // 60: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	82,  // 61: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	83,  // 62: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	11,  // 63: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
+	13,  // 64: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
+	37,  // 65: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	37,  // 66: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
+	37,  // 67: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
+	84,  // 68: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
+	52,  // 69: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	85,  // 70: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	26,  // 71: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
+	31,  // 72: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	27,  // 73: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
+	28,  // 74: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
+	29,  // 75: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
+	86,  // 76: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	23,  // 77: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
+	32,  // 78: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	39,  // 79: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	41,  // 80: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
+	53,  // 81: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	47,  // 82: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	49,  // 83: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	38,  // 84: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	30,  // 85: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
+	51,  // 86: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	44,  // 87: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	52,  // 88: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	73,  // 89: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	87,  // 90: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
+	88,  // 91: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	22,  // 92: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
+	38,  // 93: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	38,  // 94: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	67,  // 95: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	8,   // 96: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	67,  // 97: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	1,   // 98: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	67,  // 99: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	4,   // 100: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	67,  // 101: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	71,  // 102: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	21,  // 103: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	39,  // 104: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	80,  // 105: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	83,  // 106: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
+	42,  // 107: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	23,  // 108: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	78,  // 109: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
+	76,  // 110: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
+	74,  // 111: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
+	89,  // 112: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
+	86,  // 113: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	49,  // 114: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	72,  // 115: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	40,  // 116: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	39,  // 117: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	40,  // 118: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	45,  // 119: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	46,  // 120: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	43,  // 121: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	72,  // 122: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	45,  // 123: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	46,  // 124: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	43,  // 125: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	67,  // 126: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	67,  // 127: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	67,  // 128: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	48,  // 129: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	48,  // 130: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	48,  // 131: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	48,  // 132: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	50,  // 133: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	4,   // 134: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	50,  // 135: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	4,   // 136: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	56,  // 137: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	55,  // 138: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 139: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
+	1,   // 140: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	6,   // 141: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	57,  // 142: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	11,  // 143: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	90,  // 144: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	38,  // 145: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	67,  // 146: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	67,  // 147: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	67,  // 148: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	61,  // 149: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	60,  // 150: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	10,  // 151: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	67,  // 152: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	67,  // 153: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	8,   // 154: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	70,  // 155: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	71,  // 156: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	67,  // 157: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	19,  // 158: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	25,  // 159: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	67,  // 160: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	30,  // 161: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	73,  // 162: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	66,  // 163: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	6,   // 164: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	11,  // 165: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	90,  // 166: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	38,  // 167: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	11,  // 168: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	67,  // 169: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	4,   // 170: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	11,  // 171: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	70,  // 172: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	71,  // 173: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	174, // [174:174] is the sub-list for method output_type
+	174, // [174:174] is the sub-list for method input_type
+	174, // [174:174] is the sub-list for extension type_name
+	174, // [174:174] is the sub-list for extension extendee
+	0,   // [0:174] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -7742,6 +7784,7 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_position_proto_init()
 	file_region_commitlog_logpb_retention_proto_init()
 	file_region_commitlog_logpb_rooms_proto_init()
+	file_region_commitlog_logpb_sign_up_proto_init()
 	file_region_commitlog_logpb_zone_proto_init()
 	file_region_commitlog_logpb_log_proto_msgTypes[12].OneofWrappers = []any{}
 	file_region_commitlog_logpb_log_proto_msgTypes[40].OneofWrappers = []any{}

@@ -1822,6 +1822,20 @@ func (m *Bootstrap) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.SignUpRule != nil {
+		size, err := m.SignUpRule.MarshalToSizedBufferVT(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(size))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x8c
+		i--
+		dAtA[i] = 0xd2
+	}
 	if m.AwaitsDatabase {
 		i--
 		if m.AwaitsDatabase {
@@ -1941,6 +1955,20 @@ func (m *Command) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		dAtA[i] = 0x8f
 		i--
 		dAtA[i] = 0xe2
+	}
+	if m.SetSignUpRule != nil {
+		size, err := m.SetSignUpRule.MarshalToSizedBufferVT(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(size))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x8c
+		i--
+		dAtA[i] = 0xd2
 	}
 	if len(m.EraseRecords) > 0 {
 		i -= len(m.EraseRecords)
@@ -2724,6 +2752,17 @@ func (m *Revocation) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		dAtA[i] = 0x92
 		i--
 		dAtA[i] = 0xf2
+	}
+	if len(m.Claim) > 0 {
+		i -= len(m.Claim)
+		copy(dAtA[i:], m.Claim)
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.Claim)))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x8c
+		i--
+		dAtA[i] = 0xd2
 	}
 	if m.Reserved {
 		i--
@@ -6303,6 +6342,20 @@ func (m *Meta) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 			dAtA[i] = 0x82
 		}
 	}
+	if m.SignUpRule != nil {
+		size, err := m.SignUpRule.MarshalToSizedBufferVT(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(size))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x8c
+		i--
+		dAtA[i] = 0xd2
+	}
 	if len(m.RestoredOrigin) > 0 {
 		i -= len(m.RestoredOrigin)
 		copy(dAtA[i:], m.RestoredOrigin)
@@ -7619,6 +7672,10 @@ func (m *Bootstrap) SizeVT() (n int) {
 	if m.AwaitsDatabase {
 		n += 4
 	}
+	if m.SignUpRule != nil {
+		l = m.SignUpRule.SizeVT()
+		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
 	n += len(m.unknownFields)
 	return n
 }
@@ -7891,6 +7948,10 @@ func (m *Command) SizeVT() (n int) {
 	if l > 0 {
 		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
+	if m.SetSignUpRule != nil {
+		l = m.SetSignUpRule.SizeVT()
+		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
 	if m.FinalizeDeletion != nil {
 		l = m.FinalizeDeletion.SizeVT()
 		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
@@ -7924,6 +7985,10 @@ func (m *Revocation) SizeVT() (n int) {
 	}
 	if m.Reserved {
 		n += 3
+	}
+	l = len(m.Claim)
+	if l > 0 {
+		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
 	if m.Spared != nil {
 		l = m.Spared.SizeVT()
@@ -9383,6 +9448,10 @@ func (m *Meta) SizeVT() (n int) {
 	}
 	l = len(m.RestoredOrigin)
 	if l > 0 {
+		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	if m.SignUpRule != nil {
+		l = m.SignUpRule.SizeVT()
 		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
 	if len(m.AccountDecisions) > 0 {
@@ -14679,6 +14748,42 @@ func (m *Bootstrap) UnmarshalVT(dAtA []byte) error {
 				}
 			}
 			m.AwaitsDatabase = bool(v != 0)
+		case 2250:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field SignUpRule", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if m.SignUpRule == nil {
+				m.SignUpRule = &SignUpRule{}
+			}
+			if err := m.SignUpRule.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
@@ -16979,6 +17084,42 @@ func (m *Command) UnmarshalVT(dAtA []byte) error {
 			}
 			m.EraseRecords = string(dAtA[iNdEx:postIndex])
 			iNdEx = postIndex
+		case 2250:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field SetSignUpRule", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if m.SetSignUpRule == nil {
+				m.SetSignUpRule = &SignUpRule{}
+			}
+			if err := m.SetSignUpRule.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
 		case 2300:
 			if wireType != 2 {
 				return fmt.Errorf("proto: wrong wireType = %d for field FinalizeDeletion", wireType)
@@ -17208,6 +17349,40 @@ func (m *Revocation) UnmarshalVT(dAtA []byte) error {
 				}
 			}
 			m.Reserved = bool(v != 0)
+		case 2250:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Claim", wireType)
+			}
+			var byteLen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				byteLen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if byteLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + byteLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Claim = append(m.Claim[:0], dAtA[iNdEx:postIndex]...)
+			if m.Claim == nil {
+				m.Claim = []byte{}
+			}
+			iNdEx = postIndex
 		case 2350:
 			if wireType != 2 {
 				return fmt.Errorf("proto: wrong wireType = %d for field Spared", wireType)
@@ -26877,6 +27052,42 @@ func (m *Meta) UnmarshalVT(dAtA []byte) error {
 				return io.ErrUnexpectedEOF
 			}
 			m.RestoredOrigin = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2250:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field SignUpRule", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if m.SignUpRule == nil {
+				m.SignUpRule = &SignUpRule{}
+			}
+			if err := m.SignUpRule.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
 			iNdEx = postIndex
 		case 2400:
 			if wireType != 2 {

@@ -476,6 +476,7 @@ type LoginsQuery struct {
 	Term          string                 `protobuf:"bytes,2,opt,name=term,proto3" json:"term,omitempty"` // see state.TermAdministrator
 	Name          string                 `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"` // whether it can be registered
 	Reservations  bool                   `protobuf:"varint,4,opt,name=reservations,proto3" json:"reservations,omitempty"`
+	Unregistered  string                 `protobuf:"bytes,2250,opt,name=unregistered,proto3" json:"unregistered,omitempty"` // a user: whether they would be new
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -538,12 +539,20 @@ func (x *LoginsQuery) GetReservations() bool {
 	return false
 }
 
+func (x *LoginsQuery) GetUnregistered() string {
+	if x != nil {
+		return x.Unregistered
+	}
+	return ""
+}
+
 // Logins is the answer to a LoginsQuery.
 type Logins struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Logins        []*Login               `protobuf:"bytes,1,rep,name=logins,proto3" json:"logins,omitempty"`
 	Reservations  []*Reservation         `protobuf:"bytes,2,rep,name=reservations,proto3" json:"reservations,omitempty"`
 	Taken         bool                   `protobuf:"varint,3,opt,name=taken,proto3" json:"taken,omitempty"` // a user has the name, in any case
+	Unregistered  bool                   `protobuf:"varint,2250,opt,name=unregistered,proto3" json:"unregistered,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -595,6 +604,13 @@ func (x *Logins) GetReservations() []*Reservation {
 func (x *Logins) GetTaken() bool {
 	if x != nil {
 		return x.Taken
+	}
+	return false
+}
+
+func (x *Logins) GetUnregistered() bool {
+	if x != nil {
+		return x.Unregistered
 	}
 	return false
 }
@@ -698,6 +714,7 @@ type LoginReply struct {
 	Login         *Login                 `protobuf:"bytes,1,opt,name=login,proto3" json:"login,omitempty"` // after a read, a change or settle
 	Code          string                 `protobuf:"bytes,2,opt,name=code,proto3" json:"code,omitempty"`   // of a refusal
 	Message       string                 `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
+	VotesAmong    []string               `protobuf:"bytes,2250,rep,name=votes_among,json=votesAmong,proto3" json:"votes_among,omitempty"` // after a check or reserve: the agreed regions, if the answer counts as a vote
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -753,6 +770,13 @@ func (x *LoginReply) GetMessage() string {
 	return ""
 }
 
+func (x *LoginReply) GetVotesAmong() []string {
+	if x != nil {
+		return x.VotesAmong
+	}
+	return nil
+}
+
 var File_region_commitlog_logpb_login_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_login_proto_rawDesc = "" +
@@ -803,16 +827,18 @@ const file_region_commitlog_logpb_login_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
 	"\x05claim\x18\x02 \x01(\fR\x05claim\x12\x16\n" +
 	"\x06region\x18\x03 \x01(\tR\x06region\x12\x14\n" +
-	"\x05since\x18\x04 \x01(\x03R\x05since\"m\n" +
+	"\x05since\x18\x04 \x01(\x03R\x05since\"\x92\x01\n" +
 	"\vLoginsQuery\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\tR\x04term\x12\x12\n" +
 	"\x04name\x18\x03 \x01(\tR\x04name\x12\"\n" +
-	"\freservations\x18\x04 \x01(\bR\freservations\"\x8c\x01\n" +
+	"\freservations\x18\x04 \x01(\bR\freservations\x12#\n" +
+	"\funregistered\x18\xca\x11 \x01(\tR\funregistered\"\xb1\x01\n" +
 	"\x06Logins\x12,\n" +
 	"\x06logins\x18\x01 \x03(\v2\x14.parley.log.v1.LoginR\x06logins\x12>\n" +
 	"\freservations\x18\x02 \x03(\v2\x1a.parley.log.v1.ReservationR\freservations\x12\x14\n" +
-	"\x05taken\x18\x03 \x01(\bR\x05taken\"\xb8\x02\n" +
+	"\x05taken\x18\x03 \x01(\bR\x05taken\x12#\n" +
+	"\funregistered\x18\xca\x11 \x01(\bR\funregistered\"\xb8\x02\n" +
 	"\fLoginRequest\x12\x12\n" +
 	"\x04read\x18\x01 \x01(\tR\x04read\x122\n" +
 	"\x06change\x18\x02 \x01(\v2\x1a.parley.log.v1.LoginChangeR\x06change\x12\x14\n" +
@@ -820,12 +846,14 @@ const file_region_commitlog_logpb_login_proto_rawDesc = "" +
 	"\areserve\x18\x04 \x01(\v2\x1a.parley.log.v1.ReservationR\areserve\x124\n" +
 	"\arelease\x18\x05 \x01(\v2\x1a.parley.log.v1.ReservationR\arelease\x12*\n" +
 	"\x05claim\x18\x06 \x01(\v2\x14.parley.log.v1.LoginR\x05claim\x122\n" +
-	"\x06settle\x18\a \x01(\v2\x1a.parley.log.v1.ReservationR\x06settle\"f\n" +
+	"\x06settle\x18\a \x01(\v2\x1a.parley.log.v1.ReservationR\x06settle\"\x88\x01\n" +
 	"\n" +
 	"LoginReply\x12*\n" +
 	"\x05login\x18\x01 \x01(\v2\x14.parley.log.v1.LoginR\x05login\x12\x12\n" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x12\x18\n" +
-	"\amessage\x18\x03 \x01(\tR\amessageB6Z4github.com/parley-chat/parley/region/commitlog/logpbb\x06proto3"
+	"\amessage\x18\x03 \x01(\tR\amessage\x12 \n" +
+	"\vvotes_among\x18\xca\x11 \x03(\tR\n" +
+	"votesAmongB6Z4github.com/parley-chat/parley/region/commitlog/logpbb\x06proto3"
 
 var (
 	file_region_commitlog_logpb_login_proto_rawDescOnce sync.Once

@@ -467,6 +467,17 @@ func (m *LoginsQuery) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if len(m.Unregistered) > 0 {
+		i -= len(m.Unregistered)
+		copy(dAtA[i:], m.Unregistered)
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.Unregistered)))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x8c
+		i--
+		dAtA[i] = 0xd2
+	}
 	if m.Reservations {
 		i--
 		if m.Reservations {
@@ -530,6 +541,20 @@ func (m *Logins) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 	if m.unknownFields != nil {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
+	}
+	if m.Unregistered {
+		i--
+		if m.Unregistered {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x8c
+		i--
+		dAtA[i] = 0xd0
 	}
 	if m.Taken {
 		i--
@@ -694,6 +719,19 @@ func (m *LoginReply) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 	if m.unknownFields != nil {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
+	}
+	if len(m.VotesAmong) > 0 {
+		for iNdEx := len(m.VotesAmong) - 1; iNdEx >= 0; iNdEx-- {
+			i -= len(m.VotesAmong[iNdEx])
+			copy(dAtA[i:], m.VotesAmong[iNdEx])
+			i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.VotesAmong[iNdEx])))
+			i--
+			dAtA[i] = 0x1
+			i--
+			dAtA[i] = 0x8c
+			i--
+			dAtA[i] = 0xd2
+		}
 	}
 	if len(m.Message) > 0 {
 		i -= len(m.Message)
@@ -927,6 +965,10 @@ func (m *LoginsQuery) SizeVT() (n int) {
 	if m.Reservations {
 		n += 2
 	}
+	l = len(m.Unregistered)
+	if l > 0 {
+		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
 	n += len(m.unknownFields)
 	return n
 }
@@ -951,6 +993,9 @@ func (m *Logins) SizeVT() (n int) {
 	}
 	if m.Taken {
 		n += 2
+	}
+	if m.Unregistered {
+		n += 4
 	}
 	n += len(m.unknownFields)
 	return n
@@ -1011,6 +1056,12 @@ func (m *LoginReply) SizeVT() (n int) {
 	l = len(m.Message)
 	if l > 0 {
 		n += 1 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	if len(m.VotesAmong) > 0 {
+		for _, s := range m.VotesAmong {
+			l = len(s)
+			n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+		}
 	}
 	n += len(m.unknownFields)
 	return n
@@ -2393,6 +2444,38 @@ func (m *LoginsQuery) UnmarshalVT(dAtA []byte) error {
 				}
 			}
 			m.Reservations = bool(v != 0)
+		case 2250:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Unregistered", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Unregistered = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
@@ -2532,6 +2615,26 @@ func (m *Logins) UnmarshalVT(dAtA []byte) error {
 				}
 			}
 			m.Taken = bool(v != 0)
+		case 2250:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Unregistered", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.Unregistered = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
@@ -2977,6 +3080,38 @@ func (m *LoginReply) UnmarshalVT(dAtA []byte) error {
 				return io.ErrUnexpectedEOF
 			}
 			m.Message = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2250:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field VotesAmong", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.VotesAmong = append(m.VotesAmong, string(dAtA[iNdEx:postIndex]))
 			iNdEx = postIndex
 		default:
 			iNdEx = preIndex

@@ -62,7 +62,7 @@ const (
 	WrongPosition Code = "void"
 	// MissingEvents means that the log lacks events before those of a batch from a link. Clients never get it.
 	MissingEvents Code = "missing"
-	// NameReserved means that a region is registering the name. Clients never get it.
+	// NameReserved means that a region is registering the name, or may have. Clients never get it.
 	NameReserved Code = "reserved"
 )
 

@@ -188,7 +188,7 @@ func (t *txn) claimAccount(x *logpb.Binding) (Result, error) {
 	case IsBound(old):
 		return refuse(Conflict, "user %s belongs to another person", x.GetUser()), nil
 	}
-	if result, err := t.refuseIfClaimed(x.GetUser()); result.Refusal != nil || err != nil {
+	if result, err := t.refuseBinding(x.GetUser()); result.Refusal != nil || err != nil {
 		return result, err
 	}
 	return Result{}, t.addBinding(&logpb.Binding{
@@ -215,7 +215,7 @@ func (t *txn) setBinding(x *logpb.Binding) (Result, error) {
 		old.Superseded = true
 		return Result{}, t.addBinding(old)
 	}
-	if result, err := t.refuseIfClaimed(x.GetUser()); IsBound(x) && result.Refusal != nil || err != nil {
+	if result, err := t.refuseBinding(x.GetUser()); IsBound(x) && result.Refusal != nil || err != nil {
 		return result, err
 	}
 	return Result{}, t.addBinding(&logpb.Binding{

@@ -11,9 +11,9 @@ import (
 )
 
 // A built-in account gets its name by a two-phase commit. The registering region reserves the name in every shard of
-// every region, since each spelling of it has its own shard. A shard grants that only if it knows no user with the
-// name, and admits no new one while the reservation stands. Creating the login decides the registration, and its claim
-// then replaces the reservations.
+// every region, or of a majority (see sign_up.go), since each spelling of it has its own shard. A shard grants that
+// only if it knows no user with the name, and admits no new one while the reservation stands. Creating the login
+// decides the registration, and its claim then replaces the reservations.
 //
 // A reservation never expires, because the registration may have succeeded behind a partition. It ends with a claim,
 // or once the registering region confirms the failure: see accounts.Logins.SettleReservations.
@@ -127,6 +127,14 @@ func (t *txn) refuseIfClaimed(user string) (Result, error) {
 		return refuse(Conflict, "user %s belongs to a built-in account", user), err
 	}
 	return t.refuseIfReserved(user)
+}
+
+// refuseBinding returns a refusal if single sign-on must not have a user's name.
+func (t *txn) refuseBinding(user string) (Result, error) {
+	if result, err := t.refuseIfClaimed(user); result.Refusal != nil || err != nil {
+		return result, err
+	}
+	return t.refuseIfUnregistered(user)
 }
 
 // refuseNewUser returns a refusal if a user's name is reserved, or is another spelling of a claimed one.

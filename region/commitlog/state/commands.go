@@ -68,6 +68,7 @@ var commands = []command{
 	field(VersionLogins, (*logpb.Command).GetReleaseName, (*txn).releaseName),
 	field(VersionLogins, (*logpb.Command).GetChangeLogin, (*txn).changeLogin),
 	field(VersionLogins, (*logpb.Command).GetMergeLogin, (*txn).mergeLoginCopy),
+	field(VersionSignUp, (*logpb.Command).GetSetSignUpRule, (*txn).setSignUpRule),
 	field(VersionEncryption, (*logpb.Command).GetSetKeysInUse, (*txn).setKeysInUse),
 	field(VersionPlacement, (*logpb.Command).GetSetPlacement, (*txn).setPlacement),
 }

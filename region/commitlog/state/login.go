@@ -104,6 +104,8 @@ func (r Reader) Logins(q *logpb.LoginsQuery) (found *logpb.Logins, err error) {
 		found.Reservations, err = r.reservations()
 	case q.GetName() != "":
 		found.Taken, err = r.isNameTaken(q.GetName())
+	case q.GetUnregistered() != "":
+		found.Unregistered, err = r.isUnregistered(q.GetUnregistered())
 	case q.GetTerm() != "":
 		prefix := loginTermKey(q.GetTerm(), "")
 		err = r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {

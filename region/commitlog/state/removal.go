@@ -36,6 +36,9 @@ func (t *txn) removeRegion(x *logpb.RemovedRegion) (Result, error) {
 		all = append(all, &logpb.RemovedRegion{Region: x.GetRegion()})
 	}
 	t.s.meta.RemovedRegions = all
+	if t.version >= VersionSignUp && !x.GetForget() {
+		t.markLostInSignUpRule(x.GetRegion())
+	}
 	return Result{}, nil
 }
 

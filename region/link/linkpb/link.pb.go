@@ -1920,7 +1920,7 @@ var File_region_link_linkpb_link_proto protoreflect.FileDescriptor
 
 const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\n" +
-	"\x1dregion/link/linkpb/link.proto\x12\x0eparley.link.v1\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a\x1aregion/querypb/query.proto\x1a\x1eregion/querypb/recipient.proto\"\x80\x01\n" +
+	"\x1dregion/link/linkpb/link.proto\x12\x0eparley.link.v1\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a$region/commitlog/logpb/sign_up.proto\x1a\x1aregion/querypb/query.proto\x1a\x1eregion/querypb/recipient.proto\"\x80\x01\n" +
 	"\x0eConfirmRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
@@ -2071,7 +2071,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"EntryPoint\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x12\n" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x19\n" +
-	"\anearest\x18\xe8\x02 \x01(\tR\anearest2\xd5\v\n" +
+	"\anearest\x18\xe8\x02 \x01(\tR\anearest2\x99\f\n" +
 	"\x06Region\x12;\n" +
 	"\x04Read\x12\x1b.parley.link.v1.ReadRequest\x1a\x14.parley.link.v1.Rows0\x01\x12G\n" +
 	"\aReached\x12\x1e.parley.link.v1.ReachedRequest\x1a\x1c.parley.link.v1.ReachedReply\x12K\n" +
@@ -2080,7 +2080,8 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x04Home\x12\x1b.parley.link.v1.HomeRequest\x1a\x19.parley.link.v1.HomeReply\x12E\n" +
 	"\fFindBindings\x12\x1c.parley.log.v1.BindingsQuery\x1a\x17.parley.log.v1.Bindings\x12D\n" +
 	"\n" +
-	"ServeLogin\x12\x1b.parley.log.v1.LoginRequest\x1a\x19.parley.log.v1.LoginReply\x12>\n" +
+	"ServeLogin\x12\x1b.parley.log.v1.LoginRequest\x1a\x19.parley.log.v1.LoginReply\x12B\n" +
+	"\x06SignUp\x12\x1c.parley.log.v1.SignUpRequest\x1a\x1a.parley.log.v1.SignUpReply\x12>\n" +
 	"\x04Page\x12\x1b.parley.link.v1.PageRequest\x1a\x19.parley.link.v1.PageReply\x12R\n" +
 	"\tIntroduce\x12 .parley.link.v1.IntroduceRequest\x1a#.parley.log.v1.ConversationSnapshot\x12G\n" +
 	"\aArrived\x12\x1e.parley.link.v1.ArrivedRequest\x1a\x1c.parley.link.v1.ArrivedReply\x12A\n" +
@@ -2148,19 +2149,21 @@ var file_region_link_linkpb_link_proto_goTypes = []any{
 	(*logpb.UserHome)(nil),             // 34: parley.log.v1.UserHome
 	(*logpb.BindingsQuery)(nil),        // 35: parley.log.v1.BindingsQuery
 	(*logpb.LoginRequest)(nil),         // 36: parley.log.v1.LoginRequest
-	(*logpb.RoomsQuery)(nil),           // 37: parley.log.v1.RoomsQuery
-	(*logpb.Command)(nil),              // 38: parley.log.v1.Command
-	(*querypb.RemovalRequest)(nil),     // 39: parley.query.v1.RemovalRequest
-	(*querypb.SearchQuery)(nil),        // 40: parley.query.v1.SearchQuery
-	(*querypb.RecipientRequest)(nil),   // 41: parley.query.v1.RecipientRequest
-	(*logpb.Bindings)(nil),             // 42: parley.log.v1.Bindings
-	(*logpb.LoginReply)(nil),           // 43: parley.log.v1.LoginReply
-	(*logpb.ConversationSnapshot)(nil), // 44: parley.log.v1.ConversationSnapshot
-	(*logpb.ListedRooms)(nil),          // 45: parley.log.v1.ListedRooms
-	(*logpb.LinkPosition)(nil),         // 46: parley.log.v1.LinkPosition
-	(*querypb.RemovalReply)(nil),       // 47: parley.query.v1.RemovalReply
-	(*querypb.Found)(nil),              // 48: parley.query.v1.Found
-	(*querypb.RecipientReply)(nil),     // 49: parley.query.v1.RecipientReply
+	(*logpb.SignUpRequest)(nil),        // 37: parley.log.v1.SignUpRequest
+	(*logpb.RoomsQuery)(nil),           // 38: parley.log.v1.RoomsQuery
+	(*logpb.Command)(nil),              // 39: parley.log.v1.Command
+	(*querypb.RemovalRequest)(nil),     // 40: parley.query.v1.RemovalRequest
+	(*querypb.SearchQuery)(nil),        // 41: parley.query.v1.SearchQuery
+	(*querypb.RecipientRequest)(nil),   // 42: parley.query.v1.RecipientRequest
+	(*logpb.Bindings)(nil),             // 43: parley.log.v1.Bindings
+	(*logpb.LoginReply)(nil),           // 44: parley.log.v1.LoginReply
+	(*logpb.SignUpReply)(nil),          // 45: parley.log.v1.SignUpReply
+	(*logpb.ConversationSnapshot)(nil), // 46: parley.log.v1.ConversationSnapshot
+	(*logpb.ListedRooms)(nil),          // 47: parley.log.v1.ListedRooms
+	(*logpb.LinkPosition)(nil),         // 48: parley.log.v1.LinkPosition
+	(*querypb.RemovalReply)(nil),       // 49: parley.query.v1.RemovalReply
+	(*querypb.Found)(nil),              // 50: parley.query.v1.Found
+	(*querypb.RecipientReply)(nil),     // 51: parley.query.v1.RecipientReply
 }
 var file_region_link_linkpb_link_proto_depIdxs = []int32{
 	27, // 0: parley.link.v1.InviteRequest.change:type_name -> parley.log.v1.InvitationChange
@@ -2188,43 +2191,45 @@ var file_region_link_linkpb_link_proto_depIdxs = []int32{
 	15, // 22: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
 	35, // 23: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
 	36, // 24: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
-	17, // 25: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
-	19, // 26: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
-	22, // 27: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
-	20, // 28: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
-	2,  // 29: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
-	37, // 30: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
-	38, // 31: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
-	0,  // 32: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
-	1,  // 33: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
-	39, // 34: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
-	28, // 35: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
-	40, // 36: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
-	41, // 37: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
-	25, // 38: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
-	6,  // 39: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
-	9,  // 40: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
-	11, // 41: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
-	13, // 42: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
-	16, // 43: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
-	42, // 44: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
-	43, // 45: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
-	18, // 46: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
-	44, // 47: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
-	23, // 48: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
-	21, // 49: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
-	3,  // 50: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
-	45, // 51: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
-	4,  // 52: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
-	46, // 53: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
-	46, // 54: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
-	47, // 55: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
-	3,  // 56: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
-	48, // 57: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
-	49, // 58: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
-	25, // 59: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
-	39, // [39:60] is the sub-list for method output_type
-	18, // [18:39] is the sub-list for method input_type
+	37, // 25: parley.link.v1.Region.SignUp:input_type -> parley.log.v1.SignUpRequest
+	17, // 26: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
+	19, // 27: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
+	22, // 28: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
+	20, // 29: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
+	2,  // 30: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
+	38, // 31: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
+	39, // 32: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
+	0,  // 33: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
+	1,  // 34: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
+	40, // 35: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
+	28, // 36: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
+	41, // 37: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
+	42, // 38: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
+	25, // 39: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
+	6,  // 40: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
+	9,  // 41: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
+	11, // 42: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
+	13, // 43: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
+	16, // 44: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
+	43, // 45: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
+	44, // 46: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
+	45, // 47: parley.link.v1.Region.SignUp:output_type -> parley.log.v1.SignUpReply
+	18, // 48: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
+	46, // 49: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
+	23, // 50: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
+	21, // 51: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
+	3,  // 52: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
+	47, // 53: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
+	4,  // 54: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
+	48, // 55: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
+	48, // 56: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
+	49, // 57: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
+	3,  // 58: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
+	50, // 59: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
+	51, // 60: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
+	25, // 61: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
+	40, // [40:62] is the sub-list for method output_type
+	18, // [18:40] is the sub-list for method input_type
 	18, // [18:18] is the sub-list for extension type_name
 	18, // [18:18] is the sub-list for extension extendee
 	0,  // [0:18] is the sub-list for field type_name

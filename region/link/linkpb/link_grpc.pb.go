@@ -30,6 +30,7 @@ const (
 	Region_Home_FullMethodName           = "/parley.link.v1.Region/Home"
 	Region_FindBindings_FullMethodName   = "/parley.link.v1.Region/FindBindings"
 	Region_ServeLogin_FullMethodName     = "/parley.link.v1.Region/ServeLogin"
+	Region_SignUp_FullMethodName         = "/parley.link.v1.Region/SignUp"
 	Region_Page_FullMethodName           = "/parley.link.v1.Region/Page"
 	Region_Introduce_FullMethodName      = "/parley.link.v1.Region/Introduce"
 	Region_Arrived_FullMethodName        = "/parley.link.v1.Region/Arrived"
@@ -65,6 +66,8 @@ type RegionClient interface {
 	FindBindings(ctx context.Context, in *logpb.BindingsQuery, opts ...grpc.CallOption) (*logpb.Bindings, error)
 	// ServeLogin reads or changes a built-in account, or takes a step of a registration.
 	ServeLogin(ctx context.Context, in *logpb.LoginRequest, opts ...grpc.CallOption) (*logpb.LoginReply, error)
+	// SignUp returns where a shard stands in the agreement on which regions a registration needs.
+	SignUp(ctx context.Context, in *logpb.SignUpRequest, opts ...grpc.CallOption) (*logpb.SignUpReply, error)
 	// Page reads events of a conversation.
 	Page(ctx context.Context, in *PageRequest, opts ...grpc.CallOption) (*PageReply, error)
 	// Introduce returns the snapshot of a conversation.
@@ -186,6 +189,16 @@ func (c *regionClient) ServeLogin(ctx context.Context, in *logpb.LoginRequest, o
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(logpb.LoginReply)
 	err := c.cc.Invoke(ctx, Region_ServeLogin_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *regionClient) SignUp(ctx context.Context, in *logpb.SignUpRequest, opts ...grpc.CallOption) (*logpb.SignUpReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(logpb.SignUpReply)
+	err := c.cc.Invoke(ctx, Region_SignUp_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -354,6 +367,8 @@ type RegionServer interface {
 	FindBindings(context.Context, *logpb.BindingsQuery) (*logpb.Bindings, error)
 	// ServeLogin reads or changes a built-in account, or takes a step of a registration.
 	ServeLogin(context.Context, *logpb.LoginRequest) (*logpb.LoginReply, error)
+	// SignUp returns where a shard stands in the agreement on which regions a registration needs.
+	SignUp(context.Context, *logpb.SignUpRequest) (*logpb.SignUpReply, error)
 	// Page reads events of a conversation.
 	Page(context.Context, *PageRequest) (*PageReply, error)
 	// Introduce returns the snapshot of a conversation.
@@ -413,6 +428,9 @@ func (UnimplementedRegionServer) FindBindings(context.Context, *logpb.BindingsQu
 }
 func (UnimplementedRegionServer) ServeLogin(context.Context, *logpb.LoginRequest) (*logpb.LoginReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method ServeLogin not implemented")
+}
+func (UnimplementedRegionServer) SignUp(context.Context, *logpb.SignUpRequest) (*logpb.SignUpReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method SignUp not implemented")
 }
 func (UnimplementedRegionServer) Page(context.Context, *PageRequest) (*PageReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method Page not implemented")
@@ -585,6 +603,24 @@ func _Region_ServeLogin_Handler(srv interface{}, ctx context.Context, dec func(i
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(RegionServer).ServeLogin(ctx, req.(*logpb.LoginRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Region_SignUp_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(logpb.SignUpRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RegionServer).SignUp(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Region_SignUp_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RegionServer).SignUp(ctx, req.(*logpb.SignUpRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -856,6 +892,10 @@ var Region_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ServeLogin",
 			Handler:    _Region_ServeLogin_Handler,
+		},
+		{
+			MethodName: "SignUp",
+			Handler:    _Region_SignUp_Handler,
 		},
 		{
 			MethodName: "Page",

@@ -1,0 +1,30 @@
+package status
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/parley-chat/parley/region/signup"
+)
+
+// printSignUp prints which regions a registration needs.
+func printSignUp(w io.Writer, s *signup.Status) {
+	if s == nil {
+		return
+	}
+	needs, state := "every region", "agreed"
+	if len(s.Regions) > 0 {
+		needs = fmt.Sprintf("%d of %s", s.Needs, strings.Join(s.Regions, ", "))
+	}
+	if s.Waiting != "" {
+		state = "CHANGING"
+	}
+	fmt.Fprintf(w, "\nSIGN-UP\tNEEDS\n%s\t%s\n", state, needs)
+}
+
+func (l *problemList) addSignUp(s *signup.Status) {
+	if s != nil && s.Waiting != "" {
+		l.add("sign-up", "a change is waiting: %s", s.Waiting)
+	}
+}

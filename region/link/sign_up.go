@@ -1,0 +1,88 @@
+package link
+
+import (
+	"context"
+	"errors"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/link/linkpb"
+)
+
+// noRegion takes the place of the lost region in a reconciliation that runs beside the link for another reason.
+const noRegion = "(none)"
+
+// SignUp implements signup.Remote.
+func (l *Links) SignUp(ctx context.Context, name string, shard int) (*logpb.SignUpReply, error) {
+	p, err := l.peer(name)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel, err := p.whileReachable(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer cancel()
+	reply, err := p.client.SignUp(ctx, &logpb.SignUpRequest{
+		Region: l.region.Name(), Shard: uint32(shard), Shards: uint32(len(l.region.Shards())), //nolint:gosec // small
+	})
+	return reply, p.fromStatus(err)
+}
+
+// SignUp implements the gRPC service.
+func (s *Service) SignUp(ctx context.Context, q *logpb.SignUpRequest) (*logpb.SignUpReply, error) {
+	if err := s.ready(); err != nil {
+		return nil, err
+	}
+	shard, err := s.shard(q)
+	if err != nil {
+		return nil, err
+	}
+	reply, err := s.region.SignUp.Answer(ctx, shard)
+	return reply, toStatus(err)
+}
+
+// CopyNames implements signup.Remote. It reads the other region's state, which unlike its rows includes what that
+// region has learned from a third one. The link keeps its position and reads on meanwhile.
+func (l *Links) CopyNames(ctx context.Context, name string, shard int) error {
+	p, err := l.peer(name)
+	if err != nil {
+		return err
+	}
+	ctx, cancel, err := p.whileReachable(ctx)
+	if err != nil {
+		return err
+	}
+	defer cancel()
+	silenceTimer := time.AfterFunc(maxSilence, cancel)
+	defer silenceTimer.Stop()
+	stream, err := p.client.Compare(ctx, &linkpb.CompareRequest{
+		Region: l.region.Name(), Shard: uint32(shard), Shards: uint32(len(l.region.Shards())), //nolint:gosec // small
+		Lost: noRegion,
+	})
+	if err != nil {
+		return p.fromStatus(err)
+	}
+	r := &reader{peer: p, region: l.region, shard: shard, lost: noRegion, log: p.log}
+	for {
+		silenceTimer.Reset(maxSilence)
+		batch, err := stream.Recv()
+		silenceTimer.Stop() // writing may take longer
+		if errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return p.fromStatus(err)
+		}
+		if err := r.writeReconciled(ctx, batch, false, slices.DeleteFunc(batch.GetItems(), takesNoName)); err != nil {
+			return err
+		}
+	}
+}
+
+// takesNoName reports whether an item has none of the records that keep a name from being registered.
+func takesNoName(item *logpb.ReplicationItem) bool {
+	u := item.GetUserHome()
+	return u.GetLogin() == nil && u.GetProfile() == nil && u.GetBinding() == nil && u.GetAccount() == nil
+}
