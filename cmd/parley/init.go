@@ -43,6 +43,8 @@ that is an https URL. To run several nodes on one host, give each a port: HOST:8
 10081 and 11081.
 
 Users sign in with a passkey or a password, unless --url is a plain http URL on another machine.
+Creating an account needs every region. With --registration-only it needs only a majority of them,
+but tokens and single sign-on can't create users.
 
 To add a node or a region, run init again with the same --out. New nodes get the shared settings and
 secrets of the existing ones. Addresses that already have a node are skipped, and existing files are
@@ -82,6 +84,8 @@ never changed.`,
 	f.IntVar(&q.Replicas, "replicas", 0,
 		"store each shard of a new region on `N` voters, 3 or 5 (default 3 above five nodes)")
 	f.IntVar(&q.Shards, "shards", 0, "`N` shards in all regions (default 4; with replicas, 12 per 12 nodes)")
+	f.BoolVar(&q.RegistrationOnly, "registration-only", false,
+		"create users only by sign-up, which then needs only a majority of regions")
 	f.StringArrayVar(&q.AvailabilityZones, "availability-zones", nil,
 		"`ZONES` to assign to the addresses in turn; for several regions, repeat as REGION=ZONES")
 	return c
@@ -113,6 +117,9 @@ func initSummary(dir string, r *setup.Result) string {
 		} else if n.Model != nil && n.Model.Auth.Accounts.PasskeyDomain != accounts.PasskeyDomain {
 			note("Warning: the URL of %s is outside auth.accounts.passkey_domain of %s, so they can't share passkeys.",
 				n.Region, n.Model.Region)
+		}
+		if a := n.Auth.Accounts; len(n.Links) > 1 && a.Enabled && !a.RegistrationOnly {
+			note("Sign-up needs every region. To need only a majority, set auth.accounts.registration_only.")
 		}
 		if n.FilesTo() == "" && n.Files.FileBytes > 0 && len(r.Gossip) == 0 {
 			note("To let users in %s send files, point files.to at storage that all its nodes share.", n.Region)

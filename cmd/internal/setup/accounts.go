@@ -49,6 +49,20 @@ func (n *Node) passkeyDomain(others []*Node) string {
 	return domain
 }
 
+// checkRegistrationOnly returns an error if --registration-only can't take effect. All nodes follow the first one.
+func (d *deployment) checkRegistrationOnly() error {
+	switch first := d.nodes[0]; {
+	case !d.RegistrationOnly:
+	case !first.Auth.Accounts.RegistrationOnly:
+		return invalidf("--registration-only: %s was created without it: want another --out, "+
+			"or auth.accounts.registration_only: true on all existing nodes", first.Node)
+	case !first.Auth.Accounts.Enabled:
+		return invalidf("--registration-only: nobody could sign up, because built-in accounts require TLS: " +
+			"want an https URL in --url")
+	}
+	return nil
+}
+
 func isWithin(host, domain string) bool { return host == domain || strings.HasSuffix(host, "."+domain) }
 
 var (

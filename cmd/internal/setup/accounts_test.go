@@ -41,3 +41,15 @@ func TestAccountsFitTheURLsOfTheRegions(t *testing.T) {
 		require.Equal(t, want, got, lines)
 	}
 }
+
+func TestAllNodesAreRegistrationOnlyOrNone(t *testing.T) {
+	with, without := t.TempDir(), t.TempDir()
+	for _, line := range []string{"--registration-only a=127.0.0.1 b=127.0.0.2", "c=127.0.0.3"} {
+		for _, n := range run(t, with, line).Nodes {
+			require.True(t, n.Auth.Accounts.RegistrationOnly, n.Node)
+		}
+	}
+	require.False(t, run(t, without, "a=127.0.0.1").Nodes[0].Auth.Accounts.RegistrationOnly)
+	_ = fail(t, without, "--registration-only b=127.0.0.2", "a-1 was created without it")
+	_ = fail(t, t.TempDir(), "--registration-only --url=http://chat.example.net a=10.1.0.1", "want an https URL")
+}

@@ -28,6 +28,8 @@ type Request struct {
 	Replicas, Shards int
 	// AvailabilityZones have the form REGION=ZONE,... With a single region, the zones alone will do.
 	AvailabilityZones []string
+	// RegistrationOnly is auth.accounts.registration_only for a new deployment.
+	RegistrationOnly bool
 }
 
 // Result has the requested nodes, and what the operator has to do about them.
@@ -80,6 +82,9 @@ func Run(q Request) (*Result, error) {
 			return nil, invalidf("--packaged: %s was created without it: want another --out, or data_dir: %s in %s",
 				n.Node, packagedDataDir, n.File())
 		}
+	}
+	if err := d.checkRegistrationOnly(); err != nil {
+		return nil, err
 	}
 	if err := d.write(); err != nil {
 		return nil, err
@@ -219,6 +224,7 @@ func (d *deployment) connect(n *Node) {
 	if n.Model == nil {
 		_, n.Auth.Accounts.Enabled = n.publicHost()
 		n.Auth.Accounts.PasskeyDomain = n.passkeyDomain(d.nodes)
+		n.Auth.Accounts.RegistrationOnly = d.RegistrationOnly
 	} else {
 		n.Log.Shards, n.Peer.TLS.RequireRegion = n.Model.Log.Shards, n.Model.Peer.TLS.RequireRegion
 		maps.Copy(n.Links, n.Model.Links) // it may have regions that are set up elsewhere

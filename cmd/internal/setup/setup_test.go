@@ -30,6 +30,8 @@ func request(dir, line string) Request {
 			q.Shards, _ = strconv.Atoi(value)
 		case "--availability-zones":
 			q.AvailabilityZones = append(q.AvailabilityZones, value)
+		case "--registration-only":
+			q.RegistrationOnly = true
 		case "--packaged":
 			q.Packaged = true
 		default:
