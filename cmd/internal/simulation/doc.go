@@ -15,8 +15,9 @@
 //
 // The checks use only what users and operators can see, and which regions could reach each other at each step
 // (history.go). They know nothing of stamps or merge rules, and claim nothing where two outcomes would both be right
-// (authority.go). A run reaches into the nodes in three places: it asks which replicas they have before it destroys a
-// disk, it searches the disks outside a zone, and it ends interrupted moves without waiting for a day.
+// (authority.go). A run reaches into the nodes in four places: it asks which replicas they have before it destroys a
+// disk, it searches the disks outside a zone, it ends interrupted moves without waiting for a day, and it changes
+// auth.accounts.registration_only without a configuration file.
 //
 // Go's scheduler isn't deterministic, so two runs of a scenario can differ in their timing, and rarely in their result.
 package simulation

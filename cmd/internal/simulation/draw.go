@@ -20,6 +20,10 @@ func Draw(seed uint64, hasDatabase bool) *Scenario {
 	d.requests = append(d.some(2, topicMessages, topicPersonal, topicMembers, topicSettings, topicModeration,
 		topicAccounts, topicDevices, topicHomes), topicTalk)
 	d.faults = d.some(1, topicNetwork, topicNetwork, topicNetwork, topicRestarts, topicClocks, topicRecovery)
+	if seed%5 == 0 { // names have no bearing on the other topics
+		d.requests = append(d.requests, topicNames, topicNames)
+		d.s.Steps = append(d.s.Steps, Step{Verb: "registration-only", Args: []string{oneOf(d, "on", "on", "off")}})
+	}
 	if hasDatabase {
 		d.faults = append(d.faults, topicRecovery)
 	}

@@ -137,6 +137,8 @@ func (s *stepDraft) drawActor(role actor) string {
 		return s.newName("newcomer")
 	case byNewAccount:
 		return s.newName("person")
+	case byStranger:
+		return s.newName("stranger")
 	case byMember:
 		return other(s.conv.members)
 	case byOwner:

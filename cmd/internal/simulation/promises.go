@@ -23,7 +23,7 @@ func (r *run) checkPromises() {
 		if err != nil {
 			return []Violation{{Promise: workFinishes, Case: "request fails", Detail: err.Error()}}
 		}
-		return slices.Concat(r.checkFacts(o), r.checkStatus(ctx))
+		return slices.Concat(r.checkFacts(o), r.checkNames(ctx), r.checkStatus(ctx))
 	})
 	r.checkDeliveries(r.authority())
 	r.checkZone()
@@ -165,7 +165,8 @@ func checkDeletionsAreFinal(ctx context.Context, region *worldtest.Region) error
 	return nil
 }
 
-// checkIdle returns an error if a region is still handing users back, preparing its standby or writing its database.
+// checkIdle returns an error if a region is still handing users back, preparing its standby, agreeing on sign-up or
+// writing its database.
 func (r *run) checkIdle(ctx context.Context, region *worldtest.Region) error {
 	s, err := region.Admin().Status(ctx)
 	if err != nil {
@@ -178,6 +179,9 @@ func (r *run) checkIdle(ctx context.Context, region *worldtest.Region) error {
 	}
 	if p := s.Standby; p != nil && (p.Why != "" || p.Prepared < p.Users) {
 		return fmt.Errorf("its standby has %d of %d users %s", p.Prepared, p.Users, p.Why)
+	}
+	if s.SignUp != nil && s.SignUp.Waiting != "" {
+		return fmt.Errorf("a change of sign-up is waiting: %s", s.SignUp.Waiting)
 	}
 	for _, shard := range s.Shards {
 		if b := shard.Backlog; b != nil && (b.Rows > 0 || b.Why != "") {

@@ -85,6 +85,9 @@ type run struct {
 	faults      faults
 	erasures    []*decision
 
+	holders            []holder
+	isRegistrationOnly bool
+
 	mu       sync.Mutex
 	result   Result
 	accepted int // counts the commands that aren't periodic
@@ -133,6 +136,7 @@ func (r *run) worldConfig(t *testing.T) worldtest.Config {
 		ObserveCommand: r.observeCommand,
 		Configure: func(c *config.Config) {
 			c.Auth.Accounts.Enabled, c.Auth.Accounts.SignUp, c.Auth.Accounts.AttemptsPerAddress = true, true, 0
+			c.Auth.Accounts.RegistrationOnly = r.isRegistrationOnly
 			c.Log.Keep = time.Second // so that the log trims what the database has
 		},
 	}
@@ -189,7 +193,7 @@ func (r *run) wait(d time.Duration) { retry.Sleep(r.t.Context(), d) }
 func (r *run) knowsNames(v *verb, step Step) bool {
 	isKnown := true
 	switch v.by {
-	case byNobody, byOperator:
+	case byNobody, byOperator, byStranger:
 	case byNewcomer, byNewAccount:
 		isKnown = !r.isUser(step.Actor) && r.passwords[step.Actor] == ""
 	case byAccount:

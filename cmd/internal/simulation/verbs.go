@@ -33,6 +33,7 @@ const (
 	topicAccounts   topic = "accounts"
 	topicDevices    topic = "devices"
 	topicHomes      topic = "homes"
+	topicNames      topic = "names"
 
 	topicNetwork  topic = "network"
 	topicRestarts topic = "restarts"
@@ -41,7 +42,8 @@ const (
 )
 
 // verbs has all verbs.
-var verbs = slices.Concat(messageVerbs, personalVerbs, roomVerbs, adminVerbs, deviceVerbs, homeVerbs, faultVerbs)
+var verbs = slices.Concat(
+	messageVerbs, personalVerbs, roomVerbs, adminVerbs, deviceVerbs, nameVerbs, homeVerbs, faultVerbs)
 
 func findVerb(name string) *verb {
 	if i := slices.IndexFunc(verbs, func(v verb) bool { return v.name == name }); i >= 0 {
@@ -85,6 +87,7 @@ const (
 	byAuthor                     // of the verb's message
 	byAccount                    // a user with a password
 	byNewAccount                 // one who doesn't exist yet
+	byStranger                   // someone whom no other step knows
 	byAdministrator              // or an operator
 	byOperator
 )

@@ -29,6 +29,8 @@ const (
 	onlyMembersRead Promise = "only-members-read"
 	// staysInZone: no region outside the zone stores anything of a pinned room.
 	staysInZone Promise = "stays-in-zone"
+	// oneName: two people never share a username.
+	oneName Promise = "one-name"
 	// movesAreInvisible: a move or a failover changes nothing that a user sees.
 	movesAreInvisible Promise = "moves-are-invisible"
 	// workFinishes: after the repairs, nodes start, links catch up, requests succeed and background work ends.

@@ -57,6 +57,16 @@ func (r *Region) Node() *node.Node {
 	return r.firstRunning().running
 }
 
+// RunningNodes is Node for all nodes that run.
+func (r *Region) RunningNodes() (all []*node.Node) {
+	for _, n := range r.Nodes {
+		if n.IsRunning() {
+			all = append(all, n.running)
+		}
+	}
+	return all
+}
+
 // URL returns the client URL of a running node.
 func (r *Region) URL() string { return r.firstRunning().URL() }
 
