@@ -70,9 +70,9 @@ func (l *Login) findDevice(id string) (Device, bool) {
 
 // newDeviceID returns a token ID whose revocation belongs to a user's shard. So the entry that changes a password can
 // revoke the devices too.
-func (ls *Logins) newDeviceID(user string) string {
+func (ls *Logins) newDeviceID(user string, claim []byte) string {
 	for {
-		id := state.FieldDevice + rand.Text()
+		id := state.FieldDevice + rand.Text() + state.DeviceSuffix(claim)
 		if event.UserShard(id, len(ls.shards)) == event.UserShard(user, len(ls.shards)) {
 			return id
 		}
@@ -83,7 +83,7 @@ func (ls *Logins) newDeviceID(user string) string {
 // the credential that the caller has verified against l is no longer valid.
 func (ls *Logins) AddDevice(ctx context.Context, l *Login, s SignIn) (Device, error) {
 	for range 2 {
-		id, now := ls.newDeviceID(l.User), time.Now()
+		id, now := ls.newDeviceID(l.User, l.record.GetClaim()), time.Now()
 		c := &logpb.LoginChange{Expect: expect(l.record, state.FieldPassword), Set: []*logpb.LoginField{
 			{Name: id, Label: s.Name, Address: s.Address, Created: now.UnixMilli(), Expires: s.Expires.UnixMilli()},
 		}}

@@ -3,6 +3,7 @@ package scenarios
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/golang-jwt/jwt/v5"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cmd/internal/admin"
@@ -275,6 +277,36 @@ func TestRecoveredRegionVotesOnlyOnceItKnowsAllNames(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestTokenOfALostAccountIsNotThatOfTheNextOne(t *testing.T) {
+	run(t, byMajority, func(t *testing.T, w *world) {
+		aa, bb, cc := w.aa, w.bb, w.cc
+		w.waitForAgreement("aa", "bb", "cc")
+		aa.signUp("dan", func() error { w.separate(aa, bb, cc); return nil })
+		d, err := aa.addDevice(aa.login("dan"))
+		require.NoError(t, err)
+		lost := w.deviceToken("dan", d)
+		require.Equal(t, http.StatusOK, aa.tryToken(lost))
+
+		aa.destroy()
+		w.Heal()
+		aa.start()
+		w.Eventually("the reservations end", func() bool { return errors.Join(bb.settle(), cc.settle()) == nil })
+		d, err = bb.addDevice(bb.signUp("dan", proceed))
+		require.NoError(t, err)
+		require.Equal(t, http.StatusOK, bb.tryToken(w.deviceToken("dan", d)))
+		require.Equal(t, http.StatusUnauthorized, bb.tryToken(lost))
+	})
+}
+
+// deviceToken returns the token that a sign-in gives a device.
+func (w *world) deviceToken(user string, d accounts.Device) string {
+	w.t.Helper()
+	claims := jwt.MapClaims{"sub": user, "jti": d.ID, "iat": time.Now().Unix(), "exp": d.Expires.Unix()}
+	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString(w.Key.Secret)
+	require.NoError(w.t, err)
+	return token
 }
 
 func TestAddedRegionIsNeededUntilAllHaveAgreed(t *testing.T) {

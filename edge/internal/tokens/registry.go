@@ -71,7 +71,7 @@ func isRevokedBy(x *logpb.Revocation, user string, t Lifetime) bool {
 	if state.IsDeactivation(x) && state.IsBot(user) && x.GetUser() == state.BotCreator(user) {
 		return true // the shard that lists the creator's bots may be lost
 	}
-	isOutside := x.GetClaimed() && !accounts.IsDeviceID(t.ID)
+	isOutside := x.GetClaimed() && !state.IsDeviceOf(t.ID, x.GetClaim())
 	return x.GetUser() == user && (isOutside || x.GetUpto() > 0 && t.Issued <= x.GetUpto())
 }
 

@@ -3,6 +3,7 @@ package state
 import (
 	"bytes"
 	"cmp"
+	"crypto/sha256"
 	"fmt"
 	"strings"
 
@@ -31,6 +32,20 @@ func IsClaimed(l *logpb.Login) bool { return len(l.GetClaim()) > 0 }
 // ClaimOf returns what all shards have of a login.
 func ClaimOf(l *logpb.Login) *logpb.Login {
 	return &logpb.Login{User: l.GetUser(), Claim: l.GetClaim(), Created: l.GetCreated(), Region: l.GetRegion()}
+}
+
+// DeviceSuffix returns the end of the IDs of an account's devices. An account can be lost with its region before any
+// other has learned of it. Its tokens must not be valid for the next account with that name.
+func DeviceSuffix(claim []byte) string {
+	sum := sha256.Sum256(claim)
+	return fmt.Sprintf(".%x", sum[:8])
+}
+
+// IsDeviceOf reports whether a token ID can be that of a device of the account with a claim. Earlier releases issue IDs
+// without a suffix, and don't say which claim a name has.
+func IsDeviceOf(tokenID string, claim []byte) bool {
+	isComparable := len(claim) > 0 && strings.Contains(tokenID, ".")
+	return IsDeviceID(tokenID) && (!isComparable || strings.HasSuffix(tokenID, DeviceSuffix(claim)))
 }
 
 func reservationKey(name string) []byte {
@@ -109,8 +124,9 @@ func (r Reader) revocationWithClaim(q *logpb.Revocation) (*logpb.Revocation, err
 		return x, err
 	}
 	x = cmp.Or(x, &logpb.Revocation{User: q.GetUser()})
-	x.Claimed, x.Reserved = isClaimed, !isClaimed
-	return x, nil
+	l, err := r.storedLogin(strings.ToLower(q.GetUser()))
+	x.Claimed, x.Reserved, x.Claim = isClaimed, !isClaimed, l.GetClaim()
+	return x, err
 }
 
 // refuseIfReserved returns a refusal while a user's name is reserved.
