@@ -53,6 +53,9 @@ func (w *writer) copyState(ctx context.Context, at position, origin string) (pos
 
 // writeCopy writes a part of the copy, and the position next.
 func (w *writer) writeCopy(ctx context.Context, c *changes, at, next position) error {
+	if err := w.keepUnrestored(ctx, c); err != nil {
+		return err
+	}
 	return w.writeChanges(ctx, c, at, next, "older_again")
 }
 

@@ -188,3 +188,17 @@ func (w *writer) restoreSubject(ctx context.Context, s subject) error {
 	}
 	return w.restoreRecord(ctx, []byte(s.id))
 }
+
+// keepUnrestored keeps changes from dropping a conversation that is set aside, unless it is a deleted room. The log
+// may know it only from an old backup, and the database may have the only copy of its later events.
+func (w *writer) keepUnrestored(ctx context.Context, c *changes) (err error) {
+	c.dropped = slices.DeleteFunc(c.dropped, func(conv event.Conv) bool {
+		if w.unrestored.reason(subject{kindConversation, string(conv[:])}) == "" {
+			return false
+		}
+		view, readErr := w.shard.Conversation(ctx, conv)
+		err = errors.Join(err, readErr)
+		return view == nil || !view.Settings.IsDeleted()
+	})
+	return err
+}

@@ -228,6 +228,9 @@ func (w *writer) write(ctx context.Context, b commitlog.Batch, at, next position
 			return err
 		}
 	}
+	if err := w.keepUnrestored(ctx, c); err != nil {
+		return err
+	}
 	if withRecords {
 		if c.records, err = w.changedRecords(ctx, b.Rows); err != nil {
 			return err
