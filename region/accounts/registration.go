@@ -185,7 +185,15 @@ func (ls *Logins) reserveLocal(ctx context.Context, x *logpb.Reservation) error 
 	if !ls.isLinked(x.GetRegion()) { // settle would take it for a removed region
 		return fmt.Errorf("%w: %s has no link to %s", shard.ErrUnavailable, ls.name, x.GetRegion())
 	}
-	return ls.inAllShards(x.GetUser(), execute(ctx, &logpb.Command{ReserveName: x}))
+	reserve := execute(ctx, &logpb.Command{ReserveName: x})
+	return ls.inAllShards(x.GetUser(), func(sh shard.Shard) error {
+		waiting, cancel := context.WithTimeout(ctx, reconcileTimeout)
+		defer cancel()
+		if err := waitRestored(waiting, sh, true); err != nil { // the database may have the only copy of the name
+			return fmt.Errorf("%w: %s has not caught up with its database: %w", shard.ErrUnavailable, ls.name, err)
+		}
+		return reserve(sh)
+	})
 }
 
 // claimLocal stores a new account in this region.
