@@ -9,23 +9,31 @@ import (
 )
 
 // The column members of the table events is a list for an event that changes members, and an object for one with files,
-// the author of a forwarded message, or a place in a thread that its ref doesn't tell.
+// the author of a forwarded message, a place in a thread that its ref doesn't tell, or a basis.
+// Only entries of version 5 have a basis, so no earlier binary reads members from an object.
 
 type details struct {
 	Files     []event.File `json:"files"`
 	Forwarded string       `json:"forwarded,omitempty"`
 	Thread    event.ID     `json:"thread,omitzero"`
 	InThread  bool         `json:"in_thread,omitempty"`
+
+	Members []event.Member `json:"members,omitempty"`
+	Basis   []byte         `json:"basis,omitempty"`
+	Before  event.Cursor   `json:"before,omitempty"`
 }
 
 // encodeDetails returns the members or other details of an event as JSON, or nil for none.
 func encodeDetails(e *event.Event) *string {
 	var data []byte
 	switch {
+	case len(e.Basis) > 0:
+		data, _ = json.Marshal(details{Members: e.Members, Basis: e.Basis, Before: e.Before}) // cannot fail
 	case len(e.Members) > 0:
 		data, _ = json.Marshal(e.Members) // cannot fail: a list of strings
 	case len(e.Files) > 0 || e.Forwarded != "" || !e.Thread.IsZero() || e.InThread:
-		data, _ = json.Marshal(details{e.Files, e.Forwarded, e.Thread, e.InThread}) // likewise
+		other := details{Files: e.Files, Forwarded: e.Forwarded, Thread: e.Thread, InThread: e.InThread}
+		data, _ = json.Marshal(other) // likewise
 	default:
 		return nil
 	}
@@ -39,6 +47,7 @@ func decodeDetails(data []byte) (members []event.Member, other details, err erro
 	case len(data) == 0:
 	case bytes.HasPrefix(data, []byte("{")):
 		err = json.Unmarshal(data, &other)
+		members = other.Members
 	default:
 		err = json.Unmarshal(data, &members)
 	}

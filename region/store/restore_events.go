@@ -96,7 +96,8 @@ func (s *Store) decodeEvent(e storedEvent, before event.Cursor) error {
 	if err := s.decryptEvent(e.Event, e.sealed); err != nil {
 		return badDataError{err}
 	}
-	if e.Kind == event.KindJoin || e.ChangesRoom() && e.Key == e.ID().String() { // created by a server
+	isByServer := e.Kind == event.KindJoin || e.ChangesRoom() && e.Key == e.ID().String()
+	if isByServer && len(e.Basis) == 0 { // otherwise it is stored
 		e.Before = slices.Clone(before)
 	}
 	if err := cmp.Or(e.damage, e.Check()); err != nil {
@@ -137,6 +138,7 @@ func scanEvent(row pgx.CollectableRow) (storedEvent, error) {
 	members, other, err := decodeDetails(details)
 	e.Members, e.Files, e.Forwarded = members, other.Files, other.Forwarded
 	e.Thread, e.InThread = other.Thread, other.InThread
+	e.Basis, e.Before = other.Basis, other.Before
 	if mentions != nil && err == nil {
 		err = json.Unmarshal(mentions, &e.Mentions)
 	}

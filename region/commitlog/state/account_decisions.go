@@ -47,12 +47,13 @@ func Decide(a *logpb.Account, origin string, at int64, basis *logpb.Basis, chang
 	if basis.GetRank() == logpb.Basis_ADMINISTRATOR && len(a.GetDecisions()) >= maxAccountDecisions {
 		return refuse(Conflict, "This account has been changed too often. Ask an operator.").Refusal
 	}
-	seq := uint64(max(at, 1))
+	seq := uint64(max(at, 2))
 	for _, p := range a.GetKnown() {
 		seq = max(seq, p.GetSeq()+1)
 	}
 	basis.Row = seq
-	seen := logpb.ToCursor(a.GetKnown()).With(origin, seq-1)
+	seen := logpb.ToCursor(a.GetKnown())
+	seen = seen.With(origin, max(seen.Get(origin), 1)) // an empty cursor would cover all earlier decisions
 	a.Decisions = append(a.Decisions, &logpb.Decision{
 		Origin: origin, Seq: seq, Ts: int64(seq), Seen: logpb.FromCursor(seen), Basis: basis, Changes: changes,
 	})
@@ -167,6 +168,9 @@ func alignTimes(a *logpb.Account) {
 // restoreRole gives the administrator role back after a void demotion or deactivation. Hiding it needs no write: see
 // currentLogin.
 func (t *txn) restoreRole(a *logpb.Account) error {
+	if len(a.GetDecisions()) == 0 {
+		return nil
+	}
 	ledger, b := authority.NewLedger(a.GetDecisions()), t.s.meta.GetBootstrap()
 	isVoidRestriction := func(c *authority.Change) bool { return c.GetIsVoid() && !c.GetIsGrant() }
 	isUserShard := event.UserShard(a.GetUser(), int(b.GetShards())) == int(b.GetShard())

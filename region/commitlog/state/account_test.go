@@ -12,11 +12,7 @@ import (
 
 // setActive deactivates or reactivates a user.
 func (s *testRegion) setActive(user string, isActive bool) {
-	a := &logpb.Account{User: user, Deactivated: s.clock}
-	if isActive {
-		a = &logpb.Account{User: user, Reactivated: s.clock}
-	}
-	s.do(&logpb.Command{PutAccount: a})
+	s.decideAccount("", user, logpb.Right_ACTIVE_ACCOUNT, isActive)
 }
 
 func (s *testRegion) isLockedOut(user string) bool {

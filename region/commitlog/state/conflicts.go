@@ -38,12 +38,15 @@ func (t *txn) unsettle(c *conversation, decisions ...*logpb.Decision) {
 	}
 }
 
-// trackDecision stores the decision that an event is, and compares one from another region with those that are here. A
-// reconciliation does that with its snapshots instead, since it may fetch a room's whole past.
+// trackDecision stores the decision that an event is, and compares one from another region with those that are here.
+// It doesn't compare a room's past, whose conflicts have their undos already: a reconciliation compares its snapshots
+// instead, a restore the whole room at its end, and a former replica that is catching up has nobody to protect.
 func (t *txn) trackDecision(c *conversation, e *event.Event, d *logpb.Decision, source eventSource) error {
-	isArriving := source.isFromOtherThan(t.s.region) && !source.isReconciled
-	if d.GetBasis() == nil && e.Kind == event.KindJoin && len(source.destinations) > 0 { // from an earlier version
-		d.Basis = &logpb.Basis{User: e.From, Rank: logpb.Basis_MEMBER, Row: event.MaxSeq + e.Seq}
+	isCatchingUp := len(source.destinations) == 0 && !source.hadMembers
+	isArriving := source.isFromOtherThan(t.s.region) && !source.isReconciled && !isCatchingUp
+	isFromEarlierVersion := d.GetBasis() == nil && len(source.destinations) > 0
+	if isFromEarlierVersion && e.Kind == event.KindJoin && !isUndo(e) {
+		d.Basis = &logpb.Basis{User: e.From, Rank: logpb.Basis_MEMBER} // no row, so no deactivation voids it
 		if admittedBy(e) == publicBacker {
 			d.Basis.Rank = logpb.Basis_VISITOR
 		}
@@ -97,10 +100,23 @@ func (t *txn) mergeDecisions(c *conversation, decisions []*logpb.Decision, isNew
 	return nil
 }
 
-// settleBefore settles the room of a replicated event, unless the event continues the command that has unsettled it.
+// settleRestored settles a room whose events have come back from the database. The region may have granted something
+// meanwhile without knowing of their restrictions.
+func (t *txn) settleRestored(c *conversation) error {
+	decisions, err := t.allDecisions(c.id)
+	if err != nil || len(decisions) == 0 {
+		return err
+	}
+	t.unsettle(c, slices.DeleteFunc(decisions, func(d *logpb.Decision) bool { return !restricts(d) })...)
+	return t.settleAll()
+}
+
+// settleBefore settles the room of a replicated event, unless the event continues the command that has unsettled it,
+// or is the undo that this region would write.
 func (t *txn) settleBefore(c *conversation, e *event.Event) error {
 	i := slices.IndexFunc(t.unsettled, func(u *unsettled) bool { return u.c == c })
-	if i < 0 || authority.IsSameCommand(t.decisionOf(c, e), t.unsettled[i].latest) {
+	if i < 0 || isUndo(e) && len(e.Basis) > 0 ||
+		authority.IsSameCommand(t.decisionOf(c, e), t.unsettled[i].latest) {
 		return nil
 	}
 	u := t.unsettled[i]

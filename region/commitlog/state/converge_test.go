@@ -292,6 +292,10 @@ func (s *testRegion) check(conv event.Conv, u *expectedConversation) {
 			require.Equal(t, want[i].Place(), e.Place())
 			continue
 		}
+		if len(e.Basis) == 0 { // an earlier version has dropped it
+			stripped := *want[i]
+			stripped.Basis, want[i] = nil, &stripped
+		}
 		require.Equal(t, wireOf(t, want[i]), wireOf(t, e), "event %d in %s: want %+v, have %+v", i, s.region, want[i], e)
 	}
 }

@@ -1,6 +1,8 @@
 package state
 
 import (
+	"cmp"
+
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -38,12 +40,12 @@ func (t *txn) restoreFromDatabase(batch *logpb.ReplicationBatch) (Result, error)
 	}
 }
 
-// enforceRestoredBans evicts the banned users who have joined the items' conversations since the recovery.
+// enforceRestoredBans undoes what the restored restrictions of the items' conversations exclude.
 func (t *txn) enforceRestoredBans(items []*logpb.ReplicationItem) error {
 	for _, item := range items {
 		c, err := t.loadConversation(ConvOf(item, t.version))
 		if err == nil && c != nil {
-			err = t.enforceBans(c)
+			err = cmp.Or(t.settleRestored(c), t.enforceBans(c))
 		}
 		if err != nil {
 			return err

@@ -49,7 +49,8 @@ func changesIn(e *event.Event) (changes []*logpb.RightChange) {
 		if e.ServerMade() {
 			changes = append(changes, rightChange(logpb.Right_MEMBERSHIP, m.User, e.Kind == event.KindJoin))
 		}
-		if isOwner := m.Role == event.RoleOwner && e.Kind != event.KindLeave; isOwner || e.Kind != event.KindJoin {
+		isOwner := m.Role == event.RoleOwner && e.Kind != event.KindLeave
+		if isOwner || e.Kind != event.KindJoin || isUndo(e) { // a late undo may reset a newer role
 			changes = append(changes, rightChange(logpb.Right_OWNERSHIP, m.User, isOwner))
 		}
 	}
@@ -97,11 +98,11 @@ func (t *txn) decisionOf(c *conversation, e *event.Event) *logpb.Decision {
 	}
 	d := &logpb.Decision{
 		Origin: e.Origin, Seq: e.Seq, Ts: e.Stamp.Packed(), N: uint32(e.Stamp.N), Seen: logpb.FromCursor(e.Before),
-		Changes: changes, IsUndo: isUndo(e),
+		Changes: changes,
 	}
 	basis := &logpb.Basis{}
 	if len(e.Basis) == 0 || basis.UnmarshalVT(e.Basis) != nil {
-		return d
+		return d // nothing can void it, so an undo among such events counts like the others
 	}
 	isUnchanged := make(map[authority.Right]bool, len(basis.GetUnchanged()))
 	for _, x := range basis.GetUnchanged() {
@@ -110,7 +111,7 @@ func (t *txn) decisionOf(c *conversation, e *event.Event) *logpb.Decision {
 	for _, x := range changes {
 		x.WasHeld = x.GetIsGrant() == isUnchanged[authority.RightOf(x)]
 	}
-	d.Basis, basis.Unchanged = basis, nil
+	d.Basis, d.IsUndo, basis.Unchanged = basis, isUndo(e), nil
 	return d
 }
 

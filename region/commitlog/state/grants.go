@@ -11,8 +11,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// From version 5 on, decisions.go replaces the lapses of this file. They remain for entries of version 4, and for joins
-// that arrive after an upgrade and didn't know of a leave from before it.
+// From version 5 on, decisions.go replaces the lapses of this file. They remain for the leaves of earlier versions,
+// which have no basis.
 //
 // Whatever a user sets up rests on a token, on an account or on a membership, and ends with it. The state records what
 // each thing rests on, and each region ends it when it applies that end, so all regions agree however late they learn
@@ -138,7 +138,7 @@ func (t *txn) trackMemberEvent(c *conversation, e *event.Event, source eventSour
 
 // trackLapse records that an event ends what a backer may let in.
 func (t *txn) trackLapse(c *conversation, backer string, e *event.Event, source eventSource) error {
-	if t.version >= VersionDecisions {
+	if len(e.Basis) > 0 {
 		return nil
 	}
 	l := newLapse(e.Place(), e.ID(), e.From)

@@ -109,6 +109,21 @@ func TestInvitationEndsForGoodWhenItsMakerLeaves(t *testing.T) {
 }
 
 // Region bb does not know that a0 has removed b0 in aa.
+// inVersion is interleave for regions that write entries of a version.
+func inVersion(t *testing.T, version uint32, name string, story func(t *testing.T, aa, bb *testRegion)) {
+	interleave(t, fmt.Sprintf("%s in version %d", name, version), func(t *testing.T, aa, bb, _, _ *testRegion) {
+		for _, s := range aa.w.sites {
+			s.version = version
+		}
+		story(t, aa, bb)
+	})
+}
+
+func inBothVersions(t *testing.T, name string, story func(t *testing.T, aa, bb *testRegion)) {
+	inVersion(t, versionGrants, name, story)
+	inVersion(t, Version, name, story)
+}
+
 func TestWhatARemovedMemberLetsInDuringAPartitionEnds(t *testing.T) {
 	crowd := make([]string, maxEvicted+50)
 	for i := range crowd {
@@ -138,7 +153,7 @@ func TestWhatARemovedMemberLetsInDuringAPartitionEnds(t *testing.T) {
 		},
 	} {
 		for _, first := range []string{"aa", "bb", "cc"} {
-			interleave(t, name+", found in "+first, func(t *testing.T, aa, bb, _, _ *testRegion) {
+			inBothVersions(t, name+", found in "+first, func(t *testing.T, aa, bb *testRegion) {
 				room := aa.room("a0", "b0", "b0:old", "b1", "c0")
 				aa.w.replicateAll(true)
 				bb.do(link(room, "b0"))
@@ -150,7 +165,10 @@ func TestWhatARemovedMemberLetsInDuringAPartitionEnds(t *testing.T) {
 				bb.add(room, "b1", "c2")
 				aa.w.tick()
 
-				want, s := []string{"a0", "b1", "c0", "c1", "c2"}, aa.w.at(first)
+				want, s := []string{"a0", "b1", "c0", "c2"}, aa.w.at(first)
+				if aa.version < VersionDecisions { // the stamps decide
+					want = slices.Insert(want, 3, "c1")
+				}
 				for _, from := range []*testRegion{bb, aa} {
 					for s != from && s.pull(from, 1, true) {
 					}
@@ -185,7 +203,7 @@ func TestJoinByAMemberWhoHasReturnedStays(t *testing.T) {
 // Region bb learns in one batch that b0 was removed and added again, before b0 let anybody in.
 func TestJoinStaysIfItsBackerReturnedDuringThePartition(t *testing.T) {
 	for _, first := range []string{"aa", "bb"} {
-		interleave(t, "found in "+first, func(t *testing.T, aa, bb, _, _ *testRegion) {
+		inVersion(t, versionGrants, "found in "+first, func(t *testing.T, aa, bb *testRegion) {
 			room := aa.room("a0", "b0")
 			aa.w.replicateAll(true)
 			aa.remove(room, "a0", "b0")
@@ -205,8 +223,7 @@ func TestJoinStaysIfItsBackerReturnedDuringThePartition(t *testing.T) {
 	}
 }
 
-// A limit that the manual states: a valid earlier join does not stand in for the latest one.
-func TestOnlyTheLatestJoinBacksAMember(t *testing.T) {
+func TestValidJoinOutlastsALaterVoidOne(t *testing.T) {
 	interleave(t, "", func(t *testing.T, aa, bb, _, _ *testRegion) {
 		room := aa.room("a0", "b0", "b1")
 		aa.w.replicateAll(true)
@@ -215,9 +232,6 @@ func TestOnlyTheLatestJoinBacksAMember(t *testing.T) {
 		aa.add(room, "a0", "b2")
 		aa.w.tick()
 		bb.do(follow(room, "b0", "b2"))
-		aa.w.replicateAll(true)
-		require.Equal(t, []string{"a0", "b1"}, bb.names(room))
-		aa.add(room, "a0", "b2")
 		aa.w.replicateAll(true)
 		require.Equal(t, []string{"a0", "b1", "b2"}, bb.names(room))
 	})
@@ -309,6 +323,9 @@ func TestGrantsConverge(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		rs := newTestRegions(t, regions...)
 		defer rs.close()
+		for _, s := range rs.sites {
+			s.version = versionGrants // TestRoomsAndAccountsFollowTheirDecisions covers later ones
+		}
 		// Each region keeps a member, so that the room does not split.
 		room := rs.at("aa").room("a9", "b9", "c9", "a0", "b0", "b0:x")
 		rs.at("aa").do(role(room, "a9", event.RoleOwner, "b9", "c9", "b0"))

@@ -230,7 +230,8 @@ func (t *txn) mergeLogin(x *logpb.Login, destinations ...string) error {
 	if IsClaimed(l) && !IsClaimed(old) {
 		err = errors.Join(err, t.enforceClaim(l.GetUser()))
 	}
-	return errors.Join(err, t.put(loginKey(l.GetUser()), l), t.addRow(&RecordChanged{l}, destinations...))
+	err = errors.Join(err, t.put(loginKey(l.GetUser()), l), t.addRow(&RecordChanged{l}, destinations...))
+	return errors.Join(err, t.restoreRole(account)) // a void demotion removes the field after its decision
 }
 
 // mergeLogins returns the union of two copies of a login. Regions that were not linked may have given a name to two

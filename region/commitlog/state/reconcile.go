@@ -96,7 +96,11 @@ func (r Reader) reconciledTables(region string, add func(*logpb.ReplicationItem)
 			return err
 		}
 		for _, table := range k.key.tables {
-			tables = append(tables, reconciledTable{table, addRecord})
+			at := len(tables)
+			if table == tableAccount { // a deactivation must precede the events that were written after it
+				at = 0
+			}
+			tables = slices.Insert(tables, at, reconciledTable{table, addRecord})
 		}
 	}
 	return tables

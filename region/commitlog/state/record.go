@@ -24,6 +24,8 @@ type eventSource struct {
 	isBackfilled bool
 	// isReconciled means that the event was fetched in a reconciliation, after a snapshot that reflects it.
 	isReconciled bool
+	// hadMembers means that a member's home was in this region before the event.
+	hadMembers bool
 }
 
 // writeEvent writes an event of any origin, with all its effects. The event must be the next one of its origin, lie

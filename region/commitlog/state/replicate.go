@@ -294,6 +294,7 @@ func (p *itemPlan) applyEvent(e *event.Event, item *logpb.ReplicationItem) error
 	id := e.ID()
 	if id.Seq == c.heads.Get(id.Origin)+1 {
 		source := eventSource{region: p.from, destinations: item.GetDestinations(), isReconciled: p.reconciling}
+		source.hadMembers = c.membersAt(t.s.region) > 0
 		if t.receivedAt != 0 {
 			source.trace = item.GetTrace()
 		}

@@ -8,8 +8,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A room may be public, for announcements, archived, and a default for new users. Each change is an event, and the
-// latest by stamp counts. A region enforces the settings that it knows, so a message from the other side of a partition
+// A room may be public, for announcements, archived, and a default for new users. Each change is an event and a
+// decision (decisions.go). A region enforces the settings that it knows, so a message from the other side of a partition
 // may follow the event that archived its room.
 
 // VersionRooms is the first version of entries with room settings, the directory and the deletion of rooms.

@@ -155,7 +155,7 @@ func TestSettingsDecideWhoMayDoWhat(t *testing.T) {
 	require.Zero(t, aa.do(configure(room, "a0", event.SettingPrivate)), "no change needs no event")
 }
 
-func TestJoinAfterARoomBecamePrivateElsewhereIsUndone(t *testing.T) {
+func TestJoinsAreUndoneIfTheRoomBecamePrivateElsewhere(t *testing.T) {
 	interleave(t, "", func(t *testing.T, aa, bb, _, _ *testRegion) {
 		room := aa.publicRoom("tea", "a0", "b0")
 		aa.w.replicateAll(true)
@@ -166,7 +166,7 @@ func TestJoinAfterARoomBecamePrivateElsewhereIsUndone(t *testing.T) {
 		bb.do(enter(room, "b2", "b3"))
 		bb.add(room, "b3", "b4")
 		aa.w.replicateAll(true)
-		require.Equal(t, []string{"a0", "b0", "b1"}, aa.names(room))
+		require.Equal(t, []string{"a0", "b0"}, aa.names(room), "whatever the clocks say")
 	})
 }
 

@@ -97,7 +97,7 @@ func TestRestoreEndsAVoidTerminalInEitherOrder(t *testing.T) {
 		bb.approve("phone", "void")
 		x, err := aa.Revocation(DeviceRevocation(FieldDevice+"phone", 0))
 		require.NoError(t, err)
-		items := []*logpb.ReplicationItem{RevocationItem(x), LoginItem(bb.ann())}
+		items := []*logpb.ReplicationItem{RecordItem(x), RecordItem(bb.ann())}
 		if isReversed {
 			slices.Reverse(items)
 		}

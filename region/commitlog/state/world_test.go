@@ -126,11 +126,11 @@ func (s *testRegion) apply(e *logpb.Entry) []Result {
 	return results[0]
 }
 
-// recordUnrequested records the leaves and roles that the region has written besides the results of commands.
+// recordUnrequested records the leaves, roles and undos that the region has written besides the results of commands.
 func (s *testRegion) recordUnrequested(rows []*Row) {
 	for _, r := range rows {
 		e := r.Event()
-		if e == nil || e.Origin != s.origin || e.Kind != event.KindLeave && e.Kind != event.KindRole {
+		if e == nil || e.Origin != s.origin || e.Kind != event.KindLeave && e.Kind != event.KindRole && !isUndo(e) {
 			continue
 		}
 		isSame := func(other *event.Event) bool { return other.ID() == e.ID() }

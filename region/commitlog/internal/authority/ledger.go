@@ -67,9 +67,11 @@ func Order(a, b *logpb.Decision) int {
 	return 0
 }
 
-// HasSeen reports whether the region of b had a when it took b.
+// HasSeen reports whether the region of b had a when it took b. Decisions without a basis are from an earlier version,
+// in which the latest stamp won, so they count as having seen each other in that order.
 func HasSeen(b, a *logpb.Decision) bool {
-	return (len(b.GetSeen()) == 0 || Covers(b.GetSeen(), a)) && Order(a, b) < 0
+	isByStamp := len(b.GetSeen()) == 0 || a.GetBasis() == nil && b.GetBasis() == nil
+	return (isByStamp || Covers(b.GetSeen(), a)) && Order(a, b) < 0
 }
 
 // Covers reports whether a cursor covers a decision.

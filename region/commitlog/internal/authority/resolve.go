@@ -49,7 +49,7 @@ func (c *Change) relate(other *logpb.Decision) Relation {
 // IsSameCommand reports whether one command has caused two decisions.
 func IsSameCommand(a, b *logpb.Decision) bool {
 	x, y := a.GetBasis(), b.GetBasis()
-	return x != nil && x.GetRow() == y.GetRow() && x.GetUser() == y.GetUser() && a.GetOrigin() == b.GetOrigin()
+	return x.GetRow() > 0 && x.GetRow() == y.GetRow() && x.GetUser() == y.GetUser() && a.GetOrigin() == b.GetOrigin()
 }
 
 // judge gives an open change its verdict, unless that depends on other open changes.
