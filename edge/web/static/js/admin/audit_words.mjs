@@ -31,6 +31,7 @@ const ACTIONS = {
   '/rooms/unban': 'Unban from room',
   '/setup-link': 'Create setup link',
   '/unbind': 'Unbind sign-in identity',
+  '/undo': 'Undone after a conflict',
   '/users/move': 'Move user',
   '/users/send-reset': 'Send password reset',
   '/voters': 'Change voters',
@@ -47,6 +48,7 @@ const UNTOLD = new Set(['after', 'limit', 'confirm', 'report', 'message']);
 export function summarize({ action, request }, roomName) {
   const describe = (/** @type {[string, unknown]} */ [name, value]) => {
     if (typeof value !== 'string') return value === true ? name : `${name}: ${JSON.stringify(value)}`;
+    if (name === 'action') return ACTIONS[value] ?? value;
     if (name === 'room') return roomName(value);
     return name === 'user' || name === 'outcome' ? value : `${name}: ${value}`;
   };
