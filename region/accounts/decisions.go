@@ -66,6 +66,9 @@ func roleChange(login *logpb.Login, isGrant bool) *logpb.RightChange {
 // decideRole records in all shards that a user gets or loses the administrator role.
 func (a *Accounts) decideRole(ctx context.Context, user string, isGrant bool) error {
 	own := a.shards.OfUser(user)
+	if b, err := own.Bootstrap(ctx); err != nil || b.GetInUse() < state.VersionDecisions {
+		return err
+	}
 	login, err := readLogin(ctx, own, user)
 	if err != nil || isGrant && login.GetDeactivated() { // the change of the login is refused
 		return err
