@@ -202,6 +202,57 @@ func TestExcludedMemberLeavesBeforeTheNextEvent(t *testing.T) {
 	})
 }
 
+// bb learns of the ban last, and adds b1 back a second time, after aa has made b1 an owner.
+func TestLateUndoKeepsANewerRole(t *testing.T) {
+	interleave(t, "", func(t *testing.T, aa, bb, _, _ *testRegion) {
+		room := aa.room("a0", "b0", "b1", "b2")
+		aa.do(role(room, "a0", event.RoleOwner, "b0"))
+		aa.w.replicateAll(true)
+		aa.do(setBan(room, "a0", "b0", true))
+		bb.remove(room, "b0", "b1")
+		aa.pull(bb, all, true)
+		aa.do(role(room, "a0", event.RoleOwner, "b1"))
+		aa.w.tick()
+		for bb.pull(aa, 1, true) {
+		}
+		aa.w.replicateAll(true)
+		require.Equal(t, []string{"a0", "b1"}, bb.owners(room))
+	})
+}
+
+func TestDeactivationKeepsJoinsFromARegionOfVersion4(t *testing.T) {
+	interleave(t, "", func(t *testing.T, aa, bb, _, _ *testRegion) {
+		bb.version = versionGrants
+		room := bb.room("b0", "a0")
+		bb.add(room, "b0", "a1")
+		aa.w.replicateAll(true)
+		aa.setActive("b0", false)
+		require.Equal(t, []string{"a0", "a1", "b0"}, aa.names(room))
+	})
+}
+
+// Both commands read the accounts before either is applied.
+func TestAdministratorsInOneRegionCannotBothDemoteTheOther(t *testing.T) {
+	interleave(t, "", func(t *testing.T, aa, _, _, _ *testRegion) {
+		aa.setRole("", "a0", true)
+		aa.setRole("", "a1", true)
+		var commands []*logpb.Command
+		for i, pair := range [][2]string{{"a1", "a0"}, {"a0", "a1"}} {
+			a, err := aa.AccountToChange(pair[1])
+			require.NoError(t, err)
+			basis := &logpb.Basis{User: pair[0], Rank: logpb.Basis_ADMINISTRATOR}
+			demotion := rightChange(logpb.Right_ADMINISTRATOR_ROLE, pair[1], false)
+			require.NoError(t, Decide(a, aa.origin, aa.clock+100+int64(i), basis, demotion))
+			removal := []*logpb.LoginField{{Name: FieldAdministrator, Removed: true}}
+			commands = slices.Insert(commands, 0, &logpb.Command{PutAccount: a})
+			commands = append(commands, &logpb.Command{ChangeLogin: &logpb.LoginChange{User: pair[1], Set: removal}})
+		}
+		aa.append(commands...)
+		require.True(t, aa.isAdministrator("a0"))
+		require.False(t, aa.isAdministrator("a1"))
+	})
+}
+
 // Whatever owners, members, administrators and operators decide in three regions, and in whatever order it arrives:
 // all regions reach the same verdicts, stop writing, and have the room that follows from those.
 func TestRoomsAndAccountsFollowTheirDecisions(t *testing.T) {
