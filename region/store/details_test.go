@@ -17,5 +17,6 @@ func TestDetailsKeepTheBasisOfADecision(t *testing.T) {
 	}
 	members, other, err := decodeDetails([]byte(*encodeDetails(e)))
 	require.NoError(t, err)
-	require.Equal(t, e, &event.Event{Members: members, Basis: other.Basis, Before: other.Before})
+	decoded := &event.Event{Members: members, Basis: other.Basis, Before: other.Before}
+	require.Equal(t, e, decoded)
 }

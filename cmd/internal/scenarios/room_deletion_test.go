@@ -54,7 +54,7 @@ func (s *site) watch(user string) (next func() string) {
 			Conversation: func(c *wire.Conversation) { heard <- c.Name },
 			Notice: func(f wire.ServerFrame) {
 				if refusal, ok := f.(*wire.Error); ok {
-					heard <- string(refusal.Code)
+					heard <- refusal.Code
 				}
 			},
 		},

@@ -56,7 +56,9 @@ func (t *txn) actAsAdministrator(user string) (*Refusal, error) {
 }
 
 // NotAdministrator is the refusal for a user who lacks the administrator role.
-func NotAdministrator() *Refusal { return refuse(Forbidden, "Only administrators can do this.").Refusal }
+func NotAdministrator() *Refusal {
+	return refuse(Forbidden, "Only administrators can do this.").Refusal
+}
 
 // addBasis adds the basis of the current command to an event that is a decision.
 func (t *txn) addBasis(c *conversation, e *event.Event) (err error) {

@@ -33,8 +33,8 @@ type txn struct {
 	markRows []*readMarkRow
 	scratch
 
-	basis     *logpb.Basis // of the command being applied; nil if nobody can withdraw it
-	unsettled []*unsettled // see conflicts.go
+	basis       *logpb.Basis      // of the command being applied; nil if nobody can withdraw it
+	unsettled   []*unsettled      // see conflicts.go
 	restoreStep logpb.RestoreStep // of the batch being applied; unspecified unless that is from the database
 
 	comparisons []func() error // of replicated joins and leaves: run at the end of a replication batch
