@@ -80,5 +80,27 @@ func (a *Accounts) decideRole(ctx context.Context, user string, isGrant bool) er
 	if err := putAccount(ctx, own, account); err != nil {
 		return err
 	}
-	return a.inOtherShards(user, func(sh shard.Shard) error { return putAccount(ctx, sh, account) })
+	if err := a.inOtherShards(user, func(sh shard.Shard) error { return putAccount(ctx, sh, account) }); err != nil {
+		return fmt.Errorf("incomplete: run the same command again: %w", err)
+	}
+	return nil
+}
+
+// NeedsDemotion reports whether a user is an administrator, or has lost the role in only some shards. The others would
+// still accept the user's decisions in their rooms from a region that was cut off.
+func (ls *Logins) NeedsDemotion(ctx context.Context, user string) (bool, error) {
+	if is, err := ls.IsAdministrator(ctx, user); err != nil || is {
+		return is, err
+	}
+	informed := 0
+	for _, sh := range ls.shards {
+		account, err := sh.Account(ctx, user)
+		if err != nil {
+			return false, err
+		}
+		if state.HasLostRole(account) {
+			informed++
+		}
+	}
+	return informed > 0 && informed < len(ls.shards), nil
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/accounts"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/regiontest"
@@ -205,6 +206,32 @@ func TestSetupLinkMakesOneAdministrator(t *testing.T) {
 	require.Equal(t, []string{"Dan"}, users)
 	require.NoError(t, r.Logins.SetAdministrator(ctx, "Dan", false))
 	require.ErrorIs(t, r.Logins.CheckSetupLink(ctx, first.Secret), accounts.ErrLinkInvalid)
+}
+
+func TestInterruptedDemotionCanBeRepeated(t *testing.T) {
+	t.Parallel()
+	r, ctx := newWithAnn(t), t.Context()
+	requireNeeded := func(want bool) {
+		t.Helper()
+		isNeeded, err := r.Logins.NeedsDemotion(ctx, "ann")
+		require.NoError(t, err)
+		require.Equal(t, want, isNeeded)
+	}
+	requireNeeded(false)
+	require.NoError(t, r.Logins.SetAdministrator(ctx, "ann", true))
+
+	own := r.UserShard("ann") // the demotion reaches no other shard
+	account, err := own.Account(ctx, "ann")
+	require.NoError(t, err)
+	demotion := &logpb.RightChange{Right: logpb.Right_ADMINISTRATOR_ROLE, User: "ann", WasHeld: true}
+	require.NoError(t, state.Decide(account, account.GetDecisions()[0].GetOrigin(), 0, &logpb.Basis{}, demotion))
+	_, err = own.Execute(ctx, &logpb.Command{PutAccount: account})
+	require.NoError(t, err)
+	require.False(t, r.ann().IsAdministrator)
+	requireNeeded(true)
+
+	require.NoError(t, r.Logins.SetAdministrator(ctx, "ann", false))
+	requireNeeded(false)
 }
 
 func TestDeactivationEndsGrantsAndErasureEndsCredentials(t *testing.T) {

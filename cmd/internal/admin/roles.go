@@ -52,7 +52,7 @@ func (b *Backend) demote(ctx context.Context, req userRequest) (AccountResult, e
 	if err := cmp.Or(checkPerson(req.User), checkNotSelf(ctx, req.User), b.checkClock()); err != nil {
 		return AccountResult{}, err
 	}
-	is, err := b.Region.Logins.IsAdministrator(ctx, req.User)
+	is, err := b.Region.Logins.NeedsDemotion(ctx, req.User)
 	if err != nil {
 		return AccountResult{}, err
 	}
