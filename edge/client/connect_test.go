@@ -244,7 +244,7 @@ func TestClientTalksToARealServer(t *testing.T) {
 	c, err := New(Config{URLs: []string{node.URL}, Token: StaticToken("secret"), Compression: true})
 	require.NoError(t, err)
 	defer c.Close()
-	p, _ := s.welcome(wire.Welcome{})
+	p, _ := s.answerHello(wire.Welcome{})
 	w, err := c.Connected(t.Context())
 	require.NoError(t, err)
 	require.Equal(t, "alice", w.User)

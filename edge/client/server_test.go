@@ -13,6 +13,7 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -149,8 +150,16 @@ func (s *server) accept() *peer {
 	}
 }
 
-// welcome waits for a connection and answers its hello.
+// welcome answers the hello of the next connection, and waits until the client has handled that. A request that the
+// script made earlier could be sent twice: by itself, and by the new session as part of the state that it restores.
 func (s *server) welcome(w wire.Welcome) (*peer, *wire.Hello) {
+	s.t.Helper()
+	defer synctest.Wait()
+	return s.answerHello(w)
+}
+
+// answerHello waits for a connection and answers its hello.
+func (s *server) answerHello(w wire.Welcome) (*peer, *wire.Hello) {
 	s.t.Helper()
 	p := s.accept()
 	hello := next[*wire.Hello](p)
