@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 	"text/tabwriter"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -17,6 +18,9 @@ import (
 
 // tolerance is by how much a report's figure may differ from the clients'.
 const tolerance = 0.05
+
+// heartbeatSeconds is how often a region records that it is up.
+const heartbeatSeconds = 2
 
 // figures are the columns of a comparison. A figure with a resolution may also differ by that much.
 var figures = []struct {
@@ -32,8 +36,7 @@ var figures = []struct {
 	{name: "p99 ms", of: func(c counts) float64 { return c.P99MS }, resolution: 40},
 	{name: "waits", of: func(c counts) float64 { return c.Waits }},
 	{name: "longest ms", of: func(c counts) float64 { return c.LongestWaitMS }},
-	// A region writes a heartbeat every 2 s.
-	{name: "down s", of: func(c counts) float64 { return c.DownSeconds }, resolution: 2},
+	{name: "down s", of: func(c counts) float64 { return c.DownSeconds }, resolution: heartbeatSeconds},
 }
 
 // blindSpots has, by fault, the figures for which a report is only a lower bound.
@@ -41,7 +44,8 @@ var blindSpots = map[string][]string{
 	// A delivery ends with the write to a client's socket, before any retransmission.
 	"loss": {"late", "p99 ms"},
 	// Without a connected client, it ends before the first one is back. The catch-ups have that delay.
-	"majority": {"late", "p99 ms"},
+	// Downtime ends then, too, while the clients still wait to reconnect.
+	"majority": {"late", "p99 ms", "down s"},
 }
 
 // incidentKinds has the kind of incident that each fault is.
@@ -90,6 +94,10 @@ func (c *comparison) mismatches() map[string]string {
 		if slices.Contains(blindSpots[c.Fault], f.name) && f.of(c.claimed) < f.of(c.Clients) {
 			delete(all, f.name)
 		}
+	}
+	lasted := c.End.Sub(c.Start).Round(time.Second).Seconds()
+	if c.Fault == "majority" && c.claimed.DownSeconds < lasted-heartbeatSeconds {
+		all["down s"] = fmt.Sprintf("the report has %.0f, the fault lasted %.0f", c.claimed.DownSeconds, lasted)
 	}
 	return all
 }

@@ -58,13 +58,15 @@ func TestReportsMatchWhatClientsSee(t *testing.T) {
 
 	comparisons := make([]*comparison, len(kinds))
 	var running sync.WaitGroup
+	// machine is held by the only fault that isn't idle. Stopping nine nodes or building a report would stall the
+	// clients of another fault, which no node can measure.
+	var machine sync.Mutex
 	for i, f := range kinds {
-		idle := make(chan struct{})
-		onIdle := sync.OnceFunc(func() { close(idle) })
+		machine.Lock()
 		running.Go(func() {
-			defer onIdle()
+			defer machine.Unlock()
 			t.Run(f.name, func(t *testing.T) {
-				rec := recordFault(t, cfg, f, onIdle)
+				rec := recordFault(t, cfg, f, &machine)
 				if *saveTo != "" {
 					rec.save(t, *saveTo)
 				}
@@ -72,14 +74,13 @@ func TestReportsMatchWhatClientsSee(t *testing.T) {
 				assert.Empty(t, comparisons[i].mismatches())
 			})
 		})
-		<-idle
 	}
 	running.Wait()
 	require.NoError(t, writeComparisons(t.Output(), comparisons))
 }
 
-// recordFault causes one fault while users talk. It calls onIdle once they have stopped.
-func recordFault(t *testing.T, cfg Config, f fault, onIdle func()) *recording {
+// recordFault causes one fault while users talk. It unlocks machine while it waits for the measurements.
+func recordFault(t *testing.T, cfg Config, f fault, machine *sync.Mutex) *recording {
 	ctx, cancel := context.WithTimeout(t.Context(), 6*time.Minute)
 	defer cancel()
 	cfg.Faults = []string{f.name}
@@ -117,9 +118,10 @@ func recordFault(t *testing.T, cfg Config, f fault, onIdle func()) *recording {
 	require.Empty(t, c.listViolations())
 	rec.Clients = c.count(w)
 
-	onIdle()
+	machine.Unlock()
 	// Nodes write 6 s into each minute, and what a client has received takes them a few seconds to collect.
 	retry.Sleep(ctx, time.Until(time.Now().Truncate(time.Minute).Add(time.Minute+10*time.Second)))
+	machine.Lock()
 	rec.To = time.Now().UTC()
 	var stream bytes.Buffer
 	api := admin.Client{URL: "http://" + w.regions[0].nodes[0].Admin}
