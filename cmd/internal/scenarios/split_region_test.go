@@ -102,6 +102,8 @@ func TestRevocationIsPendingWhileARegionIsSplit(t *testing.T) {
 		assert.Equal(t, []string{"aa"}, pendingRegions(deactivated.Pending))
 		_, err = near.Deactivate(w.ctx, name)
 		assert.ErrorContains(t, err, "incomplete")
+		_, err = halves[1][0].Admin().Deactivate(w.ctx, name)
+		assert.ErrorContains(t, err, "incomplete", "without the user's shard, which records the decision")
 	})
 }
 
