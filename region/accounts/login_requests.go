@@ -41,6 +41,7 @@ func (ls *Logins) send(ctx context.Context, region string, q *logpb.LoginRequest
 		return reply, err
 	case code == state.Conflict && q.GetChange() == nil:
 		return nil, ErrNameTaken
+	case code == state.Forbidden && q.GetChange().GetAdministrator() != "": // the role may have ended
 	case refusalErrors[code] != nil:
 		return nil, refusalErrors[code]
 	}

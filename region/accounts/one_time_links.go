@@ -13,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 // Purpose is what a one-time link does.
@@ -62,6 +63,7 @@ func (ls *Logins) CreateLink(ctx context.Context, user string, p Purpose, email 
 		return Link{}, err
 	}
 	c := &logpb.LoginChange{User: user, Claim: l.record.GetClaim(), AtHome: true}
+	c.Administrator = shard.AdministratorOf(ctx)
 	switch {
 	case p == ResetByAdministrator:
 		email = ""
@@ -155,7 +157,10 @@ func (ls *Logins) ResetPassword(ctx context.Context, secret, hash string, p *Pas
 	}
 	c := &logpb.LoginChange{Remove: []string{state.FieldLink}, Set: fields, SignsOut: true}
 	if o.is(ResetByAdministrator) {
-		c.Remove = append(c.Remove, state.FieldPasskey, state.FieldEmail)
+		c.Remove = append(c.Remove, state.FieldPasskey, state.FieldEmail, state.FieldReset)
+		if w := o.field.GetWarrant(); w != nil {
+			c.Set = append(c.Set, &logpb.LoginField{Name: state.FieldReset, Warrant: w})
+		}
 	}
 	l, err := toLogin(ls.redeem(ctx, o, c))
 	if err != nil {

@@ -16,6 +16,9 @@ func Set(ctx context.Context, shards shard.Set, policy *logpb.Retention) error {
 	if len(policy.GetConv()) > 0 {
 		sh = shards.Of(shard.ToConv(policy.GetConv()))
 	}
+	if user := shard.AdministratorOf(ctx); user != "" {
+		policy.Warrant = &logpb.Warrant{Basis: &logpb.Basis{User: user}}
+	}
 	_, err := sh.Execute(ctx, &logpb.Command{SetRetention: policy})
 	return err
 }

@@ -43,7 +43,11 @@ func addBot(ctx context.Context, s *Session, f *wire.AddBot) (wire.ServerFrame, 
 			return nil, refusal(state.Forbidden, "Webhooks can't post in an end-to-end encrypted room.")
 		}
 	}
-	bot := &logpb.Bot{User: user, Access: f.Access}
+	warrant, err := s.warrant()
+	if err != nil {
+		return nil, err
+	}
+	bot := &logpb.Bot{User: user, Access: f.Access, Warrant: warrant}
 	if f.Adopt != "" {
 		former, err := adoptableBot(ctx, s, f)
 		if err != nil {

@@ -74,10 +74,14 @@ func (t invitationToken) change() *logpb.InvitationChange {
 }
 
 func invite(ctx context.Context, s *Session, f *wire.Invite) (wire.ServerFrame, error) {
+	warrant, err := s.warrant()
+	if err != nil {
+		return nil, err
+	}
 	now := time.Now()
 	token := invitationToken{s.Region.Name(), f.Conv, rand.Text()}
 	x := token.change()
-	x.Invitation.By, x.Invitation.Expires = s.User, f.Expires
+	x.Invitation.By, x.Invitation.Expires, x.Invitation.Warrant = s.User, f.Expires, warrant
 	x.Invitation.Uses = uint32(f.Uses) //nolint:gosec // at most event.MaxInvitationUses
 	if f.Expires == 0 {
 		x.Invitation.Expires = now.Add(defaultInvitationAge).UnixMilli()

@@ -32,19 +32,16 @@ func addPushSubscription(ctx context.Context, s *Session, f *wire.Push) (wire.Se
 	if err := s.Notifier.CheckEndpoint(x.Endpoint); err != nil {
 		return nil, refusal(state.BadRequest, "%v", err)
 	}
-	token, err := s.Token.Latest()
+	token, err := s.warrant()
 	if err != nil {
 		return nil, err
-	}
-	if state.CheckTokenID(token.ID) != nil {
-		token.ID = "" // no revocation can name it
 	}
 	err = changeNotifications(ctx, s, &logpb.NotificationChange{Subscribe: &logpb.PushSubscription{
 		Endpoint:   x.Endpoint,
 		P256Dh:     x.P256DH,
 		Auth:       x.Auth,
-		Issued:     token.Issued,
-		TokenId:    token.ID,
+		Issued:     token.GetIssued(),
+		TokenId:    token.GetTokenId(),
 		SecretHash: accounts.HashSecret(f.Secret),
 	}})
 	return &wire.OK{Re: f.ID}, err

@@ -124,3 +124,12 @@ func (s *Session) execute(
 	}
 	return &wire.OK{Re: id}, nil
 }
+
+// warrant names the session's token, for what a request sets up and a revocation may end.
+func (s *Session) warrant() (*logpb.Warrant, error) {
+	token, err := s.Token.Latest()
+	if state.CheckTokenID(token.ID) != nil {
+		token.ID = "" // no revocation can name it
+	}
+	return &logpb.Warrant{TokenId: token.ID, Issued: token.Issued}, err
+}

@@ -456,6 +456,76 @@ func (x *RightChange) GetStaysVoid() bool {
 	return false
 }
 
+// Warrant is what a one-time link, a retention policy, a bot or an invitation rests on: see state/warrants.go.
+type Warrant struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Origin string                 `protobuf:"bytes,1,opt,name=origin,proto3" json:"origin,omitempty"` // of the log that has written the grant; set by the state
+	Basis  *Basis                 `protobuf:"bytes,2,opt,name=basis,proto3" json:"basis,omitempty"`   // set by the state
+	// Unless the basis is an administrator's, the grant rests on the token of the request.
+	TokenId       string `protobuf:"bytes,3,opt,name=token_id,json=tokenId,proto3" json:"token_id,omitempty"`
+	Issued        int64  `protobuf:"varint,4,opt,name=issued,proto3" json:"issued,omitempty"` // Unix seconds
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Warrant) Reset() {
+	*x = Warrant{}
+	mi := &file_region_commitlog_logpb_decision_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Warrant) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Warrant) ProtoMessage() {}
+
+func (x *Warrant) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_decision_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Warrant.ProtoReflect.Descriptor instead.
+func (*Warrant) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_decision_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Warrant) GetOrigin() string {
+	if x != nil {
+		return x.Origin
+	}
+	return ""
+}
+
+func (x *Warrant) GetBasis() *Basis {
+	if x != nil {
+		return x.Basis
+	}
+	return nil
+}
+
+func (x *Warrant) GetTokenId() string {
+	if x != nil {
+		return x.TokenId
+	}
+	return ""
+}
+
+func (x *Warrant) GetIssued() int64 {
+	if x != nil {
+		return x.Issued
+	}
+	return 0
+}
+
 var File_region_commitlog_logpb_decision_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_decision_proto_rawDesc = "" +
@@ -496,7 +566,12 @@ const file_region_commitlog_logpb_decision_proto_rawDesc = "" +
 	"\bwas_held\x18\x04 \x01(\bR\awasHeld\x12\x17\n" +
 	"\ais_void\x18\x05 \x01(\bR\x06isVoid\x12\x1d\n" +
 	"\n" +
-	"stays_void\x18\x06 \x01(\bR\tstaysVoid*\xe5\x01\n" +
+	"stays_void\x18\x06 \x01(\bR\tstaysVoid\"\x80\x01\n" +
+	"\aWarrant\x12\x16\n" +
+	"\x06origin\x18\x01 \x01(\tR\x06origin\x12*\n" +
+	"\x05basis\x18\x02 \x01(\v2\x14.parley.log.v1.BasisR\x05basis\x12\x19\n" +
+	"\btoken_id\x18\x03 \x01(\tR\atokenId\x12\x16\n" +
+	"\x06issued\x18\x04 \x01(\x03R\x06issued*\xe5\x01\n" +
 	"\x05Right\x12\x0e\n" +
 	"\n" +
 	"MEMBERSHIP\x10\x00\x12\r\n" +
@@ -525,30 +600,32 @@ func file_region_commitlog_logpb_decision_proto_rawDescGZIP() []byte {
 }
 
 var file_region_commitlog_logpb_decision_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_region_commitlog_logpb_decision_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
+var file_region_commitlog_logpb_decision_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_region_commitlog_logpb_decision_proto_goTypes = []any{
 	(Right)(0),          // 0: parley.log.v1.Right
 	(Basis_Rank)(0),     // 1: parley.log.v1.Basis.Rank
 	(*Decision)(nil),    // 2: parley.log.v1.Decision
 	(*Basis)(nil),       // 3: parley.log.v1.Basis
 	(*RightChange)(nil), // 4: parley.log.v1.RightChange
-	(*Pos)(nil),         // 5: parley.log.v1.Pos
+	(*Warrant)(nil),     // 5: parley.log.v1.Warrant
+	(*Pos)(nil),         // 6: parley.log.v1.Pos
 }
 var file_region_commitlog_logpb_decision_proto_depIdxs = []int32{
-	5, // 0: parley.log.v1.Decision.seen:type_name -> parley.log.v1.Pos
-	3, // 1: parley.log.v1.Decision.basis:type_name -> parley.log.v1.Basis
-	4, // 2: parley.log.v1.Decision.changes:type_name -> parley.log.v1.RightChange
-	5, // 3: parley.log.v1.Decision.rows:type_name -> parley.log.v1.Pos
-	1, // 4: parley.log.v1.Basis.rank:type_name -> parley.log.v1.Basis.Rank
-	5, // 5: parley.log.v1.Basis.account_seen:type_name -> parley.log.v1.Pos
-	5, // 6: parley.log.v1.Basis.deactivation:type_name -> parley.log.v1.Pos
-	4, // 7: parley.log.v1.Basis.unchanged:type_name -> parley.log.v1.RightChange
-	0, // 8: parley.log.v1.RightChange.right:type_name -> parley.log.v1.Right
-	9, // [9:9] is the sub-list for method output_type
-	9, // [9:9] is the sub-list for method input_type
-	9, // [9:9] is the sub-list for extension type_name
-	9, // [9:9] is the sub-list for extension extendee
-	0, // [0:9] is the sub-list for field type_name
+	6,  // 0: parley.log.v1.Decision.seen:type_name -> parley.log.v1.Pos
+	3,  // 1: parley.log.v1.Decision.basis:type_name -> parley.log.v1.Basis
+	4,  // 2: parley.log.v1.Decision.changes:type_name -> parley.log.v1.RightChange
+	6,  // 3: parley.log.v1.Decision.rows:type_name -> parley.log.v1.Pos
+	1,  // 4: parley.log.v1.Basis.rank:type_name -> parley.log.v1.Basis.Rank
+	6,  // 5: parley.log.v1.Basis.account_seen:type_name -> parley.log.v1.Pos
+	6,  // 6: parley.log.v1.Basis.deactivation:type_name -> parley.log.v1.Pos
+	4,  // 7: parley.log.v1.Basis.unchanged:type_name -> parley.log.v1.RightChange
+	0,  // 8: parley.log.v1.RightChange.right:type_name -> parley.log.v1.Right
+	3,  // 9: parley.log.v1.Warrant.basis:type_name -> parley.log.v1.Basis
+	10, // [10:10] is the sub-list for method output_type
+	10, // [10:10] is the sub-list for method input_type
+	10, // [10:10] is the sub-list for extension type_name
+	10, // [10:10] is the sub-list for extension extendee
+	0,  // [0:10] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_decision_proto_init() }
@@ -563,7 +640,7 @@ func file_region_commitlog_logpb_decision_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_decision_proto_rawDesc), len(file_region_commitlog_logpb_decision_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   3,
+			NumMessages:   4,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

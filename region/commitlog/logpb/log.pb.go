@@ -2584,6 +2584,7 @@ type Revocation struct {
 	Reserved      bool                   `protobuf:"varint,1301,opt,name=reserved,proto3" json:"reserved,omitempty"`          // never stored: the name is being registered
 	Claim         []byte                 `protobuf:"bytes,2250,opt,name=claim,proto3" json:"claim,omitempty"`                 // never stored: with claimed, that of the account
 	Spared        *Spared                `protobuf:"bytes,2350,opt,name=spared,proto3" json:"spared,omitempty"`               // of a device; absent if it spares all. Set by the state, from version 5 on
+	Rows          []*Pos                 `protobuf:"bytes,2450,rep,name=rows,proto3" json:"rows,omitempty"`                   // how far its region had read each log of this shard. Set by the state, from version 5 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2674,6 +2675,13 @@ func (x *Revocation) GetSpared() *Spared {
 	return nil
 }
 
+func (x *Revocation) GetRows() []*Pos {
+	if x != nil {
+		return x.Rows
+	}
+	return nil
+}
+
 // Spared lists the devices that stay signed in although their approver is revoked: see state/sign_outs.go.
 type Spared struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -2730,6 +2738,7 @@ type Bot struct {
 	Removed       bool                   `protobuf:"varint,560,opt,name=removed,proto3" json:"removed,omitempty"`       // only user and hash are kept; set by the state
 	Ts            int64                  `protobuf:"varint,561,opt,name=ts,proto3" json:"ts,omitempty"`                 // the latest record counts; set by the state
 	Generation    int64                  `protobuf:"varint,820,opt,name=generation,proto3" json:"generation,omitempty"` // Account.deactivated of its creator when it was created: a later one ends it; set by the state
+	Warrant       *Warrant               `protobuf:"bytes,2450,opt,name=warrant,proto3" json:"warrant,omitempty"`       // from version 5 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2818,6 +2827,13 @@ func (x *Bot) GetGeneration() int64 {
 		return x.Generation
 	}
 	return 0
+}
+
+func (x *Bot) GetWarrant() *Warrant {
+	if x != nil {
+		return x.Warrant
+	}
+	return nil
 }
 
 // Outcome is the result of a request, for further attempts of it.
@@ -5073,6 +5089,7 @@ type Invitation struct {
 	Moves         uint32                 `protobuf:"varint,951,opt,name=moves,proto3" json:"moves,omitempty"`                   // rises with each move: the latest counts
 	MadeIn        string                 `protobuf:"bytes,952,opt,name=made_in,json=madeIn,proto3" json:"made_in,omitempty"`    // after a move: the region that its token names
 	Joined        int64                  `protobuf:"varint,953,opt,name=joined,proto3" json:"joined,omitempty"`                 // during a move: the stamp of the membership on which it rests
+	Warrant       *Warrant               `protobuf:"bytes,2450,opt,name=warrant,proto3" json:"warrant,omitempty"`               // from version 5 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5175,6 +5192,13 @@ func (x *Invitation) GetJoined() int64 {
 		return x.Joined
 	}
 	return 0
+}
+
+func (x *Invitation) GetWarrant() *Warrant {
+	if x != nil {
+		return x.Warrant
+	}
+	return nil
 }
 
 // InvitationMove is a step of the move of an invitation to another region. Exactly one of to, adopt and done is set.
@@ -7058,7 +7082,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\vaccepted_by\x18  \x01(\tR\n" +
 	"acceptedBy\x12\x1d\n" +
 	"\n" +
-	"request_id\x18< \x01(\fR\trequestId\"\xe8\x01\n" +
+	"request_id\x18< \x01(\fR\trequestId\"\x91\x02\n" +
 	"\n" +
 	"Revocation\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x19\n" +
@@ -7070,9 +7094,10 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\breserved\x18\x95\n" +
 	" \x01(\bR\breserved\x12\x15\n" +
 	"\x05claim\x18\xca\x11 \x01(\fR\x05claim\x12.\n" +
-	"\x06spared\x18\xae\x12 \x01(\v2\x15.parley.log.v1.SparedR\x06spared\"\"\n" +
+	"\x06spared\x18\xae\x12 \x01(\v2\x15.parley.log.v1.SparedR\x06spared\x12'\n" +
+	"\x04rows\x18\x92\x13 \x03(\v2\x12.parley.log.v1.PosR\x04rows\"\"\n" +
 	"\x06Spared\x12\x18\n" +
-	"\adevices\x18\x01 \x03(\tR\adevices\"\xc2\x01\n" +
+	"\adevices\x18\x01 \x03(\tR\adevices\"\xf5\x01\n" +
 	"\x03Bot\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04hash\x18\x02 \x01(\fR\x04hash\x12\x14\n" +
@@ -7083,7 +7108,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x02ts\x18\xb1\x04 \x01(\x03R\x02ts\x12\x1f\n" +
 	"\n" +
 	"generation\x18\xb4\x06 \x01(\x03R\n" +
-	"generation\"\xc1\x01\n" +
+	"generation\x121\n" +
+	"\awarrant\x18\x92\x13 \x01(\v2\x16.parley.log.v1.WarrantR\awarrant\"\xc1\x01\n" +
 	"\aOutcome\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x18\n" +
 	"\amessage\x18\x02 \x01(\tR\amessage\x12\x16\n" +
@@ -7297,7 +7323,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x03put\x18\x01 \x03(\v2\x15.parley.log.v1.NoticeR\x03put\x12-\n" +
 	"\x06remove\x18\x02 \x03(\v2\x15.parley.log.v1.NoticeR\x06remove\x12'\n" +
 	"\x03add\x18\x03 \x03(\v2\x15.parley.log.v1.NoticeR\x03add\x12-\n" +
-	"\x06mailed\x18\x04 \x03(\v2\x15.parley.log.v1.NoticeR\x06mailed\"\xf0\x01\n" +
+	"\x06mailed\x18\x04 \x03(\v2\x15.parley.log.v1.NoticeR\x06mailed\"\xa3\x02\n" +
 	"\n" +
 	"Invitation\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
@@ -7309,7 +7335,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\bmoved_to\x18\xb6\a \x01(\tR\amovedTo\x12\x15\n" +
 	"\x05moves\x18\xb7\a \x01(\rR\x05moves\x12\x18\n" +
 	"\amade_in\x18\xb8\a \x01(\tR\x06madeIn\x12\x17\n" +
-	"\x06joined\x18\xb9\a \x01(\x03R\x06joined\"\x85\x01\n" +
+	"\x06joined\x18\xb9\a \x01(\x03R\x06joined\x121\n" +
+	"\awarrant\x18\x92\x13 \x01(\v2\x16.parley.log.v1.WarrantR\awarrant\"\x85\x01\n" +
 	"\x0eInvitationMove\x129\n" +
 	"\n" +
 	"invitation\x18\x01 \x01(\v2\x19.parley.log.v1.InvitationR\n" +
@@ -7580,8 +7607,9 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*Account)(nil),              // 86: parley.log.v1.Account
 	(*KeysInUse)(nil),            // 87: parley.log.v1.KeysInUse
 	(*Placement)(nil),            // 88: parley.log.v1.Placement
-	(*RecordSet)(nil),            // 89: parley.log.v1.RecordSet
-	(*DeliveryTrace)(nil),        // 90: parley.log.v1.DeliveryTrace
+	(*Warrant)(nil),              // 89: parley.log.v1.Warrant
+	(*RecordSet)(nil),            // 90: parley.log.v1.RecordSet
+	(*DeliveryTrace)(nil),        // 91: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	4,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
@@ -7677,92 +7705,95 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	87,  // 90: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
 	88,  // 91: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
 	22,  // 92: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
-	38,  // 93: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	38,  // 94: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	67,  // 95: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	8,   // 96: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	67,  // 97: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	1,   // 98: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	67,  // 99: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	4,   // 100: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	67,  // 101: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	71,  // 102: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	21,  // 103: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	39,  // 104: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	80,  // 105: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	83,  // 106: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
-	42,  // 107: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	23,  // 108: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	78,  // 109: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
-	76,  // 110: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
-	74,  // 111: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
-	89,  // 112: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
-	86,  // 113: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	49,  // 114: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	72,  // 115: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	40,  // 116: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	39,  // 117: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	40,  // 118: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	45,  // 119: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	46,  // 120: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	43,  // 121: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	72,  // 122: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	45,  // 123: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	46,  // 124: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	43,  // 125: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	67,  // 126: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	67,  // 127: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	67,  // 128: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	48,  // 129: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	48,  // 130: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	48,  // 131: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	48,  // 132: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	50,  // 133: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	4,   // 134: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	50,  // 135: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	4,   // 136: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	56,  // 137: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	55,  // 138: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 139: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
-	1,   // 140: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	6,   // 141: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	57,  // 142: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	11,  // 143: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	90,  // 144: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	38,  // 145: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	67,  // 146: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	67,  // 147: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	67,  // 148: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	61,  // 149: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	60,  // 150: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	10,  // 151: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	67,  // 152: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	67,  // 153: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	8,   // 154: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	70,  // 155: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	71,  // 156: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	67,  // 157: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	19,  // 158: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	25,  // 159: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	67,  // 160: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	30,  // 161: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	73,  // 162: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	66,  // 163: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	6,   // 164: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	11,  // 165: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	90,  // 166: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	38,  // 167: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	11,  // 168: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	67,  // 169: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	4,   // 170: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	11,  // 171: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	70,  // 172: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	71,  // 173: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	174, // [174:174] is the sub-list for method output_type
-	174, // [174:174] is the sub-list for method input_type
-	174, // [174:174] is the sub-list for extension type_name
-	174, // [174:174] is the sub-list for extension extendee
-	0,   // [0:174] is the sub-list for field type_name
+	67,  // 93: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
+	89,  // 94: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
+	38,  // 95: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	38,  // 96: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	67,  // 97: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	8,   // 98: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	67,  // 99: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	1,   // 100: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	67,  // 101: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	4,   // 102: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	67,  // 103: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	71,  // 104: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	21,  // 105: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	39,  // 106: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	80,  // 107: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	83,  // 108: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
+	42,  // 109: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	23,  // 110: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	78,  // 111: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
+	76,  // 112: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
+	74,  // 113: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
+	90,  // 114: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
+	86,  // 115: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	49,  // 116: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	72,  // 117: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	40,  // 118: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	39,  // 119: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	40,  // 120: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	45,  // 121: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	46,  // 122: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	43,  // 123: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	72,  // 124: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	45,  // 125: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	46,  // 126: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	43,  // 127: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	67,  // 128: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	67,  // 129: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	67,  // 130: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	48,  // 131: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	48,  // 132: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	48,  // 133: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	48,  // 134: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	89,  // 135: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
+	50,  // 136: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	4,   // 137: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	50,  // 138: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	4,   // 139: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	56,  // 140: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	55,  // 141: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 142: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
+	1,   // 143: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	6,   // 144: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	57,  // 145: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	11,  // 146: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	91,  // 147: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	38,  // 148: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	67,  // 149: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	67,  // 150: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	67,  // 151: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	61,  // 152: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	60,  // 153: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	10,  // 154: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	67,  // 155: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	67,  // 156: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	8,   // 157: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	70,  // 158: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	71,  // 159: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	67,  // 160: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	19,  // 161: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	25,  // 162: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	67,  // 163: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	30,  // 164: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	73,  // 165: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	66,  // 166: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	6,   // 167: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	11,  // 168: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	91,  // 169: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	38,  // 170: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	11,  // 171: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	67,  // 172: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	4,   // 173: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	11,  // 174: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	70,  // 175: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	71,  // 176: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	177, // [177:177] is the sub-list for method output_type
+	177, // [177:177] is the sub-list for method input_type
+	177, // [177:177] is the sub-list for extension type_name
+	177, // [177:177] is the sub-list for extension extendee
+	0,   // [0:177] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }

@@ -148,8 +148,12 @@ type LoginField struct {
 	Epoch   int64                  `protobuf:"varint,10,opt,name=epoch,proto3" json:"epoch,omitempty"`    // of a device: the latest sign-out of all devices before it; set by the state
 	Id      []byte                 `protobuf:"bytes,11,opt,name=id,proto3" json:"id,omitempty"`           // of a passkey
 	// What a device rests on: see state/sign_outs.go. Set by the state, from version 5 on.
-	Approvers     []string `protobuf:"bytes,2350,rep,name=approvers,proto3" json:"approvers,omitempty"`                      // the device that approved it, after that device's own approvers
-	SignOuts      *int64   `protobuf:"varint,2351,opt,name=sign_outs,json=signOuts,proto3,oneof" json:"sign_outs,omitempty"` // the sum of each log's latest sign-out of all devices before it
+	Approvers []string `protobuf:"bytes,2350,rep,name=approvers,proto3" json:"approvers,omitempty"`                      // the device that approved it, after that device's own approvers
+	SignOuts  *int64   `protobuf:"varint,2351,opt,name=sign_outs,json=signOuts,proto3,oneof" json:"sign_outs,omitempty"` // the sum of each log's latest sign-out of all devices before it
+	// The following are from version 5 on too.
+	Rows          []*Pos   `protobuf:"bytes,2450,rep,name=rows,proto3" json:"rows,omitempty"`                    // of a sign-out of all devices: as in Revocation; set by the state
+	Warrant       *Warrant `protobuf:"bytes,2451,opt,name=warrant,proto3" json:"warrant,omitempty"`              // of an administrator's link, and of the reset for which it was used
+	Deactivations uint32   `protobuf:"varint,2452,opt,name=deactivations,proto3" json:"deactivations,omitempty"` // of a link: how many of the user's its region knew; set by the state
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -275,6 +279,27 @@ func (x *LoginField) GetSignOuts() int64 {
 	return 0
 }
 
+func (x *LoginField) GetRows() []*Pos {
+	if x != nil {
+		return x.Rows
+	}
+	return nil
+}
+
+func (x *LoginField) GetWarrant() *Warrant {
+	if x != nil {
+		return x.Warrant
+	}
+	return nil
+}
+
+func (x *LoginField) GetDeactivations() uint32 {
+	if x != nil {
+		return x.Deactivations
+	}
+	return 0
+}
+
 // LoginChange changes a Login atomically.
 type LoginChange struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -287,8 +312,9 @@ type LoginChange struct {
 	SignsOut      bool                   `protobuf:"varint,7,opt,name=signs_out,json=signsOut,proto3" json:"signs_out,omitempty"` // ends all devices but keeps_device
 	KeepsDevice   string                 `protobuf:"bytes,8,opt,name=keeps_device,json=keepsDevice,proto3" json:"keeps_device,omitempty"`
 	Erases        bool                   `protobuf:"varint,9,opt,name=erases,proto3" json:"erases,omitempty"`
-	Handle        []byte                 `protobuf:"bytes,10,opt,name=handle,proto3" json:"handle,omitempty"`       // creates the login, provided that this region's reservation for claim still stands
-	Approver      string                 `protobuf:"bytes,2350,opt,name=approver,proto3" json:"approver,omitempty"` // the device that has approved those in set; from version 5 on
+	Handle        []byte                 `protobuf:"bytes,10,opt,name=handle,proto3" json:"handle,omitempty"`                 // creates the login, provided that this region's reservation for claim still stands
+	Approver      string                 `protobuf:"bytes,2350,opt,name=approver,proto3" json:"approver,omitempty"`           // the device that has approved those in set; from version 5 on
+	Administrator string                 `protobuf:"bytes,2450,opt,name=administrator,proto3" json:"administrator,omitempty"` // who issues the links in set; from version 5 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -396,6 +422,13 @@ func (x *LoginChange) GetHandle() []byte {
 func (x *LoginChange) GetApprover() string {
 	if x != nil {
 		return x.Approver
+	}
+	return ""
+}
+
+func (x *LoginChange) GetAdministrator() string {
+	if x != nil {
+		return x.Administrator
 	}
 	return ""
 }
@@ -781,7 +814,7 @@ var File_region_commitlog_logpb_login_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_login_proto_rawDesc = "" +
 	"\n" +
-	"\"region/commitlog/logpb/login.proto\x12\rparley.log.v1\"\xfc\x01\n" +
+	"\"region/commitlog/logpb/login.proto\x12\rparley.log.v1\x1a%region/commitlog/logpb/decision.proto\x1a%region/commitlog/logpb/position.proto\"\xfc\x01\n" +
 	"\x05Login\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
 	"\x05claim\x18\x02 \x01(\fR\x05claim\x12\x18\n" +
@@ -791,7 +824,7 @@ const file_region_commitlog_logpb_login_proto_rawDesc = "" +
 	"\x06erased\x18\x06 \x01(\x03R\x06erased\x121\n" +
 	"\x06fields\x18\a \x03(\v2\x19.parley.log.v1.LoginFieldR\x06fields\x12 \n" +
 	"\vdeactivated\x18\b \x01(\bR\vdeactivated\x12\x12\n" +
-	"\x04home\x18\t \x01(\tR\x04home\"\xd4\x02\n" +
+	"\x04home\x18\t \x01(\tR\x04home\"\xd7\x03\n" +
 	"\n" +
 	"LoginField\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
@@ -807,9 +840,12 @@ const file_region_commitlog_logpb_login_proto_rawDesc = "" +
 	" \x01(\x03R\x05epoch\x12\x0e\n" +
 	"\x02id\x18\v \x01(\fR\x02id\x12\x1d\n" +
 	"\tapprovers\x18\xae\x12 \x03(\tR\tapprovers\x12!\n" +
-	"\tsign_outs\x18\xaf\x12 \x01(\x03H\x00R\bsignOuts\x88\x01\x01B\f\n" +
+	"\tsign_outs\x18\xaf\x12 \x01(\x03H\x00R\bsignOuts\x88\x01\x01\x12'\n" +
+	"\x04rows\x18\x92\x13 \x03(\v2\x12.parley.log.v1.PosR\x04rows\x121\n" +
+	"\awarrant\x18\x93\x13 \x01(\v2\x16.parley.log.v1.WarrantR\awarrant\x12%\n" +
+	"\rdeactivations\x18\x94\x13 \x01(\rR\rdeactivationsB\f\n" +
 	"\n" +
-	"_sign_outs\"\xd5\x02\n" +
+	"_sign_outs\"\xfc\x02\n" +
 	"\vLoginChange\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
 	"\x05claim\x18\x02 \x01(\fR\x05claim\x121\n" +
@@ -822,7 +858,8 @@ const file_region_commitlog_logpb_login_proto_rawDesc = "" +
 	"\x06erases\x18\t \x01(\bR\x06erases\x12\x16\n" +
 	"\x06handle\x18\n" +
 	" \x01(\fR\x06handle\x12\x1b\n" +
-	"\bapprover\x18\xae\x12 \x01(\tR\bapprover\"e\n" +
+	"\bapprover\x18\xae\x12 \x01(\tR\bapprover\x12%\n" +
+	"\radministrator\x18\x92\x13 \x01(\tR\radministrator\"e\n" +
 	"\vReservation\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
 	"\x05claim\x18\x02 \x01(\fR\x05claim\x12\x16\n" +
@@ -877,24 +914,28 @@ var file_region_commitlog_logpb_login_proto_goTypes = []any{
 	(*Logins)(nil),       // 5: parley.log.v1.Logins
 	(*LoginRequest)(nil), // 6: parley.log.v1.LoginRequest
 	(*LoginReply)(nil),   // 7: parley.log.v1.LoginReply
+	(*Pos)(nil),          // 8: parley.log.v1.Pos
+	(*Warrant)(nil),      // 9: parley.log.v1.Warrant
 }
 var file_region_commitlog_logpb_login_proto_depIdxs = []int32{
 	1,  // 0: parley.log.v1.Login.fields:type_name -> parley.log.v1.LoginField
-	1,  // 1: parley.log.v1.LoginChange.expect:type_name -> parley.log.v1.LoginField
-	1,  // 2: parley.log.v1.LoginChange.set:type_name -> parley.log.v1.LoginField
-	0,  // 3: parley.log.v1.Logins.logins:type_name -> parley.log.v1.Login
-	3,  // 4: parley.log.v1.Logins.reservations:type_name -> parley.log.v1.Reservation
-	2,  // 5: parley.log.v1.LoginRequest.change:type_name -> parley.log.v1.LoginChange
-	3,  // 6: parley.log.v1.LoginRequest.reserve:type_name -> parley.log.v1.Reservation
-	3,  // 7: parley.log.v1.LoginRequest.release:type_name -> parley.log.v1.Reservation
-	0,  // 8: parley.log.v1.LoginRequest.claim:type_name -> parley.log.v1.Login
-	3,  // 9: parley.log.v1.LoginRequest.settle:type_name -> parley.log.v1.Reservation
-	0,  // 10: parley.log.v1.LoginReply.login:type_name -> parley.log.v1.Login
-	11, // [11:11] is the sub-list for method output_type
-	11, // [11:11] is the sub-list for method input_type
-	11, // [11:11] is the sub-list for extension type_name
-	11, // [11:11] is the sub-list for extension extendee
-	0,  // [0:11] is the sub-list for field type_name
+	8,  // 1: parley.log.v1.LoginField.rows:type_name -> parley.log.v1.Pos
+	9,  // 2: parley.log.v1.LoginField.warrant:type_name -> parley.log.v1.Warrant
+	1,  // 3: parley.log.v1.LoginChange.expect:type_name -> parley.log.v1.LoginField
+	1,  // 4: parley.log.v1.LoginChange.set:type_name -> parley.log.v1.LoginField
+	0,  // 5: parley.log.v1.Logins.logins:type_name -> parley.log.v1.Login
+	3,  // 6: parley.log.v1.Logins.reservations:type_name -> parley.log.v1.Reservation
+	2,  // 7: parley.log.v1.LoginRequest.change:type_name -> parley.log.v1.LoginChange
+	3,  // 8: parley.log.v1.LoginRequest.reserve:type_name -> parley.log.v1.Reservation
+	3,  // 9: parley.log.v1.LoginRequest.release:type_name -> parley.log.v1.Reservation
+	0,  // 10: parley.log.v1.LoginRequest.claim:type_name -> parley.log.v1.Login
+	3,  // 11: parley.log.v1.LoginRequest.settle:type_name -> parley.log.v1.Reservation
+	0,  // 12: parley.log.v1.LoginReply.login:type_name -> parley.log.v1.Login
+	13, // [13:13] is the sub-list for method output_type
+	13, // [13:13] is the sub-list for method input_type
+	13, // [13:13] is the sub-list for extension type_name
+	13, // [13:13] is the sub-list for extension extendee
+	0,  // [0:13] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_login_proto_init() }
@@ -902,6 +943,8 @@ func file_region_commitlog_logpb_login_proto_init() {
 	if File_region_commitlog_logpb_login_proto != nil {
 		return
 	}
+	file_region_commitlog_logpb_decision_proto_init()
+	file_region_commitlog_logpb_position_proto_init()
 	file_region_commitlog_logpb_login_proto_msgTypes[1].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

@@ -27,11 +27,13 @@ const (
 // shard. All regions have both, except those outside the zone of a pinned room. The latest change counts.
 type Retention struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
-	Conv     []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`          // empty for the installation
-	Days     uint32                 `protobuf:"varint,2,opt,name=days,proto3" json:"days,omitempty"`         // 0 for forever
-	Inherits bool                   `protobuf:"varint,3,opt,name=inherits,proto3" json:"inherits,omitempty"` // the room follows the installation
-	Ts       int64                  `protobuf:"varint,4,opt,name=ts,proto3" json:"ts,omitempty"`             // of the change, Unix milliseconds; the state sets it if a command has none
-	Zone     *Zone                  `protobuf:"bytes,5,opt,name=zone,proto3" json:"zone,omitempty"`          // of a pinned room
+	Conv     []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`                          // empty for the installation
+	Days     uint32                 `protobuf:"varint,2,opt,name=days,proto3" json:"days,omitempty"`                         // 0 for forever
+	Inherits bool                   `protobuf:"varint,3,opt,name=inherits,proto3" json:"inherits,omitempty"`                 // the room follows the installation
+	Ts       int64                  `protobuf:"varint,4,opt,name=ts,proto3" json:"ts,omitempty"`                             // of the change, Unix milliseconds; the state sets it if a command has none
+	Zone     *Zone                  `protobuf:"bytes,5,opt,name=zone,proto3" json:"zone,omitempty"`                          // of a pinned room
+	Warrant  *Warrant               `protobuf:"bytes,2450,opt,name=warrant,proto3" json:"warrant,omitempty"`                 // of an administrator's change, from version 5 on. A command has only the user of its basis
+	FirstTs  int64                  `protobuf:"varint,2451,opt,name=first_ts,json=firstTs,proto3" json:"first_ts,omitempty"` // what ts was before it was raised above that of a void change; set by the state
 	// The following fields belong to one shard, and are never sent to another. Both are Unix milliseconds.
 	Starts        int64 `protobuf:"varint,6,opt,name=starts,proto3" json:"starts,omitempty"` // nothing is deleted until the retention clock reaches this
 	Clock         int64 `protobuf:"varint,7,opt,name=clock,proto3" json:"clock,omitempty"`   // the retention clock; only in the installation's policy
@@ -102,6 +104,20 @@ func (x *Retention) GetZone() *Zone {
 		return x.Zone
 	}
 	return nil
+}
+
+func (x *Retention) GetWarrant() *Warrant {
+	if x != nil {
+		return x.Warrant
+	}
+	return nil
+}
+
+func (x *Retention) GetFirstTs() int64 {
+	if x != nil {
+		return x.FirstTs
+	}
+	return 0
 }
 
 func (x *Retention) GetStarts() int64 {
@@ -254,13 +270,15 @@ var File_region_commitlog_logpb_retention_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_retention_proto_rawDesc = "" +
 	"\n" +
-	"&region/commitlog/logpb/retention.proto\x12\rparley.log.v1\x1a!region/commitlog/logpb/zone.proto\"\xb6\x01\n" +
+	"&region/commitlog/logpb/retention.proto\x12\rparley.log.v1\x1a%region/commitlog/logpb/decision.proto\x1a!region/commitlog/logpb/zone.proto\"\x85\x02\n" +
 	"\tRetention\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x12\n" +
 	"\x04days\x18\x02 \x01(\rR\x04days\x12\x1a\n" +
 	"\binherits\x18\x03 \x01(\bR\binherits\x12\x0e\n" +
 	"\x02ts\x18\x04 \x01(\x03R\x02ts\x12'\n" +
-	"\x04zone\x18\x05 \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\x12\x16\n" +
+	"\x04zone\x18\x05 \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\x121\n" +
+	"\awarrant\x18\x92\x13 \x01(\v2\x16.parley.log.v1.WarrantR\awarrant\x12\x1a\n" +
+	"\bfirst_ts\x18\x93\x13 \x01(\x03R\afirstTs\x12\x16\n" +
 	"\x06starts\x18\x06 \x01(\x03R\x06starts\x12\x14\n" +
 	"\x05clock\x18\a \x01(\x03R\x05clock\"s\n" +
 	"\x0eRetentionQuery\x12\x12\n" +
@@ -291,16 +309,18 @@ var file_region_commitlog_logpb_retention_proto_goTypes = []any{
 	(*RetentionQuery)(nil), // 1: parley.log.v1.RetentionQuery
 	(*RetentionReply)(nil), // 2: parley.log.v1.RetentionReply
 	(*Zone)(nil),           // 3: parley.log.v1.Zone
+	(*Warrant)(nil),        // 4: parley.log.v1.Warrant
 }
 var file_region_commitlog_logpb_retention_proto_depIdxs = []int32{
 	3, // 0: parley.log.v1.Retention.zone:type_name -> parley.log.v1.Zone
-	0, // 1: parley.log.v1.RetentionReply.installation:type_name -> parley.log.v1.Retention
-	0, // 2: parley.log.v1.RetentionReply.rooms:type_name -> parley.log.v1.Retention
-	3, // [3:3] is the sub-list for method output_type
-	3, // [3:3] is the sub-list for method input_type
-	3, // [3:3] is the sub-list for extension type_name
-	3, // [3:3] is the sub-list for extension extendee
-	0, // [0:3] is the sub-list for field type_name
+	4, // 1: parley.log.v1.Retention.warrant:type_name -> parley.log.v1.Warrant
+	0, // 2: parley.log.v1.RetentionReply.installation:type_name -> parley.log.v1.Retention
+	0, // 3: parley.log.v1.RetentionReply.rooms:type_name -> parley.log.v1.Retention
+	4, // [4:4] is the sub-list for method output_type
+	4, // [4:4] is the sub-list for method input_type
+	4, // [4:4] is the sub-list for extension type_name
+	4, // [4:4] is the sub-list for extension extendee
+	0, // [0:4] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_retention_proto_init() }
@@ -308,6 +328,7 @@ func file_region_commitlog_logpb_retention_proto_init() {
 	if File_region_commitlog_logpb_retention_proto != nil {
 		return
 	}
+	file_region_commitlog_logpb_decision_proto_init()
 	file_region_commitlog_logpb_zone_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{

@@ -48,6 +48,29 @@ func (m *Retention) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.FirstTs != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.FirstTs))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x99
+		i--
+		dAtA[i] = 0x98
+	}
+	if m.Warrant != nil {
+		size, err := m.Warrant.MarshalToSizedBufferVT(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(size))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x99
+		i--
+		dAtA[i] = 0x92
+	}
 	if m.Clock != 0 {
 		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.Clock))
 		i--
@@ -243,6 +266,13 @@ func (m *Retention) SizeVT() (n int) {
 	}
 	if m.Clock != 0 {
 		n += 1 + protohelpers.SizeOfVarint(uint64(m.Clock))
+	}
+	if m.Warrant != nil {
+		l = m.Warrant.SizeVT()
+		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	if m.FirstTs != 0 {
+		n += 3 + protohelpers.SizeOfVarint(uint64(m.FirstTs))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -486,6 +516,61 @@ func (m *Retention) UnmarshalVT(dAtA []byte) error {
 				b := dAtA[iNdEx]
 				iNdEx++
 				m.Clock |= int64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2450:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Warrant", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if m.Warrant == nil {
+				m.Warrant = &Warrant{}
+			}
+			if err := m.Warrant.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 2451:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field FirstTs", wireType)
+			}
+			m.FirstTs = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.FirstTs |= int64(b&0x7F) << shift
 				if b < 0x80 {
 					break
 				}

@@ -145,7 +145,7 @@ func (t *txn) mergeAccount(x *logpb.Account, isReplicated bool, destinations ...
 	if err := t.addRow(&RecordChanged{a}, destinations...); err != nil || len(touched) == 0 {
 		return err
 	}
-	return errors.Join(t.restoreRole(a), t.judgeAccountsOf(a.GetUser()))
+	return errors.Join(t.restoreRole(a), t.judgeWarrantsOf(a.GetUser()), t.judgeAccountsOf(a.GetUser()))
 }
 
 // applyAccount applies a changed account to the sessions and rooms of its user.
@@ -187,12 +187,17 @@ func (t *txn) endSessions(a *logpb.Account) error {
 		users = append(users, a.GetUser())
 	}
 	for _, user := range users {
-		x := &logpb.Revocation{User: user, Upto: everyToken} // not stored: the account stands for it
-		if err := errors.Join(t.endDeliveries(x), t.addRow(&RecordChanged{x}, t.s.region)); err != nil {
+		if err := t.endSessionsOf(user); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// endSessionsOf ends the sessions, pushes and digests of one user in this region.
+func (t *txn) endSessionsOf(user string) error {
+	x := &logpb.Revocation{User: user, Upto: everyToken} // not stored: the account or the bot stands for it
+	return errors.Join(t.endDeliveries(x), t.addRow(&RecordChanged{x}, t.s.region))
 }
 
 // eachRoomOf calls f with each membership that a user or one of the user's bots has in a room.

@@ -41,6 +41,16 @@ func HasLostRole(a *logpb.Account) bool {
 	return isKnown && !isHeld
 }
 
+// countDeactivations returns how many deactivations an account has, void ones included.
+func countDeactivations(a *logpb.Account) (n uint32) {
+	for _, d := range a.GetDecisions() {
+		if x := d.GetChanges()[0]; x.GetRight() == logpb.Right_ACTIVE_ACCOUNT && !x.GetIsGrant() {
+			n++
+		}
+	}
+	return n
+}
+
 // Decide adds a decision of the log with an origin to an account that a shard has returned. at is in Unix
 // milliseconds. It returns a Refusal if the account has too many.
 func Decide(a *logpb.Account, origin string, at int64, basis *logpb.Basis, changes ...*logpb.RightChange) error {
@@ -221,8 +231,8 @@ func actionOf(x *logpb.RightChange) string {
 	return "/deactivate"
 }
 
-// authoredBy returns the keys of the decisions in rooms that rest on a user's account, and of the accounts with such
-// decisions.
+// authoredBy returns the keys in a table that rest on a user's account: those of decisions in rooms, or of records with
+// such a decision or warrant.
 func (r Reader) authoredBy(user string, table byte) (keys [][]byte, err error) {
 	prefix := authoredKey(user, []byte{table})
 	err = r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {

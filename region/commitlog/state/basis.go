@@ -170,16 +170,21 @@ func (t *txn) lacksAccount(d *logpb.Decision) (bool, error) {
 			return c.GetIsVoid() && c.Of.GetOrigin() == cause.GetOrigin() && c.Of.GetSeq() == cause.GetSeq()
 		}), nil
 	}
+	return !isBacked(ledger, d.GetOrigin(), b), nil
+}
+
+// isBacked reports whether the decisions about its author's account back a basis that the log with an origin has.
+func isBacked(account *authority.Ledger, origin string, b *logpb.Basis) bool {
 	relate := func(other *logpb.Decision) authority.Relation {
 		switch {
 		case authority.Covers(b.GetAccountSeen(), other):
 			return authority.Earlier
-		case hadRead(other.GetRows(), d.GetOrigin(), b.GetRow()):
+		case hadRead(other.GetRows(), origin, b.GetRow()):
 			return authority.Later
 		}
 		return authority.Concurrent
 	}
-	return slices.ContainsFunc(needsOfAuthor(b), func(r authority.Right) bool { return !ledger.Backs(r, relate) }), nil
+	return !slices.ContainsFunc(needsOfAuthor(b), func(r authority.Right) bool { return !account.Backs(r, relate) })
 }
 
 // hadRead reports whether a region with some positions in the logs of all regions had read a row. Rows of an earlier

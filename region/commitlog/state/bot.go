@@ -103,8 +103,10 @@ func (t *txn) putBot(b *logpb.Bot) (Result, error) {
 	case exists:
 		return refuse(Conflict, "You already have a bot with this name. Remove it first, or choose another name."), nil
 	}
-	b = &logpb.Bot{User: b.GetUser(), Hash: b.GetHash(), Convs: b.GetConvs(), Access: b.GetAccess(), Created: b.GetCreated(), Ts: ts}
-	b.Generation = creator.GetDeactivated()
+	b = &logpb.Bot{
+		User: b.GetUser(), Hash: b.GetHash(), Convs: b.GetConvs(), Access: b.GetAccess(), Created: b.GetCreated(),
+		Ts: ts, Generation: creator.GetDeactivated(), Warrant: t.tokenWarrant(creator.GetUser(), b.GetWarrant()),
+	}
 	if err := checkBot(b); err != nil {
 		return refuse(BadRequest, "%v", err), nil
 	}
@@ -134,10 +136,20 @@ func (t *txn) addBot(b *logpb.Bot, destinations ...string) error {
 	if err != nil || isKnown && compareBots(b, old) <= 0 {
 		return err
 	}
-	if err := t.put(botKey(b.GetUser()), b); err != nil {
+	isVoid, err := t.hasLostToken(b.GetWarrant())
+	if err != nil {
 		return err
 	}
-	return t.addRow(&RecordChanged{b}, destinations...)
+	if isVoid {
+		return t.removeVoidBot(b)
+	}
+	return errors.Join(t.put(botKey(b.GetUser()), b), t.addRow(&RecordChanged{b}, destinations...))
+}
+
+// removeVoidBot removes a bot whose warrant is void. All regions write the same record.
+func (t *txn) removeVoidBot(b *logpb.Bot) error {
+	removed := &logpb.Bot{User: b.GetUser(), Hash: b.GetHash(), Removed: true, Ts: b.GetTs() + 1}
+	return errors.Join(t.addBot(removed), t.endSessionsOf(b.GetUser()))
 }
 
 // compareBots orders the records of a bot. Two regions may write records with the same time. All regions then select

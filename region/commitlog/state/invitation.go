@@ -117,9 +117,22 @@ func (t *txn) makeInvitation(conv event.Conv, x *logpb.Invitation) (Result, erro
 	if valid >= maxInvitations {
 		return refuse(Conflict, "This room has reached the limit of %d invite links. Revoke one first.", maxInvitations), nil
 	}
-	return Result{}, t.put(invitationKey(conv, x.GetSecret()), &logpb.Invitation{
+	return Result{}, t.addInvitation(&logpb.Invitation{
 		Conv: conv[:], Secret: x.GetSecret(), By: x.GetBy(), Uses: x.GetUses(), Expires: x.GetExpires(),
-	})
+	}, t.tokenWarrant(x.GetBy(), x.GetWarrant()))
+}
+
+// addInvitation stores an invitation with its warrant, unless that is void. w may be nil.
+func (t *txn) addInvitation(x *logpb.Invitation, w *logpb.Warrant) error {
+	isVoid, err := t.hasLostToken(w)
+	if err != nil || isVoid {
+		return err
+	}
+	if w != nil && t.version >= VersionDecisions {
+		x.Warrant = w
+		err = t.addRevocation(invitationRevocation(x, 0)) // the row by which other regions have read the invitation
+	}
+	return errors.Join(err, t.put(invitationKey(event.Conv(x.GetConv()), x.GetSecret()), x))
 }
 
 // endInvitations removes the invitations that a user has made to a room.

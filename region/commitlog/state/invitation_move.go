@@ -64,8 +64,8 @@ func (t *txn) adoptInvitation(conv event.Conv, x *logpb.Invitation) (Result, err
 	if isDeactivated, err := t.isDeactivated(x.GetBy()); err != nil || isDeactivated {
 		return Result{}, err
 	}
-	return Result{}, t.put(invitationKey(conv, x.GetSecret()), &logpb.Invitation{
+	return Result{}, t.addInvitation(&logpb.Invitation{
 		Conv: conv[:], Secret: x.GetSecret(), By: x.GetBy(), Uses: x.GetUses(), Used: x.GetUsed(),
 		Expires: x.GetExpires(), Moves: x.GetMoves(), MadeIn: x.GetMadeIn(),
-	})
+	}, x.GetWarrant())
 }

@@ -61,10 +61,10 @@ const (
 	tableAccount   = 'C' // user -> Account: users who are or were deactivated
 	tableAdmission = 'E' // conversation, user, 0, stamp, origin, 0, seq -> nothing: the joins that rest on a user
 	tableLapse     = 'L' // conversation, user, 0, origin, 0, seq, stamp, origin -> Lapse
-	tableTokenUse  = 'K' // hash of a token's ID, user -> nothing: the user has a push subscription of that token
+	tableTokenUse  = 'K' // hash of a token's ID, user -> nothing: it has set up a push subscription or a grant
 
 	tableDecision = '<' // conversation, class, origin, 0, seq -> Decision
-	tableAuthored = '>' // user, 0, a key of tableDecision or tableAccount -> nothing: what rests on the user's account
+	tableAuthored = '>' // user, 0, the key of a decision or a record -> nothing: what rests on the user's account
 
 	// tableThread has the Thread of an event with replies, and after it the events of that thread by place.
 	tableThread = 't' // conversation, origin, 0, seq -> Thread; and then stamp, origin, 0, seq -> nothing

@@ -153,10 +153,15 @@ func (t *txn) changeLogin(c *logpb.LoginChange) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
+	warrant, refusal, err := t.administratorWarrant(c.GetAdministrator())
+	if err != nil || refusal != nil {
+		return Result{Refusal: refusal}, err
+	}
 	stamp := max(t.now, LatestLoginStamp(l)+1, account.GetDeactivated()+1)
 	applyLoginChange(l, c, stamp)
-	if result := t.trackDevices(l, c, stamp); result.Refusal != nil {
-		return result, nil
+	trackLinks(l, stamp, account, warrant)
+	if result, err := t.trackDevices(l, c, stamp); err != nil || result.Refusal != nil {
+		return result, err
 	}
 	if len(l.GetFields()) > maxLoginFields {
 		return refuse(BadRequest, "login: want up to %d fields", maxLoginFields), nil
@@ -207,10 +212,10 @@ func (t *txn) mergeLogin(x *logpb.Login, destinations ...string) error {
 	l.Fields = slices.DeleteFunc(l.Fields, func(f *logpb.LoginField) bool {
 		return f.GetExpires() > 0 && f.GetExpires() <= t.now
 	})
-	void, voidErr := t.dropVoidDevices(l)
+	voidErr := errors.Join(t.endVoidLinks(l), t.endVoidDevices(l))
 	ended, err := t.dropEndedFields(l, account)
 	err = errors.Join(err, voidErr, t.indexApprovers(old, l))
-	for _, f := range slices.Concat(lost, void, ended) {
+	for _, f := range slices.Concat(lost, ended) {
 		if IsDeviceID(f.GetName()) {
 			err = errors.Join(err, t.addRevocation(DeviceRevocation(f.GetName(), f.GetExpires())))
 		}

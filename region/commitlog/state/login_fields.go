@@ -25,6 +25,8 @@ const (
 	FieldPasskey       = "passkey:" // and the passkey's ID
 	FieldPasskeyUse    = "used:"    // and the name of the passkey's field; apart from it, because a standby writes it
 	FieldLink          = "link:"    // and the link's purpose
+	// FieldReset has the warrant of the administrator's link that the credentials go back to.
+	FieldReset = "reset"
 	// FieldDevice is followed by an ID with which the whole name belongs to the user's shard. It marks the tokens that
 	// a claimed name accepts, so no issuer should choose it by accident.
 	FieldDevice = "parley-device:"
@@ -100,6 +102,15 @@ func LatestLoginStamp(l *logpb.Login) int64 {
 	return latest
 }
 
+// trackLinks completes a change that was applied to l with a stamp. It records what the added links rest on.
+func trackLinks(l *logpb.Login, stamp int64, account *logpb.Account, w *logpb.Warrant) {
+	for _, f := range LoginFields(l, FieldLink) {
+		if f.GetStamp() == stamp {
+			f.Deactivations, f.Warrant = countDeactivations(account), w
+		}
+	}
+}
+
 // deviceEpoch returns the epoch that the devices of a login must have.
 func deviceEpoch(l *logpb.Login) int64 {
 	return max(l.GetErased(), LoginField(l, fieldSignOut).GetStamp())
@@ -146,7 +157,7 @@ func latestLoginFields(fields []*logpb.LoginField) []*logpb.LoginField {
 		case b.GetRemoved() && !a.GetRemoved():
 			return 1
 		}
-		first, _ := a.MarshalVT() // it fails only for nested messages
+		first, _ := a.MarshalVT() // it never fails
 		second, _ := b.MarshalVT()
 		return bytes.Compare(first, second)
 	})
@@ -177,6 +188,8 @@ func (r Reader) dropEndedFields(l *logpb.Login, account *logpb.Account) (ended [
 		switch passkey, isUse := strings.CutPrefix(name, FieldPasskeyUse); {
 		case f.GetStamp() <= l.GetErased(), isGrant(f) && f.GetStamp() <= account.GetDeactivated():
 			return true
+		case isGrant(f) && strings.HasPrefix(name, FieldLink):
+			return f.GetDeactivations() < countDeactivations(account)
 		case isUse:
 			return LoginField(l, passkey) == nil
 		case !IsDeviceID(name):

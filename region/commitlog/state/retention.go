@@ -2,6 +2,7 @@ package state
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"math"
 	"time"
@@ -127,7 +128,11 @@ func (t *txn) setRetention(x *logpb.Retention) (Result, error) {
 		if err != nil {
 			return Result{}, err
 		}
-		x.Ts = max(t.now, old.GetTs()+1)
+		warrant, refusal, err := t.administratorWarrant(x.GetWarrant().GetBasis().GetUser())
+		if err != nil || refusal != nil {
+			return Result{Refusal: refusal}, err
+		}
+		x.Ts, x.Warrant = max(t.now, old.GetTs()+1), warrant
 	}
 	return Result{}, t.mergeRetention(x)
 }
@@ -157,8 +162,14 @@ func CompareRetentions(a, b *logpb.Retention) int {
 // regions if there are none. Setting the same period again starts no hold, unless it corrects the retention clock.
 func (t *txn) mergeRetention(x *logpb.Retention, destinations ...string) error {
 	old, err := t.retention(x.GetConv())
-	if err != nil || CompareRetentions(x, old) <= 0 {
+	if err != nil {
 		return err
+	}
+	if x, err = t.settleRetention(withoutClock(x), old); err != nil || CompareRetentions(x, old) <= 0 {
+		return err
+	}
+	if x.GetFirstTs() > 0 {
+		destinations = nil // the sender may have the void policy
 	}
 	installation, err := t.retention(nil)
 	if err == nil && installation == nil {
@@ -184,6 +195,36 @@ func (t *txn) mergeRetention(x *logpb.Retention, destinations ...string) error {
 		return err
 	}
 	return t.addRow(&RecordChanged{withoutClock(x)}, destinations...)
+}
+
+// settleRetention returns the valid policy that was set last, of a received one and the stored one, which may be nil.
+// It raises its ts above that of the other, so that earlier versions and the other shards take it too.
+func (t *txn) settleRetention(x, old *logpb.Retention) (*logpb.Retention, error) {
+	isCopy := len(x.GetConv()) == 0 && t.s.meta.GetBootstrap().GetShard() != 0
+	if t.version < VersionDecisions || isCopy {
+		x.Warrant, x.FirstTs = nil, 0
+		return x, nil
+	}
+	winner, err := t.unlessVoid(x)
+	loser, oldErr := t.unlessVoid(old)
+	firstTs := func(x *logpb.Retention) int64 { return cmp.Or(x.GetFirstTs(), x.GetTs()) }
+	if cmp.Or(cmp.Compare(firstTs(winner), firstTs(loser)), CompareRetentions(winner, loser)) < 0 {
+		winner, loser = loser, winner
+	}
+	if winner = withoutClock(winner); CompareRetentions(winner, loser) < 0 {
+		winner.FirstTs, winner.Ts = firstTs(winner), loser.GetTs()+1
+	}
+	return winner, errors.Join(err, oldErr)
+}
+
+// unlessVoid replaces a void policy with the default, which loses against any policy that a region still has. For a
+// pinned room no region may have one, so its messages are then kept.
+func (t *txn) unlessVoid(x *logpb.Retention) (*logpb.Retention, error) {
+	if isVoid, err := t.hasLostAdministrator(x.GetWarrant(), keyOfRetention(x)); err != nil || !isVoid {
+		return x, err
+	}
+	inherits := len(x.GetConv()) > 0 && x.GetZone() == nil
+	return &logpb.Retention{Conv: x.GetConv(), Inherits: inherits, Ts: x.GetTs() + 1, FirstTs: 1, Zone: x.GetZone()}, nil
 }
 
 // resetRetentionClock sets the retention clock to the wall clock, and starts a hold for the whole shard.
@@ -220,6 +261,7 @@ func (t *txn) advanceRetention(elapsed int64) (Result, error) {
 func withoutClock(x *logpb.Retention) *logpb.Retention {
 	return &logpb.Retention{
 		Conv: x.GetConv(), Days: x.GetDays(), Inherits: x.GetInherits(), Ts: x.GetTs(), Zone: x.GetZone(),
+		Warrant: x.GetWarrant(), FirstTs: x.GetFirstTs(),
 	}
 }
 

@@ -70,6 +70,9 @@ func (t *txn) revoke(x *logpb.Revocation) (Result, error) {
 	if x, err = t.withSpared(x); err != nil {
 		return Result{}, err
 	}
+	if x, err = t.withRows(x); err != nil {
+		return Result{}, err
+	}
 	if err := t.addRevocation(x); err != nil {
 		return Result{}, err
 	}
@@ -79,7 +82,7 @@ func (t *txn) revoke(x *logpb.Revocation) (Result, error) {
 // addRevocation merges a revocation into the stored ones. If that changes something, it writes a row for the
 // destinations, or for all regions if there are none.
 func (t *txn) addRevocation(x *logpb.Revocation, destinations ...string) error {
-	if err := t.pruneRevocations(); err != nil {
+	if err := errors.Join(t.pruneRevocations(), t.endVoidGrants(x)); err != nil {
 		return err
 	}
 	old, err := t.Revocation(x)
@@ -118,7 +121,14 @@ func (t *txn) mergeRevocations(a, b *logpb.Revocation) *logpb.Revocation {
 	if a.GetExpires() == 0 || b.GetExpires() == 0 {
 		expires = 0 // never
 	}
+	var rows []*logpb.Pos
+	for _, x := range []*logpb.Revocation{a, b} { // an earlier one says nothing about the grants of later tokens
+		if t.version >= VersionDecisions && x.GetUpto() == max(a.GetUpto(), b.GetUpto()) {
+			rows = lowestRows(rows, x.GetRows())
+		}
+	}
 	return &logpb.Revocation{
+		Rows:    rows,
 		User:    a.GetUser(),
 		TokenId: a.GetTokenId(),
 		Upto:    max(a.GetUpto(), b.GetUpto()),

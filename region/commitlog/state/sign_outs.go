@@ -45,12 +45,16 @@ func approvalChain(device *logpb.LoginField) []string {
 
 // trackDevices completes a change that was applied to l with a stamp. It records a sign-out of all devices, and what
 // the added or kept devices rest on.
-func (t *txn) trackDevices(l *logpb.Login, c *logpb.LoginChange, stamp int64) Result {
+func (t *txn) trackDevices(l *logpb.Login, c *logpb.LoginChange, stamp int64) (Result, error) {
 	if t.version < versionSignOuts {
-		return Result{}
+		return Result{}, nil
 	}
 	if c.GetSignsOut() {
-		signOut := &logpb.LoginField{Name: fieldSignOutIn + t.origin(), Stamp: stamp}
+		rows, err := t.readPositions()
+		if err != nil {
+			return Result{}, err
+		}
+		signOut := &logpb.LoginField{Name: fieldSignOutIn + t.origin(), Stamp: stamp, Rows: rows}
 		l.Fields = latestLoginFields(append(l.Fields, signOut))
 	}
 	for _, f := range LoginFields(l, FieldDevice) {
@@ -63,10 +67,10 @@ func (t *txn) trackDevices(l *logpb.Login, c *logpb.LoginChange, stamp int64) Re
 		}
 		if len(f.GetApprovers()) > maxApprovers {
 			return refuse(BadRequest, "This device can't approve another one. "+
-				"Use a device on which you signed in with your password or passkey.")
+				"Use a device on which you signed in with your password or passkey."), nil
 		}
 	}
-	return Result{}
+	return Result{}, nil
 }
 
 // signOutAll ends all devices of a user whose tokens this region revokes, if this shard has them. It accepts "".
@@ -171,36 +175,44 @@ func (t *txn) endApprovedDevices(old, x *logpb.Revocation) error {
 	return t.mergeLogin(l)
 }
 
-// dropVoidDevices removes the devices of l that have lost against a sign-out, and returns them.
-func (t *txn) dropVoidDevices(l *logpb.Login) (void []*logpb.LoginField, err error) {
+// endVoidDevices removes and revokes the devices of l that have lost against a sign-out. Their revocations say what the
+// region of that sign-out had read.
+func (t *txn) endVoidDevices(l *logpb.Login) error {
 	if t.version < versionSignOuts {
-		return nil, nil
+		return nil
 	}
 	sum := sumOfSignOuts(l)
 	for _, f := range LoginFields(l, FieldDevice) {
-		hasLost, err := t.hasLostApproval(f)
+		cause, err := t.lostApproval(f)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		if hasLost || f.SignOuts != nil && f.GetSignOuts() < sum {
-			void = append(void, f)
+		if cause == nil && (f.SignOuts == nil || f.GetSignOuts() >= sum) {
+			continue
 		}
+		x := DeviceRevocation(f.GetName(), f.GetExpires())
+		x.Rows = cause.GetRows()
+		for _, signOut := range LoginFields(l, fieldSignOutIn) {
+			if signOut.GetStamp() > f.GetEpoch() {
+				x.Rows = lowestRows(x.GetRows(), signOut.GetRows())
+			}
+		}
+		if err := t.addRevocation(x); err != nil {
+			return err
+		}
+		l.Fields = slices.DeleteFunc(l.Fields, func(other *logpb.LoginField) bool { return other == f })
 	}
-	l.Fields = slices.DeleteFunc(l.Fields, func(f *logpb.LoginField) bool { return slices.Contains(void, f) })
-	return void, nil
+	return nil
 }
 
-// hasLostApproval reports whether one of a device's approvers was revoked without sparing the next in the chain.
-func (r Reader) hasLostApproval(device *logpb.LoginField) (bool, error) {
+// lostApproval returns the revocation of one of a device's approvers that doesn't spare the next in the chain, or nil.
+func (r Reader) lostApproval(device *logpb.LoginField) (*logpb.Revocation, error) {
 	chain := approvalChain(device)
 	for i, id := range device.GetApprovers() {
 		x, err := r.Revocation(&logpb.Revocation{TokenId: id})
-		if err != nil {
-			return false, err
-		}
-		if spared := x.GetSpared(); spared != nil && !slices.Contains(spared.GetDevices(), chain[i+1]) {
-			return true, nil
+		if spared := x.GetSpared(); err != nil || spared != nil && !slices.Contains(spared.GetDevices(), chain[i+1]) {
+			return x, err
 		}
 	}
-	return false, nil
+	return nil, nil
 }
