@@ -178,13 +178,12 @@ func alignTimes(a *logpb.Account) {
 // restoreRole gives the administrator role back after a void demotion or deactivation. Hiding it needs no write: see
 // currentLogin.
 func (t *txn) restoreRole(a *logpb.Account) error {
-	if len(a.GetDecisions()) == 0 {
+	if len(a.GetDecisions()) == 0 || !t.isShardOf(a.GetUser()) {
 		return nil
 	}
-	ledger, b := authority.NewLedger(a.GetDecisions()), t.s.meta.GetBootstrap()
+	ledger := authority.NewLedger(a.GetDecisions())
 	isVoidRestriction := func(c *authority.Change) bool { return c.GetIsVoid() && !c.GetIsGrant() }
-	isUserShard := event.UserShard(a.GetUser(), int(b.GetShards())) == int(b.GetShard())
-	if !isUserShard || HasLostRole(a) || !slices.ContainsFunc(ledger.Changes(roleRight(a)), isVoidRestriction) {
+	if HasLostRole(a) || !slices.ContainsFunc(ledger.Changes(roleRight(a)), isVoidRestriction) {
 		return nil
 	}
 	l, err := t.currentLogin(a.GetUser())

@@ -199,9 +199,7 @@ func (t *txn) enforceClaim(user string) error {
 		return err
 	case reservation != nil:
 		return t.delete(reservationKey(user))
-	}
-	b := t.s.meta.GetBootstrap()
-	if event.UserShard(user, max(1, int(b.GetShards()))) != int(b.GetShard()) {
+	case !t.isShardOf(user):
 		return nil
 	}
 	return t.addRow(&RecordChanged{&logpb.Revocation{User: user, Claimed: true}}, t.s.region)

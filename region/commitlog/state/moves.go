@@ -85,10 +85,8 @@ func (t *txn) moveUser(u *logpb.UserHome) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	b := t.s.meta.GetBootstrap()
-	isUserShard := event.UserShard(u.GetUser(), int(b.GetShards())) == int(b.GetShard())
 	isRepeated := u.GetMoves() == old.GetMoves() && u.GetHome() == old.GetHome() && u.GetNextHome() == old.GetNextHome()
-	if isUserShard && !isRepeated && (old.GetHome() != t.s.region || u.GetMoves() != old.GetMoves()+1) {
+	if t.isShardOf(u.GetUser()) && !isRepeated && (old.GetHome() != t.s.region || u.GetMoves() != old.GetMoves()+1) {
 		return refuse(Conflict, "user: the home of %s has changed: home %q, next home %q", u.GetUser(), old.GetHome(), old.GetNextHome()), nil
 	}
 	if isNewerHome(u, old) {

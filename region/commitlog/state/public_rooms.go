@@ -97,10 +97,9 @@ func newcomerKey(x *logpb.Newcomer) []byte {
 // addNewcomer lists a person whom this region has just registered. It skips those whose home it has only learned from
 // another region, and all shards but the user's own.
 func (t *txn) addNewcomer(u *logpb.UserHome) error {
-	b := t.s.meta.GetBootstrap()
-	isUserShard := event.UserShard(u.GetUser(), int(b.GetShards())) == int(b.GetShard())
 	isPerson := !IsBot(u.GetUser()) && !strings.HasPrefix(u.GetUser(), ProbePrefix)
-	if t.version < VersionRooms || !isUserShard || !isPerson || u.GetHome() != t.s.region && u.GetMoves() == 0 {
+	isFromElsewhere := u.GetHome() != t.s.region && u.GetMoves() == 0
+	if t.version < VersionRooms || !t.isShardOf(u.GetUser()) || !isPerson || isFromElsewhere {
 		return nil
 	}
 	x := &logpb.Newcomer{User: u.GetUser(), Home: u.GetHome()}
