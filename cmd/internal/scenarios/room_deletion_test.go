@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -141,5 +142,30 @@ func TestStandbyCopiesAHiddenRoom(t *testing.T) {
 		w.aa.injectServerEvent(tea, &event.Event{Kind: event.KindSetting, Text: event.SettingRestored})
 		w.bb.waitForRole(tea, "ann", event.RoleOwner)
 		require.Equal(t, []string{"secret"}, w.bb.messages(tea, history.Query{Limit: 10, LocalOnly: true}))
+	})
+}
+
+func TestRestoredRoomLacksWhatWasDeletedWhileItWasHidden(t *testing.T) {
+	run(t, worldtest.Config{}, func(t *testing.T, w *world) {
+		aa, token := w.aa, w.Token("ann", "aa")
+		tea := w.publicRoom("ann", "tea", "")
+		w.bb.user("ben")
+		w.add(tea, "ann", "ben")
+		code, response := aa.api(http.MethodPost, "/v1/bots", token, `{"name": "x", "convs": ["`+tea.id.String()+`"]}`)
+		require.Equal(t, http.StatusOK, code, response)
+		aa.say(tea, "ann", "secret")
+		w.deleteWithoutCC(tea)
+
+		code, response = aa.api(http.MethodDelete, "/v1/bots/x", token, "")
+		require.Equal(t, http.StatusNoContent, code, response)
+		_, err := aa.Eraser.EraseLocal(w.ctx, "ann", false)
+		require.NoError(t, err)
+		aa.injectServerEvent(tea, &event.Event{Kind: event.KindSetting, Text: event.SettingRestored})
+		w.bb.waitForRole(tea, "ben", event.RoleMember)
+		for _, s := range []*site{aa, w.bb} {
+			w.Eventually(s.Name()+" has the restored room", func() bool { return !s.view(tea.id).Settings.IsHidden() })
+			require.Equal(t, 2, s.view(tea.id).MemberCount)
+			require.False(t, s.showsSecret(tea))
+		}
 	})
 }

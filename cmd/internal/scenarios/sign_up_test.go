@@ -95,7 +95,9 @@ func (s *site) api(method, path, token, body string) (code int, response map[str
 	answer, err := s.w.HTTP.Do(r)
 	require.NoError(s.t, err)
 	defer answer.Body.Close()
-	require.NoError(s.t, json.NewDecoder(answer.Body).Decode(&response))
+	if answer.StatusCode != http.StatusNoContent {
+		require.NoError(s.t, json.NewDecoder(answer.Body).Decode(&response))
+	}
 	return answer.StatusCode, response
 }
 

@@ -208,7 +208,7 @@ func deleteBot(ctx context.Context, s *Session, id uint64, bot *logpb.Bot) (wire
 		return nil, err
 	}
 	for _, shard := range s.Region.Shards() {
-		views, err := shard.Conversations(ctx, user, 0)
+		views, err := shard.StoredConversations(ctx, user)
 		if err != nil {
 			return nil, err
 		}
@@ -216,7 +216,8 @@ func deleteBot(ctx context.Context, s *Session, id uint64, bot *logpb.Bot) (wire
 			_, err := s.execute(ctx, id, v.ID, &logpb.Command{RemoveMembers: &logpb.ConversationChange{
 				Conv: v.ID[:], By: user, Members: []*logpb.Member{{User: user}},
 			}})
-			if err != nil {
+			refused := (*state.Refusal)(nil)
+			if isGone := errors.As(err, &refused) && refused.Code == state.NotFound; err != nil && !isGone {
 				return nil, err
 			}
 		}

@@ -54,7 +54,11 @@ func (t *txn) removeMembers(m *logpb.ConversationChange) (Result, error) {
 	if err != nil {
 		return refuse(BadRequest, "conv: %v", err), nil
 	}
-	c, actor, err := t.memberOf(id, m.GetBy())
+	memberOf := t.memberOf
+	if users := m.GetMembers(); IsBot(m.GetBy()) && len(users) == 1 && users[0].GetUser() == m.GetBy() {
+		memberOf = t.storedMemberOf // a deleted bot must not return with a hidden room
+	}
+	c, actor, err := memberOf(id, m.GetBy())
 	if err != nil {
 		return Result{}, err
 	}
