@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -34,6 +35,11 @@ func (m *Moves) CheckMove(ctx context.Context, user, newHome string) error {
 	room, others := rooms[0], ""
 	if len(rooms) > 1 {
 		others = fmt.Sprintf(", and in %d more that %s cannot store", len(rooms)-1, newHome)
+	}
+	if room.Settings.IsHidden() { // nobody can leave it
+		return fmt.Errorf("%w: %s is in room %s of zone %s, which was deleted but may still be restored%s: "+
+			"try again once all regions have confirmed the deletion, or after about %s",
+			ErrOutsideZone, user, room.ID, room.Zone.GetName(), others, room.HiddenUntil().UTC().Format(time.RFC3339))
 	}
 	if room.Zone.Allows(newHome) {
 		return fmt.Errorf("%w: %s is in room %s of zone %s%s: "+

@@ -21,8 +21,6 @@ import (
 // a pinned room's zone can deactivate its owner too, so the question names only rows.
 
 const (
-	// maxHidden is how long a deletion waits for confirmations. After that, any region makes it final.
-	maxHidden = 24 * time.Hour
 	// catchUpTime is how long a new leader treats no deletion as overdue. Its region may have been down, and may have
 	// yet to learn that the room was restored.
 	catchUpTime = 10 * time.Minute
@@ -89,7 +87,7 @@ func (f *finalizer) run(ctx context.Context, log *slog.Logger) {
 func (f *finalizer) step(ctx context.Context, hidden []*logpb.HiddenRoom, now time.Time) error {
 	var overdue, own []*logpb.HiddenRoom
 	for _, x := range hidden {
-		if now.Sub(time.UnixMilli(x.GetSince())) >= maxHidden && now.Sub(f.startedAt) >= catchUpTime {
+		if now.Sub(time.UnixMilli(x.GetSince())) >= state.MaxHidden && now.Sub(f.startedAt) >= catchUpTime {
 			overdue = append(overdue, x)
 		} else if event.RegionOf(x.GetDeletion().GetOrigin()) == f.cfg.Region {
 			own = append(own, x)

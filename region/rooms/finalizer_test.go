@@ -100,14 +100,14 @@ func TestOnlyTheDeletingRegionAsksForConfirmations(t *testing.T) {
 	d := newDeletion(t)
 	d.cfg.Region, d.other.end = "yy", &logpb.LinkPosition{Origin: otherOrigin}
 	require.False(t, d.isFinalAfter(0))
-	require.True(t, d.isFinalAfter(maxHidden+time.Minute))
+	require.True(t, d.isFinalAfter(state.MaxHidden+time.Minute))
 }
 
 func TestDeletionWaitsADayForAnUnreachableRegion(t *testing.T) {
 	d := newDeletion(t)
 	d.other.err = shard.ErrUnavailable
-	require.False(t, d.isFinalAfter(maxHidden-time.Minute))
-	d.startedAt = time.Now().Add(maxHidden)
-	require.False(t, d.isFinalAfter(maxHidden+time.Minute), "a new leader catches up first")
-	require.True(t, d.isFinalAfter(maxHidden+catchUpTime))
+	require.False(t, d.isFinalAfter(state.MaxHidden-time.Minute))
+	d.startedAt = time.Now().Add(state.MaxHidden)
+	require.False(t, d.isFinalAfter(state.MaxHidden+time.Minute), "a new leader catches up first")
+	require.True(t, d.isFinalAfter(state.MaxHidden+catchUpTime))
 }

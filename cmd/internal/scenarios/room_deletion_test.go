@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
+	"github.com/parley-chat/parley/region/homes"
 )
 
 // waitForSettings waits until a room is in a state here, such as (*logpb.RoomSettings).IsHidden.
@@ -167,5 +169,21 @@ func TestRestoredRoomLacksWhatWasDeletedWhileItWasHidden(t *testing.T) {
 			require.Equal(t, 2, s.view(tea.id).MemberCount)
 			require.False(t, s.showsSecret(tea))
 		}
+	})
+}
+
+func TestMoveOutOfAZoneWaitsUntilADeletionIsFinal(t *testing.T) {
+	run(t, zoneHeldBy("aa"), func(t *testing.T, w *world) {
+		legal := w.publicRoom("ann", "legal", "ab")
+		w.cc.stop()
+		require.NoError(t, w.aa.user("ann").DeleteRoom(w.ctx, legal.id))
+		err := w.aa.Moves.CheckMove(w.ctx, "ann", "cc")
+		require.ErrorIs(t, err, homes.ErrOutsideZone)
+		require.ErrorContains(t, err, "was deleted but may still be restored")
+		require.ErrorContains(t, err, time.Now().Add(24*time.Hour).UTC().Format(time.DateOnly))
+
+		w.cc.start()
+		w.aa.waitForSettings(legal, (*logpb.RoomSettings).IsDeleted)
+		require.NoError(t, w.aa.Moves.CheckMove(w.ctx, "ann", "cc"))
 	})
 }

@@ -3,6 +3,7 @@ package state
 import (
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -22,6 +23,9 @@ import (
 // versionHiddenRooms is the first version of entries in which a deletion hides its room.
 const versionHiddenRooms = 5
 
+// MaxHidden is how long a deletion waits for confirmations. After that, any region makes it final.
+const MaxHidden = 24 * time.Hour
+
 // visibilityPair is like an element of settingPairs, but no request can name its texts.
 var visibilityPair = [2]string{logpb.SettingHidden, event.SettingRestored}
 
@@ -38,6 +42,11 @@ func visibilityIn(x *logpb.RoomSettings) *logpb.RoomSetting {
 		}
 	}
 	return nil
+}
+
+// HiddenUntil estimates when the deletion of a hidden room stops waiting for confirmations.
+func (v *View) HiddenUntil() time.Time {
+	return time.UnixMilli(settingPlace(visibilityIn(v.Settings)).Stamp.TS).Add(MaxHidden)
 }
 
 // visibilitySettings returns the settings that a former replica needs, or nil.
