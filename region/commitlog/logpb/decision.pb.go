@@ -270,7 +270,8 @@ func (x *Decision) GetRows() []*Pos {
 	return nil
 }
 
-// Basis is the authority on which a command rests. All events of the command have the same, apart from unchanged.
+// Basis is the authority on which a command rests. All events of the command have the same, apart from unchanged
+// and seniorities.
 type Basis struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
@@ -281,6 +282,7 @@ type Basis struct {
 	AccountSeen   []*Pos                 `protobuf:"bytes,6,rep,name=account_seen,json=accountSeen,proto3" json:"account_seen,omitempty"` // the decisions about the user's account that the region had
 	Deactivation  *Pos                   `protobuf:"bytes,7,opt,name=deactivation,proto3" json:"deactivation,omitempty"`                  // the command hands over a room for this deactivation of the user
 	Unchanged     []*RightChange         `protobuf:"bytes,8,rep,name=unchanged,proto3" json:"unchanged,omitempty"`                        // those of an event's changes that changed nothing in its region
+	Seniorities   []*Place               `protobuf:"bytes,2490,rep,name=seniorities,proto3" json:"seniorities,omitempty"`                 // of a restriction or an undo: one for each of the event's members
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -367,6 +369,13 @@ func (x *Basis) GetDeactivation() *Pos {
 func (x *Basis) GetUnchanged() []*RightChange {
 	if x != nil {
 		return x.Unchanged
+	}
+	return nil
+}
+
+func (x *Basis) GetSeniorities() []*Place {
+	if x != nil {
+		return x.Seniorities
 	}
 	return nil
 }
@@ -542,7 +551,7 @@ const file_region_commitlog_logpb_decision_proto_rawDesc = "" +
 	"\ais_undo\x18\b \x01(\bR\x06isUndo\x12#\n" +
 	"\rlacks_account\x18\t \x01(\bR\flacksAccount\x12&\n" +
 	"\x04rows\x18\n" +
-	" \x03(\v2\x12.parley.log.v1.PosR\x04rows\"\x82\x03\n" +
+	" \x03(\v2\x12.parley.log.v1.PosR\x04rows\"\xbb\x03\n" +
 	"\x05Basis\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12-\n" +
 	"\x04rank\x18\x02 \x01(\x0e2\x19.parley.log.v1.Basis.RankR\x04rank\x12\x19\n" +
@@ -551,7 +560,8 @@ const file_region_commitlog_logpb_decision_proto_rawDesc = "" +
 	"\x03row\x18\x05 \x01(\x04R\x03row\x125\n" +
 	"\faccount_seen\x18\x06 \x03(\v2\x12.parley.log.v1.PosR\vaccountSeen\x126\n" +
 	"\fdeactivation\x18\a \x01(\v2\x12.parley.log.v1.PosR\fdeactivation\x128\n" +
-	"\tunchanged\x18\b \x03(\v2\x1a.parley.log.v1.RightChangeR\tunchanged\"G\n" +
+	"\tunchanged\x18\b \x03(\v2\x1a.parley.log.v1.RightChangeR\tunchanged\x127\n" +
+	"\vseniorities\x18\xba\x13 \x03(\v2\x14.parley.log.v1.PlaceR\vseniorities\"G\n" +
 	"\x04Rank\x12\b\n" +
 	"\x04NONE\x10\x00\x12\v\n" +
 	"\aVISITOR\x10\x01\x12\n" +
@@ -609,6 +619,7 @@ var file_region_commitlog_logpb_decision_proto_goTypes = []any{
 	(*RightChange)(nil), // 4: parley.log.v1.RightChange
 	(*Warrant)(nil),     // 5: parley.log.v1.Warrant
 	(*Pos)(nil),         // 6: parley.log.v1.Pos
+	(*Place)(nil),       // 7: parley.log.v1.Place
 }
 var file_region_commitlog_logpb_decision_proto_depIdxs = []int32{
 	6,  // 0: parley.log.v1.Decision.seen:type_name -> parley.log.v1.Pos
@@ -619,13 +630,14 @@ var file_region_commitlog_logpb_decision_proto_depIdxs = []int32{
 	6,  // 5: parley.log.v1.Basis.account_seen:type_name -> parley.log.v1.Pos
 	6,  // 6: parley.log.v1.Basis.deactivation:type_name -> parley.log.v1.Pos
 	4,  // 7: parley.log.v1.Basis.unchanged:type_name -> parley.log.v1.RightChange
-	0,  // 8: parley.log.v1.RightChange.right:type_name -> parley.log.v1.Right
-	3,  // 9: parley.log.v1.Warrant.basis:type_name -> parley.log.v1.Basis
-	10, // [10:10] is the sub-list for method output_type
-	10, // [10:10] is the sub-list for method input_type
-	10, // [10:10] is the sub-list for extension type_name
-	10, // [10:10] is the sub-list for extension extendee
-	0,  // [0:10] is the sub-list for field type_name
+	7,  // 8: parley.log.v1.Basis.seniorities:type_name -> parley.log.v1.Place
+	0,  // 9: parley.log.v1.RightChange.right:type_name -> parley.log.v1.Right
+	3,  // 10: parley.log.v1.Warrant.basis:type_name -> parley.log.v1.Basis
+	11, // [11:11] is the sub-list for method output_type
+	11, // [11:11] is the sub-list for method input_type
+	11, // [11:11] is the sub-list for extension type_name
+	11, // [11:11] is the sub-list for extension extendee
+	0,  // [0:11] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_decision_proto_init() }

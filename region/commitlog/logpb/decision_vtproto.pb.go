@@ -169,6 +169,22 @@ func (m *Basis) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if len(m.Seniorities) > 0 {
+		for iNdEx := len(m.Seniorities) - 1; iNdEx >= 0; iNdEx-- {
+			size, err := m.Seniorities[iNdEx].MarshalToSizedBufferVT(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = protohelpers.EncodeVarint(dAtA, i, uint64(size))
+			i--
+			dAtA[i] = 0x1
+			i--
+			dAtA[i] = 0x9b
+			i--
+			dAtA[i] = 0xd2
+		}
+	}
 	if len(m.Unchanged) > 0 {
 		for iNdEx := len(m.Unchanged) - 1; iNdEx >= 0; iNdEx-- {
 			size, err := m.Unchanged[iNdEx].MarshalToSizedBufferVT(dAtA[:i])
@@ -467,6 +483,12 @@ func (m *Basis) SizeVT() (n int) {
 		for _, e := range m.Unchanged {
 			l = e.SizeVT()
 			n += 1 + l + protohelpers.SizeOfVarint(uint64(l))
+		}
+	}
+	if len(m.Seniorities) > 0 {
+		for _, e := range m.Seniorities {
+			l = e.SizeVT()
+			n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 		}
 	}
 	n += len(m.unknownFields)
@@ -1083,6 +1105,40 @@ func (m *Basis) UnmarshalVT(dAtA []byte) error {
 			}
 			m.Unchanged = append(m.Unchanged, &RightChange{})
 			if err := m.Unchanged[len(m.Unchanged)-1].UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 2490:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Seniorities", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Seniorities = append(m.Seniorities, &Place{})
+			if err := m.Seniorities[len(m.Seniorities)-1].UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
 				return err
 			}
 			iNdEx = postIndex

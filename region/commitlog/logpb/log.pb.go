@@ -567,6 +567,7 @@ type Membership struct {
 	Origin        string                 `protobuf:"bytes,5,opt,name=origin,proto3" json:"origin,omitempty"`
 	NextHome      string                 `protobuf:"bytes,6,opt,name=next_home,json=nextHome,proto3" json:"next_home,omitempty"` // as in UserHome, with the same count of moves
 	Moves         uint32                 `protobuf:"varint,7,opt,name=moves,proto3" json:"moves,omitempty"`
+	Since         *Place                 `protobuf:"bytes,2490,opt,name=since,proto3" json:"since,omitempty"` // from version 5 on: the join that gives the user's seniority, unless it is that event
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -648,6 +649,13 @@ func (x *Membership) GetMoves() uint32 {
 		return x.Moves
 	}
 	return 0
+}
+
+func (x *Membership) GetSince() *Place {
+	if x != nil {
+		return x.Since
+	}
+	return nil
 }
 
 // ConversationSnapshot is what a region needs to start a replica of a conversation.
@@ -1017,6 +1025,7 @@ type Role struct {
 	Ts            int64                  `protobuf:"varint,3,opt,name=ts,proto3" json:"ts,omitempty"` // stamp and origin of the event that changed it
 	N             uint32                 `protobuf:"varint,4,opt,name=n,proto3" json:"n,omitempty"`
 	Origin        string                 `protobuf:"bytes,5,opt,name=origin,proto3" json:"origin,omitempty"`
+	Since         *Place                 `protobuf:"bytes,2490,opt,name=since,proto3" json:"since,omitempty"` // as in Membership: the promotion
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1084,6 +1093,13 @@ func (x *Role) GetOrigin() string {
 		return x.Origin
 	}
 	return ""
+}
+
+func (x *Role) GetSince() *Place {
+	if x != nil {
+		return x.Since
+	}
+	return nil
 }
 
 // Gap is a range of an origin's events that no reachable region had. Some may have arrived since.
@@ -6843,7 +6859,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x06Member\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x12\x12\n" +
-	"\x04role\x18\x03 \x01(\tR\x04role\"\xb8\x01\n" +
+	"\x04role\x18\x03 \x01(\tR\x04role\"\xe5\x01\n" +
 	"\n" +
 	"Membership\x12-\n" +
 	"\x06member\x18\x01 \x01(\v2\x15.parley.log.v1.MemberR\x06member\x12\x12\n" +
@@ -6852,7 +6868,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x01n\x18\x04 \x01(\rR\x01n\x12\x16\n" +
 	"\x06origin\x18\x05 \x01(\tR\x06origin\x12\x1b\n" +
 	"\tnext_home\x18\x06 \x01(\tR\bnextHome\x12\x14\n" +
-	"\x05moves\x18\a \x01(\rR\x05moves\"\x80\x06\n" +
+	"\x05moves\x18\a \x01(\rR\x05moves\x12+\n" +
+	"\x05since\x18\xba\x13 \x01(\v2\x14.parley.log.v1.PlaceR\x05since\"\x80\x06\n" +
 	"\x14ConversationSnapshot\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -6890,13 +6907,14 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x02ts\x18\x02 \x01(\x03R\x02ts\x12\f\n" +
 	"\x01n\x18\x03 \x01(\rR\x01n\x12\x16\n" +
 	"\x06origin\x18\x04 \x01(\tR\x06origin\x12\x11\n" +
-	"\x03seq\x18\xd2\x06 \x01(\x04R\x03seq\"d\n" +
+	"\x03seq\x18\xd2\x06 \x01(\x04R\x03seq\"\x91\x01\n" +
 	"\x04Role\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\tR\x04role\x12\x0e\n" +
 	"\x02ts\x18\x03 \x01(\x03R\x02ts\x12\f\n" +
 	"\x01n\x18\x04 \x01(\rR\x01n\x12\x16\n" +
-	"\x06origin\x18\x05 \x01(\tR\x06origin\"G\n" +
+	"\x06origin\x18\x05 \x01(\tR\x06origin\x12+\n" +
+	"\x05since\x18\xba\x13 \x01(\v2\x14.parley.log.v1.PlaceR\x05since\"G\n" +
 	"\x03Gap\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\x04R\x05after\x12\x12\n" +
@@ -7586,214 +7604,217 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*Row)(nil),                  // 65: parley.log.v1.Row
 	(*ConversationInfo)(nil),     // 66: parley.log.v1.ConversationInfo
 	(*Pos)(nil),                  // 67: parley.log.v1.Pos
-	(*Ban)(nil),                  // 68: parley.log.v1.Ban
-	(*Decision)(nil),             // 69: parley.log.v1.Decision
-	(*RoomSettings)(nil),         // 70: parley.log.v1.RoomSettings
-	(*Zone)(nil),                 // 71: parley.log.v1.Zone
-	(*FieldStamps)(nil),          // 72: parley.log.v1.FieldStamps
-	(*SignUpRule)(nil),           // 73: parley.log.v1.SignUpRule
-	(*Report)(nil),               // 74: parley.log.v1.Report
-	(*AddRecords)(nil),           // 75: parley.log.v1.AddRecords
-	(*Retention)(nil),            // 76: parley.log.v1.Retention
-	(*Measurements)(nil),         // 77: parley.log.v1.Measurements
-	(*AuditEntry)(nil),           // 78: parley.log.v1.AuditEntry
-	(*Seen)(nil),                 // 79: parley.log.v1.Seen
-	(*Binding)(nil),              // 80: parley.log.v1.Binding
-	(*Reservation)(nil),          // 81: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 82: parley.log.v1.LoginChange
-	(*Login)(nil),                // 83: parley.log.v1.Login
-	(*HiddenRoom)(nil),           // 84: parley.log.v1.HiddenRoom
-	(*Newcomers)(nil),            // 85: parley.log.v1.Newcomers
-	(*Account)(nil),              // 86: parley.log.v1.Account
-	(*KeysInUse)(nil),            // 87: parley.log.v1.KeysInUse
-	(*Placement)(nil),            // 88: parley.log.v1.Placement
-	(*Warrant)(nil),              // 89: parley.log.v1.Warrant
-	(*RecordSet)(nil),            // 90: parley.log.v1.RecordSet
-	(*DeliveryTrace)(nil),        // 91: parley.log.v1.DeliveryTrace
+	(*Place)(nil),                // 68: parley.log.v1.Place
+	(*Ban)(nil),                  // 69: parley.log.v1.Ban
+	(*Decision)(nil),             // 70: parley.log.v1.Decision
+	(*RoomSettings)(nil),         // 71: parley.log.v1.RoomSettings
+	(*Zone)(nil),                 // 72: parley.log.v1.Zone
+	(*FieldStamps)(nil),          // 73: parley.log.v1.FieldStamps
+	(*SignUpRule)(nil),           // 74: parley.log.v1.SignUpRule
+	(*Report)(nil),               // 75: parley.log.v1.Report
+	(*AddRecords)(nil),           // 76: parley.log.v1.AddRecords
+	(*Retention)(nil),            // 77: parley.log.v1.Retention
+	(*Measurements)(nil),         // 78: parley.log.v1.Measurements
+	(*AuditEntry)(nil),           // 79: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 80: parley.log.v1.Seen
+	(*Binding)(nil),              // 81: parley.log.v1.Binding
+	(*Reservation)(nil),          // 82: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 83: parley.log.v1.LoginChange
+	(*Login)(nil),                // 84: parley.log.v1.Login
+	(*HiddenRoom)(nil),           // 85: parley.log.v1.HiddenRoom
+	(*Newcomers)(nil),            // 86: parley.log.v1.Newcomers
+	(*Account)(nil),              // 87: parley.log.v1.Account
+	(*KeysInUse)(nil),            // 88: parley.log.v1.KeysInUse
+	(*Placement)(nil),            // 89: parley.log.v1.Placement
+	(*Warrant)(nil),              // 90: parley.log.v1.Warrant
+	(*RecordSet)(nil),            // 91: parley.log.v1.RecordSet
+	(*DeliveryTrace)(nil),        // 92: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	4,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
 	67,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
 	2,   // 2: parley.log.v1.Event.files:type_name -> parley.log.v1.File
 	4,   // 3: parley.log.v1.Membership.member:type_name -> parley.log.v1.Member
-	5,   // 4: parley.log.v1.ConversationSnapshot.memberships:type_name -> parley.log.v1.Membership
-	67,  // 5: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
-	10,  // 6: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
-	11,  // 7: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
-	9,   // 8: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
-	68,  // 9: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
-	69,  // 10: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
-	8,   // 11: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
-	7,   // 12: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
-	70,  // 13: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
-	71,  // 14: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
-	67,  // 15: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
-	67,  // 16: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
-	17,  // 17: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
-	12,  // 18: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
-	67,  // 19: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
-	67,  // 20: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
-	67,  // 21: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
-	67,  // 22: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
-	67,  // 23: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
-	67,  // 24: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
-	16,  // 25: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
-	16,  // 26: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
-	67,  // 27: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
-	67,  // 28: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
-	67,  // 29: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	72,  // 30: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	19,  // 31: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
-	20,  // 32: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
-	54,  // 33: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
-	30,  // 34: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	73,  // 35: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	1,   // 36: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
-	37,  // 37: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
-	37,  // 38: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
-	37,  // 39: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
-	37,  // 40: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
-	38,  // 41: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
-	11,  // 42: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
-	36,  // 43: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
-	38,  // 44: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
-	34,  // 45: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
-	35,  // 46: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
-	33,  // 47: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	74,  // 48: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
-	75,  // 49: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
-	74,  // 50: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
-	37,  // 51: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
-	76,  // 52: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
-	77,  // 53: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	78,  // 54: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	79,  // 55: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
-	21,  // 56: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	80,  // 57: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	80,  // 58: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	81,  // 59: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	81,  // 60: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	82,  // 61: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	83,  // 62: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
-	11,  // 63: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
-	13,  // 64: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
-	37,  // 65: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	37,  // 66: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
-	37,  // 67: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	84,  // 68: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
-	52,  // 69: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	85,  // 70: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
-	26,  // 71: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	31,  // 72: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
-	27,  // 73: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
-	28,  // 74: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
-	29,  // 75: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	86,  // 76: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
-	23,  // 77: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
-	32,  // 78: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	39,  // 79: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	41,  // 80: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
-	53,  // 81: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	47,  // 82: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	49,  // 83: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	38,  // 84: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	30,  // 85: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	51,  // 86: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	44,  // 87: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	52,  // 88: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	73,  // 89: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	87,  // 90: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
-	88,  // 91: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
-	22,  // 92: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
-	67,  // 93: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
-	89,  // 94: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
-	38,  // 95: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	38,  // 96: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	67,  // 97: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	8,   // 98: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	67,  // 99: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	1,   // 100: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	67,  // 101: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	4,   // 102: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	67,  // 103: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	71,  // 104: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	21,  // 105: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	39,  // 106: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	80,  // 107: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	83,  // 108: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
-	42,  // 109: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	23,  // 110: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	78,  // 111: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
-	76,  // 112: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
-	74,  // 113: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
-	90,  // 114: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
-	86,  // 115: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	49,  // 116: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	72,  // 117: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	40,  // 118: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	39,  // 119: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	40,  // 120: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	45,  // 121: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	46,  // 122: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	43,  // 123: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	72,  // 124: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	45,  // 125: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	46,  // 126: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	43,  // 127: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	67,  // 128: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	67,  // 129: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	67,  // 130: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	48,  // 131: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	48,  // 132: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	48,  // 133: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	48,  // 134: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	89,  // 135: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
-	50,  // 136: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	4,   // 137: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	50,  // 138: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	4,   // 139: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	56,  // 140: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	55,  // 141: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 142: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
-	1,   // 143: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	6,   // 144: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	57,  // 145: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	11,  // 146: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	91,  // 147: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	38,  // 148: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	67,  // 149: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	67,  // 150: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	67,  // 151: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	61,  // 152: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	60,  // 153: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	10,  // 154: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	67,  // 155: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	67,  // 156: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	8,   // 157: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	70,  // 158: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	71,  // 159: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	67,  // 160: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	19,  // 161: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	25,  // 162: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	67,  // 163: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	30,  // 164: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	73,  // 165: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	66,  // 166: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	6,   // 167: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	11,  // 168: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	91,  // 169: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	38,  // 170: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	11,  // 171: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	67,  // 172: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	4,   // 173: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	11,  // 174: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	70,  // 175: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	71,  // 176: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	177, // [177:177] is the sub-list for method output_type
-	177, // [177:177] is the sub-list for method input_type
-	177, // [177:177] is the sub-list for extension type_name
-	177, // [177:177] is the sub-list for extension extendee
-	0,   // [0:177] is the sub-list for field type_name
+	68,  // 4: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
+	5,   // 5: parley.log.v1.ConversationSnapshot.memberships:type_name -> parley.log.v1.Membership
+	67,  // 6: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
+	10,  // 7: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
+	11,  // 8: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
+	9,   // 9: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
+	69,  // 10: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
+	70,  // 11: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
+	8,   // 12: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
+	7,   // 13: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
+	71,  // 14: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
+	72,  // 15: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
+	67,  // 16: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
+	68,  // 17: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
+	67,  // 18: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
+	17,  // 19: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
+	12,  // 20: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
+	67,  // 21: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
+	67,  // 22: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
+	67,  // 23: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
+	67,  // 24: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
+	67,  // 25: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
+	67,  // 26: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
+	16,  // 27: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
+	16,  // 28: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
+	67,  // 29: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
+	67,  // 30: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
+	67,  // 31: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
+	73,  // 32: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	19,  // 33: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
+	20,  // 34: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
+	54,  // 35: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
+	30,  // 36: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	74,  // 37: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	1,   // 38: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
+	37,  // 39: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
+	37,  // 40: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
+	37,  // 41: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
+	37,  // 42: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
+	38,  // 43: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
+	11,  // 44: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
+	36,  // 45: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
+	38,  // 46: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
+	34,  // 47: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
+	35,  // 48: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
+	33,  // 49: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
+	75,  // 50: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
+	76,  // 51: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
+	75,  // 52: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
+	37,  // 53: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
+	77,  // 54: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	78,  // 55: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	79,  // 56: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	80,  // 57: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	21,  // 58: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
+	81,  // 59: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	81,  // 60: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	82,  // 61: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	82,  // 62: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	83,  // 63: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	84,  // 64: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	11,  // 65: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
+	13,  // 66: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
+	37,  // 67: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	37,  // 68: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
+	37,  // 69: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
+	85,  // 70: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
+	52,  // 71: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	86,  // 72: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	26,  // 73: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
+	31,  // 74: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	27,  // 75: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
+	28,  // 76: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
+	29,  // 77: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
+	87,  // 78: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	23,  // 79: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
+	32,  // 80: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	39,  // 81: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	41,  // 82: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
+	53,  // 83: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	47,  // 84: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	49,  // 85: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	38,  // 86: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	30,  // 87: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
+	51,  // 88: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	44,  // 89: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	52,  // 90: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	74,  // 91: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	88,  // 92: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
+	89,  // 93: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	22,  // 94: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
+	67,  // 95: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
+	90,  // 96: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
+	38,  // 97: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	38,  // 98: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	67,  // 99: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	8,   // 100: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	67,  // 101: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	1,   // 102: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	67,  // 103: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	4,   // 104: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	67,  // 105: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	72,  // 106: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	21,  // 107: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	39,  // 108: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	81,  // 109: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	84,  // 110: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
+	42,  // 111: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	23,  // 112: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	79,  // 113: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
+	77,  // 114: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
+	75,  // 115: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
+	91,  // 116: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
+	87,  // 117: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	49,  // 118: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	73,  // 119: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	40,  // 120: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	39,  // 121: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	40,  // 122: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	45,  // 123: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	46,  // 124: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	43,  // 125: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	73,  // 126: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	45,  // 127: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	46,  // 128: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	43,  // 129: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	67,  // 130: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	67,  // 131: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	67,  // 132: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	48,  // 133: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	48,  // 134: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	48,  // 135: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	48,  // 136: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	90,  // 137: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
+	50,  // 138: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	4,   // 139: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	50,  // 140: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	4,   // 141: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	56,  // 142: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	55,  // 143: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 144: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
+	1,   // 145: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	6,   // 146: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	57,  // 147: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	11,  // 148: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	92,  // 149: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	38,  // 150: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	67,  // 151: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	67,  // 152: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	67,  // 153: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	61,  // 154: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	60,  // 155: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	10,  // 156: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	67,  // 157: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	67,  // 158: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	8,   // 159: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	71,  // 160: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	72,  // 161: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	67,  // 162: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	19,  // 163: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	25,  // 164: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	67,  // 165: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	30,  // 166: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	74,  // 167: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	66,  // 168: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	6,   // 169: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	11,  // 170: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	92,  // 171: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	38,  // 172: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	11,  // 173: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	67,  // 174: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	4,   // 175: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	11,  // 176: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	71,  // 177: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	72,  // 178: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	179, // [179:179] is the sub-list for method output_type
+	179, // [179:179] is the sub-list for method input_type
+	179, // [179:179] is the sub-list for extension type_name
+	179, // [179:179] is the sub-list for extension extendee
+	0,   // [0:179] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }

@@ -76,6 +76,67 @@ func (x *Pos) GetSeq() uint64 {
 	return 0
 }
 
+// Place is where an event sorts in its conversation.
+type Place struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Ts            int64                  `protobuf:"varint,1,opt,name=ts,proto3" json:"ts,omitempty"`
+	N             uint32                 `protobuf:"varint,2,opt,name=n,proto3" json:"n,omitempty"`
+	Origin        string                 `protobuf:"bytes,3,opt,name=origin,proto3" json:"origin,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Place) Reset() {
+	*x = Place{}
+	mi := &file_region_commitlog_logpb_position_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Place) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Place) ProtoMessage() {}
+
+func (x *Place) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_position_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Place.ProtoReflect.Descriptor instead.
+func (*Place) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_position_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *Place) GetTs() int64 {
+	if x != nil {
+		return x.Ts
+	}
+	return 0
+}
+
+func (x *Place) GetN() uint32 {
+	if x != nil {
+		return x.N
+	}
+	return 0
+}
+
+func (x *Place) GetOrigin() string {
+	if x != nil {
+		return x.Origin
+	}
+	return ""
+}
+
 var File_region_commitlog_logpb_position_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_position_proto_rawDesc = "" +
@@ -83,7 +144,11 @@ const file_region_commitlog_logpb_position_proto_rawDesc = "" +
 	"%region/commitlog/logpb/position.proto\x12\rparley.log.v1\"/\n" +
 	"\x03Pos\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x10\n" +
-	"\x03seq\x18\x02 \x01(\x04R\x03seqB6Z4github.com/parley-chat/parley/region/commitlog/logpbb\x06proto3"
+	"\x03seq\x18\x02 \x01(\x04R\x03seq\"=\n" +
+	"\x05Place\x12\x0e\n" +
+	"\x02ts\x18\x01 \x01(\x03R\x02ts\x12\f\n" +
+	"\x01n\x18\x02 \x01(\rR\x01n\x12\x16\n" +
+	"\x06origin\x18\x03 \x01(\tR\x06originB6Z4github.com/parley-chat/parley/region/commitlog/logpbb\x06proto3"
 
 var (
 	file_region_commitlog_logpb_position_proto_rawDescOnce sync.Once
@@ -97,9 +162,10 @@ func file_region_commitlog_logpb_position_proto_rawDescGZIP() []byte {
 	return file_region_commitlog_logpb_position_proto_rawDescData
 }
 
-var file_region_commitlog_logpb_position_proto_msgTypes = make([]protoimpl.MessageInfo, 1)
+var file_region_commitlog_logpb_position_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
 var file_region_commitlog_logpb_position_proto_goTypes = []any{
-	(*Pos)(nil), // 0: parley.log.v1.Pos
+	(*Pos)(nil),   // 0: parley.log.v1.Pos
+	(*Place)(nil), // 1: parley.log.v1.Place
 }
 var file_region_commitlog_logpb_position_proto_depIdxs = []int32{
 	0, // [0:0] is the sub-list for method output_type
@@ -120,7 +186,7 @@ func file_region_commitlog_logpb_position_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_position_proto_rawDesc), len(file_region_commitlog_logpb_position_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   1,
+			NumMessages:   2,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -43,7 +43,7 @@ func (r Reader) activityConversation(conv event.Conv, q *logpb.ActivityQuery) (*
 		user:          q.GetUser(),
 		isUnreadOnly:  q.GetUnread(),
 		read:          logpb.ToCursor(mark.GetUpto()),
-		joined:        positionOf(conv, membershipPlace(membership).Stamp, event.ID{}),
+		joined:        positionOf(conv, placeOr(membership.GetSince(), membershipPlace(membership)).Stamp, event.ID{}),
 		expiredBefore: v.ExpiredBefore,
 	}, err
 }

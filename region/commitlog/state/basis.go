@@ -29,7 +29,7 @@ func (t *txn) actAs(c *conversation, user string, rank logpb.Basis_Rank) error {
 	}
 	membership, err := t.membership(c, user)
 	role, roleErr := t.role(c.id, user)
-	since := membershipPlace(membership).Stamp.Max(rolePlace(role).Stamp)
+	since := t.seniorityOf(membership).Stamp.Max(roleSeniority(role).Stamp)
 	t.basis.SinceTs, t.basis.SinceN = since.Packed(), uint32(since.N)
 	return errors.Join(err, roleErr)
 }
@@ -70,7 +70,12 @@ func (t *txn) addBasis(c *conversation, e *event.Event) (err error) {
 	if basis == nil {
 		basis = &logpb.Basis{Row: t.s.meta.GetRows() + 1}
 	}
-	defer func() { basis.Unchanged = nil }()
+	defer func() { basis.Unchanged, basis.Seniorities = nil, nil }()
+	if restricts(d) || isUndo(e) {
+		if basis.Seniorities, err = t.senioritiesBefore(c, e); err != nil {
+			return err
+		}
+	}
 	for _, x := range d.GetChanges() {
 		if e.Kind == event.KindJoin {
 			break // nobody joins twice

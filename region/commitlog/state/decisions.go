@@ -111,7 +111,7 @@ func (t *txn) decisionOf(c *conversation, e *event.Event) *logpb.Decision {
 	for _, x := range changes {
 		x.WasHeld = x.GetIsGrant() == isUnchanged[authority.RightOf(x)]
 	}
-	d.Basis, d.IsUndo, basis.Unchanged = basis, isUndo(e), nil
+	d.Basis, d.IsUndo, basis.Unchanged, basis.Seniorities = basis, isUndo(e), nil, nil
 	return d
 }
 

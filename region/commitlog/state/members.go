@@ -166,7 +166,7 @@ func (t *txn) applyMemberEvent(c *conversation, e *event.Event, row *EventAdded)
 	info := c.info()
 	row.Info = info
 	received := membershipsIn(e)
-	if e.Kind == event.KindJoin {
+	if e.Kind == event.KindJoin && (t.version < VersionDecisions || !isUndo(e)) {
 		if err := t.raiseReadMarks(c, received, e.Before.With(e.Origin, e.Seq)); err != nil {
 			return err
 		}
@@ -202,11 +202,11 @@ func (t *txn) applyMemberEvent(c *conversation, e *event.Event, row *EventAdded)
 
 // membershipsIn returns the memberships that follow from a join or leave.
 func membershipsIn(e *event.Event) []*logpb.Membership {
-	memberships := make([]*logpb.Membership, len(e.Members))
+	memberships, since := make([]*logpb.Membership, len(e.Members)), senioritiesIn(e)
 	for i, m := range e.Members {
 		memberships[i] = &logpb.Membership{
 			Member: &logpb.Member{User: m.User, Home: m.Home, Role: m.Role}, Left: e.Kind == event.KindLeave,
-			Ts: e.Stamp.Packed(), N: uint32(e.Stamp.N), Origin: e.Origin,
+			Ts: e.Stamp.Packed(), N: uint32(e.Stamp.N), Origin: e.Origin, Since: since[i],
 		}
 	}
 	return memberships
@@ -259,7 +259,7 @@ func (t *txn) laterMemberships(c *conversation, received []*logpb.Membership) (l
 		if err != nil {
 			return nil, nil, err
 		}
-		if old == nil || membershipPlace(old).Before(membershipPlace(membership)) {
+		if old == nil || membershipPlace(old).Before(membershipPlace(membership)) || t.addsSeniority(membership, old) {
 			later, replaced = append(later, membership), append(replaced, old)
 		}
 	}

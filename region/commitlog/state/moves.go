@@ -54,17 +54,19 @@ func (t *txn) updateHomes(memberships, replaced []*logpb.Membership) error {
 		return err
 	}
 	for i, user := range users {
-		memberships[i] = withHome(memberships[i], homes[user])
+		memberships[i] = t.withHome(memberships[i], homes[user])
 		if i < len(replaced) && replaced[i] != nil {
 			old := replaced[i]
-			memberships[i] = withHome(memberships[i], &logpb.UserHome{Home: old.GetMember().GetHome(), NextHome: old.GetNextHome(), Moves: old.GetMoves()})
+			memberships[i] = t.withHome(memberships[i], &logpb.UserHome{
+				Home: old.GetMember().GetHome(), NextHome: old.GetNextHome(), Moves: old.GetMoves(),
+			})
 		}
 	}
 	return nil
 }
 
 // withHome returns a membership with the home in u, unless the membership is from a later move.
-func withHome(membership *logpb.Membership, u *logpb.UserHome) *logpb.Membership {
+func (t *txn) withHome(membership *logpb.Membership, u *logpb.UserHome) *logpb.Membership {
 	m := membership.GetMember()
 	if u.GetMoves() == 0 || !isNewerHome(u, &logpb.UserHome{Home: m.GetHome(), NextHome: membership.GetNextHome(), Moves: membership.GetMoves()}) {
 		return membership
@@ -72,6 +74,7 @@ func withHome(membership *logpb.Membership, u *logpb.UserHome) *logpb.Membership
 	return &logpb.Membership{
 		Member: &logpb.Member{User: m.GetUser(), Home: u.GetHome(), Role: m.GetRole()}, Left: membership.GetLeft(),
 		Ts: membership.GetTs(), N: membership.GetN(), Origin: membership.GetOrigin(), NextHome: u.GetNextHome(), Moves: u.GetMoves(),
+		Since: t.sinceOf(membership),
 	}
 }
 
@@ -180,7 +183,7 @@ func (t *txn) alignMembership(c *conversation, u *logpb.UserHome) error {
 	if err != nil {
 		return err
 	}
-	next := withHome(membership, u)
+	next := t.withHome(membership, u)
 	if next == membership && t.version >= 3 {
 		return nil // prepared before, or received from another region
 	}
@@ -242,7 +245,7 @@ func (t *txn) alignMemberships(u *logpb.UserHome) (handovers []handover, isCompl
 		if err != nil {
 			return nil, false, err
 		}
-		if next := withHome(old, u); t.handsOver(old, next) {
+		if next := t.withHome(old, u); t.handsOver(old, next) {
 			handovers = append(handovers, handover{c, next})
 		}
 		if err := t.alignMembership(c, u); err != nil {

@@ -13,6 +13,7 @@ import (
 // marks may arrive in any order, by any route, and more than once.
 //
 // A user who joins has read all earlier events and the join itself, and does not start with years of unread messages.
+// A join that undoes a removal leaves the mark as it was.
 //
 // All regions with a replica store the read marks of all members. Clients see who has read a message while they are
 // connected, and a region that has lost its log gets the marks back from the others.

@@ -81,7 +81,7 @@ func (rs *testRegions) checkReads(conv event.Conv, replicas []string) {
 	maps.Copy(all, rs.reads[conv])
 	for _, e := range rs.said[conv] {
 		for _, m := range e.Members {
-			if e.Kind == event.KindJoin {
+			if e.Kind == event.KindJoin && !isUndo(e) {
 				all[m.User] = all[m.User].Max(e.Before.With(e.Origin, e.Seq))
 			}
 		}

@@ -95,6 +95,7 @@ func (t *txn) withRole(c *conversation, membership *logpb.Membership) (*logpb.Me
 		Origin:   membership.GetOrigin(),
 		NextHome: membership.GetNextHome(),
 		Moves:    membership.GetMoves(),
+		Since:    t.sinceOf(membership),
 	}, nil
 }
 

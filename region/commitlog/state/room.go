@@ -76,8 +76,11 @@ func (t *txn) applyRoomEvent(c *conversation, e *event.Event, row *EventAdded) e
 	if err := t.indexRoom(c); err != nil {
 		return err
 	}
-	for _, m := range e.Members {
-		r := &logpb.Role{User: m.User, Role: m.Role, Ts: e.Stamp.Packed(), N: uint32(e.Stamp.N), Origin: e.Origin}
+	for i, since := range senioritiesIn(e) {
+		m := e.Members[i]
+		r := &logpb.Role{
+			User: m.User, Role: m.Role, Ts: e.Stamp.Packed(), N: uint32(e.Stamp.N), Origin: e.Origin, Since: since,
+		}
 		if err := t.setRole(c, r); err != nil {
 			return err
 		}

@@ -45,7 +45,7 @@ func (t *txn) findSuccessor(c *conversation) error {
 	hasOwner := false
 	err := t.eachMembership(c.id, "", func(m *logpb.Membership) bool {
 		// Members who joined by the same event are compared by name.
-		isEarlier := first == nil || membershipPlace(m).Before(membershipPlace(first))
+		isEarlier := first == nil || t.seniorityOf(m).Before(t.seniorityOf(first))
 		if m.GetLeft() || !isEarlier && firstRank == rankPerson && !isOwner(m) {
 			return true
 		}
