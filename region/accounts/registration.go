@@ -40,7 +40,7 @@ type Registration struct {
 	// SetupLink is the secret from CreateSetupLink that makes the user an administrator, or "".
 	SetupLink string
 	// Admit may be nil. It is called when the name is reserved, as the last step before the account exists. If it
-	// fails, so does the registration. A name that it has added to a room stays taken there until it leaves.
+	// fails, so does the registration. It must give the name nothing, since the registration may yet fail.
 	Admit func(ctx context.Context, user, home string) error
 }
 

@@ -427,3 +427,52 @@ func TestInvitationNeedsItsCreatorsHome(t *testing.T) {
 		require.Equal(t, http.StatusServiceUnavailable, code)
 	})
 }
+
+func TestFailedSignUpLeavesNoMemberBehind(t *testing.T) {
+	worldtest.InVirtualTime(t, func(t *testing.T) {
+		cfg, isUsed := byMajority, make(chan struct{})
+		markUsed := sync.OnceFunc(func() { close(isUsed) })
+		cfg.Delay = 20 * time.Millisecond
+		cfg.ObserveCommand = func(_ string, c *logpb.Command) {
+			if c.GetJoins() != nil || c.GetInvitation().GetJoins() != nil {
+				markUsed()
+			}
+		}
+		w := newWorld(t, cfg)
+		aa, bb, cc := w.aa, w.bb, w.cc
+		w.waitForAgreement("aa", "bb", "cc")
+		_, ben := bb.signUpOverHTTP("ben", "")
+		_, room := bb.api(http.MethodPost, "/v1/conversations", ben, `{"name": "Tea", "members": []}`)
+		path := fmt.Sprint("/v1/conversations/", room["id"])
+		_, x := bb.api(http.MethodPost, path+"/invitations", ben, `{"uses": 2}`)
+		link := fmt.Sprint("join=", x["token"])
+		members := func() string {
+			_, response := bb.api(http.MethodGet, path+"/members", ben, "")
+			return fmt.Sprint(response)
+		}
+
+		var settling sync.WaitGroup
+		settling.Go(func() { // the registration loses its reservation before the response from bb arrives
+			select {
+			case <-isUsed:
+				_ = aa.settle()
+			case <-t.Context().Done():
+			}
+		})
+		code, _ := aa.signUpOverHTTP("dan", link)
+		require.NotEqual(t, http.StatusOK, code)
+		settling.Wait()
+		require.NotContains(t, members(), "dan")
+
+		code, eve := cc.signUpOverHTTP("eve", link)
+		require.Equal(t, http.StatusOK, code)
+		require.Contains(t, members(), "eve")
+		w.Eventually("eve has the room", func() bool {
+			code, _ := cc.api(http.MethodGet, path, eve, "")
+			return code == http.StatusOK
+		})
+		code, _ = aa.signUpOverHTTP("fay", link)
+		require.Equal(t, http.StatusNotFound, code)
+		bb.signUp("dan", proceed)
+	})
+}

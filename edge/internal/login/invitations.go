@@ -10,6 +10,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/retry"
 )
 
 var errInvitationEnded = refuse(wire.CodeNotFound, "link",
@@ -81,14 +82,49 @@ func (h *Handler) previewInvitation(c *call, token string) (*preview, error) {
 	return p, err
 }
 
-// join spends a use of an invitation on a user whose name is reserved.
-func (h *Handler) join(ctx context.Context, in *invitation, user, home string) error {
+// join takes one step of a newcomer's join.
+func (h *Handler) join(ctx context.Context, in *invitation, step logpb.InvitationChange_Step, user, home string) error {
 	err := h.region.Invitations.Change(ctx, in.holder, &logpb.InvitationChange{
 		Invitation: &logpb.Invitation{Conv: in.conv[:], Secret: in.secret},
 		Joins:      logpb.FromMembers([]event.Member{{User: user, Home: home, Role: event.RoleMember}})[0],
+		Step:       step,
 	})
 	if refused := (*state.Refusal)(nil); errors.As(err, &refused) && refused.Code == state.NotFound {
 		return errInvitationEnded
 	}
 	return err
+}
+
+// enterRoom adds a new user to the room of the invitation that they have spent, and returns its ID. It returns "" if
+// in is nil or the join fails: the account exists either way.
+func (h *Handler) enterRoom(c *call, in *invitation, user string) (conv string) {
+	if in == nil {
+		return ""
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(c.ctx), registerTimeout)
+	defer cancel()
+	home, err := h.region.Homes.NewUsersHome(ctx)
+	if err == nil {
+		err = h.join(ctx, in, logpb.InvitationChange_ENTER, user, home)
+	}
+	if err != nil {
+		h.log.Warn("cannot add a new user to the room of their invitation", "user", user, "conv", in.conv, "err", err)
+		return ""
+	}
+	if home == h.region.Name() {
+		h.waitForRoom(ctx, in.conv, user)
+	}
+	return in.conv.String()
+}
+
+// waitForRoom waits briefly for a join that another region has written, since the client opens the room next.
+func (h *Handler) waitForRoom(ctx context.Context, conv event.Conv, user string) {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	for {
+		view, _ := h.region.ShardOf(conv).View(ctx, conv, user) // after an error, the room is announced later
+		if view != nil || !retry.Sleep(ctx, 20*time.Millisecond) {
+			return
+		}
+	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/accounts"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -32,7 +33,7 @@ func (h *Handler) register(c *call) (any, error) {
 	if err := c.decode(&body); err != nil {
 		return nil, err
 	}
-	r, conv, err := h.admitNewcomer(c, body.Link) // first, so that strangers learn nothing about names
+	r, in, err := h.admitNewcomer(c, body.Link) // first, so that strangers learn nothing about names
 	if err != nil {
 		return nil, err
 	}
@@ -50,6 +51,7 @@ func (h *Handler) register(c *call) (any, error) {
 		return nil, h.explainClaim(r.Name, err)
 	}
 	h.log.Info("account created", "user", l.User, "admin", l.IsAdministrator, "address", c.address())
+	conv := h.enterRoom(c, in, l.User)
 	s, err := h.startSession(c, l, nil, body.sessionOptions)
 	if err != nil {
 		h.log.Info("cannot sign in a user", "user", l.User, "err", err)
@@ -77,31 +79,32 @@ func (h *Handler) explainClaim(name string, err error) error {
 	return err
 }
 
-// admitNewcomer begins the registration that a link allows, or that needs none. conv is the room of an invitation.
-func (h *Handler) admitNewcomer(c *call, link string) (r accounts.Registration, conv string, err error) {
+// admitNewcomer begins the registration that a link allows, or that needs none. in is nil without an invitation.
+func (h *Handler) admitNewcomer(c *call, link string) (r accounts.Registration, in *invitation, err error) {
 	switch kind, secret := parseLink(link); {
 	case link == "" && !c.cfg.SignUp:
-		return r, "", refuse(wire.CodeForbidden, "", "You need an invite link to create an account.")
+		return r, nil, refuse(wire.CodeForbidden, "", "You need an invite link to create an account.")
 	case link == "":
 		c.isCharged = true
-		return r, "", nil
+		return r, nil, nil
 	case kind == setupLink:
 		r.SetupLink = secret
-		return r, "", h.region.Logins.CheckSetupLink(c.ctx, secret)
+		return r, nil, h.region.Logins.CheckSetupLink(c.ctx, secret)
 	case kind == joinLink:
-		in, err := h.findInvitation(c, secret)
-		if err != nil {
-			return r, "", err
+		if in, err = h.findInvitation(c, secret); err != nil {
+			return r, nil, err
 		}
 		if !in.admitsNewcomers {
-			return r, "", refuse(wire.CodeForbidden, "link",
+			return r, nil, refuse(wire.CodeForbidden, "link",
 				"This invite link is only for people who have an account. Ask your administrator for one.")
 		}
 		c.isCharged = c.cfg.SignUp // anyone can then get an invitation
-		r.Admit = func(ctx context.Context, user, home string) error { return h.join(ctx, in, user, home) }
-		return r, in.conv.String(), nil
+		r.Admit = func(ctx context.Context, user, home string) error {
+			return h.join(ctx, in, logpb.InvitationChange_SPEND, user, home)
+		}
+		return r, in, nil
 	}
-	return r, "", errBadLink
+	return r, nil, errBadLink
 }
 
 // newCredential checks a user's new password or passkey. It returns the hash of the one, or the other and its handle.

@@ -68,6 +68,7 @@ func TestAnInvitationAdmitsAsManyNewcomersAsItHasUses(t *testing.T) {
 	s.browser().do("POST /v1/login/link", object{"link": link}).want(http.StatusNotFound)
 }
 
+// Before entry version 5, a registration joins the room before its account exists.
 func TestNobodyInheritsTheRoomOfAFailedRegistration(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)

@@ -82,6 +82,56 @@ func (RestoreStep) EnumDescriptor() ([]byte, []int) {
 	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{0}
 }
 
+// Step splits a join around the creation of the user's account. Before version 5, each step is a whole join.
+type InvitationChange_Step int32
+
+const (
+	InvitationChange_WHOLE InvitationChange_Step = 0
+	InvitationChange_SPEND InvitationChange_Step = 1 // counts the use if the user may join
+	InvitationChange_ENTER InvitationChange_Step = 2 // adds the user without counting a use
+)
+
+// Enum value maps for InvitationChange_Step.
+var (
+	InvitationChange_Step_name = map[int32]string{
+		0: "WHOLE",
+		1: "SPEND",
+		2: "ENTER",
+	}
+	InvitationChange_Step_value = map[string]int32{
+		"WHOLE": 0,
+		"SPEND": 1,
+		"ENTER": 2,
+	}
+)
+
+func (x InvitationChange_Step) Enum() *InvitationChange_Step {
+	p := new(InvitationChange_Step)
+	*p = x
+	return p
+}
+
+func (x InvitationChange_Step) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (InvitationChange_Step) Descriptor() protoreflect.EnumDescriptor {
+	return file_region_commitlog_logpb_log_proto_enumTypes[1].Descriptor()
+}
+
+func (InvitationChange_Step) Type() protoreflect.EnumType {
+	return &file_region_commitlog_logpb_log_proto_enumTypes[1]
+}
+
+func (x InvitationChange_Step) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use InvitationChange_Step.Descriptor instead.
+func (InvitationChange_Step) EnumDescriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52, 0}
+}
+
 type Event struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Conv          []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"` // 16 bytes
@@ -5353,6 +5403,7 @@ type InvitationChange struct {
 	Invitation    *Invitation            `protobuf:"bytes,1,opt,name=invitation,proto3" json:"invitation,omitempty"` // only conv and secret, unless it is made
 	Joins         *Member                `protobuf:"bytes,2,opt,name=joins,proto3" json:"joins,omitempty"`           // uses it
 	WithdrawnBy   string                 `protobuf:"bytes,3,opt,name=withdrawn_by,json=withdrawnBy,proto3" json:"withdrawn_by,omitempty"`
+	Step          InvitationChange_Step  `protobuf:"varint,2490,opt,name=step,proto3,enum=parley.log.v1.InvitationChange_Step" json:"step,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5406,6 +5457,13 @@ func (x *InvitationChange) GetWithdrawnBy() string {
 		return x.WithdrawnBy
 	}
 	return ""
+}
+
+func (x *InvitationChange) GetStep() InvitationChange_Step {
+	if x != nil {
+		return x.Step
+	}
+	return InvitationChange_WHOLE
 }
 
 // ReplicationBatch has rows that a link has read from another region's log.
@@ -7365,13 +7423,18 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x05Joins\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06secret\x18\x02 \x01(\tR\x06secret\x12/\n" +
-	"\amembers\x18\x03 \x03(\v2\x15.parley.log.v1.MemberR\amembers\"\x9d\x01\n" +
+	"\amembers\x18\x03 \x03(\v2\x15.parley.log.v1.MemberR\amembers\"\x81\x02\n" +
 	"\x10InvitationChange\x129\n" +
 	"\n" +
 	"invitation\x18\x01 \x01(\v2\x19.parley.log.v1.InvitationR\n" +
 	"invitation\x12+\n" +
 	"\x05joins\x18\x02 \x01(\v2\x15.parley.log.v1.MemberR\x05joins\x12!\n" +
-	"\fwithdrawn_by\x18\x03 \x01(\tR\vwithdrawnBy\"\xc4\x02\n" +
+	"\fwithdrawn_by\x18\x03 \x01(\tR\vwithdrawnBy\x129\n" +
+	"\x04step\x18\xba\x13 \x01(\x0e2$.parley.log.v1.InvitationChange.StepR\x04step\"'\n" +
+	"\x04Step\x12\t\n" +
+	"\x05WHOLE\x10\x00\x12\t\n" +
+	"\x05SPEND\x10\x01\x12\t\n" +
+	"\x05ENTER\x10\x02\"\xc4\x02\n" +
 	"\x10ReplicationBatch\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x14\n" +
@@ -7533,288 +7596,290 @@ func file_region_commitlog_logpb_log_proto_rawDescGZIP() []byte {
 	return file_region_commitlog_logpb_log_proto_rawDescData
 }
 
-var file_region_commitlog_logpb_log_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_region_commitlog_logpb_log_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
 var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 66)
 var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(RestoreStep)(0),             // 0: parley.log.v1.RestoreStep
-	(*Event)(nil),                // 1: parley.log.v1.Event
-	(*File)(nil),                 // 2: parley.log.v1.File
-	(*FileUse)(nil),              // 3: parley.log.v1.FileUse
-	(*Member)(nil),               // 4: parley.log.v1.Member
-	(*Membership)(nil),           // 5: parley.log.v1.Membership
-	(*ConversationSnapshot)(nil), // 6: parley.log.v1.ConversationSnapshot
-	(*Pin)(nil),                  // 7: parley.log.v1.Pin
-	(*Topic)(nil),                // 8: parley.log.v1.Topic
-	(*Role)(nil),                 // 9: parley.log.v1.Role
-	(*Gap)(nil),                  // 10: parley.log.v1.Gap
-	(*ReadMark)(nil),             // 11: parley.log.v1.ReadMark
-	(*ThreadMark)(nil),           // 12: parley.log.v1.ThreadMark
-	(*MarkThread)(nil),           // 13: parley.log.v1.MarkThread
-	(*ThreadsQuery)(nil),         // 14: parley.log.v1.ThreadsQuery
-	(*ThreadView)(nil),           // 15: parley.log.v1.ThreadView
-	(*Preview)(nil),              // 16: parley.log.v1.Preview
-	(*DMSettings)(nil),           // 17: parley.log.v1.DMSettings
-	(*Entry)(nil),                // 18: parley.log.v1.Entry
-	(*Bootstrap)(nil),            // 19: parley.log.v1.Bootstrap
-	(*Command)(nil),              // 20: parley.log.v1.Command
-	(*Revocation)(nil),           // 21: parley.log.v1.Revocation
-	(*Spared)(nil),               // 22: parley.log.v1.Spared
-	(*Bot)(nil),                  // 23: parley.log.v1.Bot
-	(*Outcome)(nil),              // 24: parley.log.v1.Outcome
-	(*Outcomes)(nil),             // 25: parley.log.v1.Outcomes
-	(*Compact)(nil),              // 26: parley.log.v1.Compact
-	(*PrepareMove)(nil),          // 27: parley.log.v1.PrepareMove
-	(*Moving)(nil),               // 28: parley.log.v1.Moving
-	(*Failover)(nil),             // 29: parley.log.v1.Failover
-	(*RemovedRegion)(nil),        // 30: parley.log.v1.RemovedRegion
-	(*ReaderPosition)(nil),       // 31: parley.log.v1.ReaderPosition
-	(*ExportPosition)(nil),       // 32: parley.log.v1.ExportPosition
-	(*EraseEvents)(nil),          // 33: parley.log.v1.EraseEvents
-	(*Backfill)(nil),             // 34: parley.log.v1.Backfill
-	(*DropReplica)(nil),          // 35: parley.log.v1.DropReplica
-	(*TrimContent)(nil),          // 36: parley.log.v1.TrimContent
-	(*ConversationChange)(nil),   // 37: parley.log.v1.ConversationChange
-	(*UserHome)(nil),             // 38: parley.log.v1.UserHome
-	(*Profile)(nil),              // 39: parley.log.v1.Profile
-	(*UserStatus)(nil),           // 40: parley.log.v1.UserStatus
-	(*ProfileChange)(nil),        // 41: parley.log.v1.ProfileChange
-	(*NotificationSettings)(nil), // 42: parley.log.v1.NotificationSettings
-	(*EmailCode)(nil),            // 43: parley.log.v1.EmailCode
-	(*MailQuota)(nil),            // 44: parley.log.v1.MailQuota
-	(*PushSubscription)(nil),     // 45: parley.log.v1.PushSubscription
-	(*QuietHours)(nil),           // 46: parley.log.v1.QuietHours
-	(*NotificationChange)(nil),   // 47: parley.log.v1.NotificationChange
-	(*Notice)(nil),               // 48: parley.log.v1.Notice
-	(*Notices)(nil),              // 49: parley.log.v1.Notices
-	(*Invitation)(nil),           // 50: parley.log.v1.Invitation
-	(*InvitationMove)(nil),       // 51: parley.log.v1.InvitationMove
-	(*Joins)(nil),                // 52: parley.log.v1.Joins
-	(*InvitationChange)(nil),     // 53: parley.log.v1.InvitationChange
-	(*ReplicationBatch)(nil),     // 54: parley.log.v1.ReplicationBatch
-	(*Reconciliation)(nil),       // 55: parley.log.v1.Reconciliation
-	(*ReplicationItem)(nil),      // 56: parley.log.v1.ReplicationItem
-	(*LostEvents)(nil),           // 57: parley.log.v1.LostEvents
-	(*Conversation)(nil),         // 58: parley.log.v1.Conversation
-	(*Thread)(nil),               // 59: parley.log.v1.Thread
-	(*EventRef)(nil),             // 60: parley.log.v1.EventRef
-	(*Replica)(nil),              // 61: parley.log.v1.Replica
-	(*IdempotencyKey)(nil),       // 62: parley.log.v1.IdempotencyKey
-	(*Meta)(nil),                 // 63: parley.log.v1.Meta
-	(*LinkPosition)(nil),         // 64: parley.log.v1.LinkPosition
-	(*Row)(nil),                  // 65: parley.log.v1.Row
-	(*ConversationInfo)(nil),     // 66: parley.log.v1.ConversationInfo
-	(*Pos)(nil),                  // 67: parley.log.v1.Pos
-	(*Place)(nil),                // 68: parley.log.v1.Place
-	(*Ban)(nil),                  // 69: parley.log.v1.Ban
-	(*Decision)(nil),             // 70: parley.log.v1.Decision
-	(*RoomSettings)(nil),         // 71: parley.log.v1.RoomSettings
-	(*Zone)(nil),                 // 72: parley.log.v1.Zone
-	(*FieldStamps)(nil),          // 73: parley.log.v1.FieldStamps
-	(*SignUpRule)(nil),           // 74: parley.log.v1.SignUpRule
-	(*Report)(nil),               // 75: parley.log.v1.Report
-	(*AddRecords)(nil),           // 76: parley.log.v1.AddRecords
-	(*Retention)(nil),            // 77: parley.log.v1.Retention
-	(*Measurements)(nil),         // 78: parley.log.v1.Measurements
-	(*AuditEntry)(nil),           // 79: parley.log.v1.AuditEntry
-	(*Seen)(nil),                 // 80: parley.log.v1.Seen
-	(*Binding)(nil),              // 81: parley.log.v1.Binding
-	(*Reservation)(nil),          // 82: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 83: parley.log.v1.LoginChange
-	(*Login)(nil),                // 84: parley.log.v1.Login
-	(*HiddenRoom)(nil),           // 85: parley.log.v1.HiddenRoom
-	(*Newcomers)(nil),            // 86: parley.log.v1.Newcomers
-	(*Account)(nil),              // 87: parley.log.v1.Account
-	(*KeysInUse)(nil),            // 88: parley.log.v1.KeysInUse
-	(*Placement)(nil),            // 89: parley.log.v1.Placement
-	(*Warrant)(nil),              // 90: parley.log.v1.Warrant
-	(*RecordSet)(nil),            // 91: parley.log.v1.RecordSet
-	(*DeliveryTrace)(nil),        // 92: parley.log.v1.DeliveryTrace
+	(InvitationChange_Step)(0),   // 1: parley.log.v1.InvitationChange.Step
+	(*Event)(nil),                // 2: parley.log.v1.Event
+	(*File)(nil),                 // 3: parley.log.v1.File
+	(*FileUse)(nil),              // 4: parley.log.v1.FileUse
+	(*Member)(nil),               // 5: parley.log.v1.Member
+	(*Membership)(nil),           // 6: parley.log.v1.Membership
+	(*ConversationSnapshot)(nil), // 7: parley.log.v1.ConversationSnapshot
+	(*Pin)(nil),                  // 8: parley.log.v1.Pin
+	(*Topic)(nil),                // 9: parley.log.v1.Topic
+	(*Role)(nil),                 // 10: parley.log.v1.Role
+	(*Gap)(nil),                  // 11: parley.log.v1.Gap
+	(*ReadMark)(nil),             // 12: parley.log.v1.ReadMark
+	(*ThreadMark)(nil),           // 13: parley.log.v1.ThreadMark
+	(*MarkThread)(nil),           // 14: parley.log.v1.MarkThread
+	(*ThreadsQuery)(nil),         // 15: parley.log.v1.ThreadsQuery
+	(*ThreadView)(nil),           // 16: parley.log.v1.ThreadView
+	(*Preview)(nil),              // 17: parley.log.v1.Preview
+	(*DMSettings)(nil),           // 18: parley.log.v1.DMSettings
+	(*Entry)(nil),                // 19: parley.log.v1.Entry
+	(*Bootstrap)(nil),            // 20: parley.log.v1.Bootstrap
+	(*Command)(nil),              // 21: parley.log.v1.Command
+	(*Revocation)(nil),           // 22: parley.log.v1.Revocation
+	(*Spared)(nil),               // 23: parley.log.v1.Spared
+	(*Bot)(nil),                  // 24: parley.log.v1.Bot
+	(*Outcome)(nil),              // 25: parley.log.v1.Outcome
+	(*Outcomes)(nil),             // 26: parley.log.v1.Outcomes
+	(*Compact)(nil),              // 27: parley.log.v1.Compact
+	(*PrepareMove)(nil),          // 28: parley.log.v1.PrepareMove
+	(*Moving)(nil),               // 29: parley.log.v1.Moving
+	(*Failover)(nil),             // 30: parley.log.v1.Failover
+	(*RemovedRegion)(nil),        // 31: parley.log.v1.RemovedRegion
+	(*ReaderPosition)(nil),       // 32: parley.log.v1.ReaderPosition
+	(*ExportPosition)(nil),       // 33: parley.log.v1.ExportPosition
+	(*EraseEvents)(nil),          // 34: parley.log.v1.EraseEvents
+	(*Backfill)(nil),             // 35: parley.log.v1.Backfill
+	(*DropReplica)(nil),          // 36: parley.log.v1.DropReplica
+	(*TrimContent)(nil),          // 37: parley.log.v1.TrimContent
+	(*ConversationChange)(nil),   // 38: parley.log.v1.ConversationChange
+	(*UserHome)(nil),             // 39: parley.log.v1.UserHome
+	(*Profile)(nil),              // 40: parley.log.v1.Profile
+	(*UserStatus)(nil),           // 41: parley.log.v1.UserStatus
+	(*ProfileChange)(nil),        // 42: parley.log.v1.ProfileChange
+	(*NotificationSettings)(nil), // 43: parley.log.v1.NotificationSettings
+	(*EmailCode)(nil),            // 44: parley.log.v1.EmailCode
+	(*MailQuota)(nil),            // 45: parley.log.v1.MailQuota
+	(*PushSubscription)(nil),     // 46: parley.log.v1.PushSubscription
+	(*QuietHours)(nil),           // 47: parley.log.v1.QuietHours
+	(*NotificationChange)(nil),   // 48: parley.log.v1.NotificationChange
+	(*Notice)(nil),               // 49: parley.log.v1.Notice
+	(*Notices)(nil),              // 50: parley.log.v1.Notices
+	(*Invitation)(nil),           // 51: parley.log.v1.Invitation
+	(*InvitationMove)(nil),       // 52: parley.log.v1.InvitationMove
+	(*Joins)(nil),                // 53: parley.log.v1.Joins
+	(*InvitationChange)(nil),     // 54: parley.log.v1.InvitationChange
+	(*ReplicationBatch)(nil),     // 55: parley.log.v1.ReplicationBatch
+	(*Reconciliation)(nil),       // 56: parley.log.v1.Reconciliation
+	(*ReplicationItem)(nil),      // 57: parley.log.v1.ReplicationItem
+	(*LostEvents)(nil),           // 58: parley.log.v1.LostEvents
+	(*Conversation)(nil),         // 59: parley.log.v1.Conversation
+	(*Thread)(nil),               // 60: parley.log.v1.Thread
+	(*EventRef)(nil),             // 61: parley.log.v1.EventRef
+	(*Replica)(nil),              // 62: parley.log.v1.Replica
+	(*IdempotencyKey)(nil),       // 63: parley.log.v1.IdempotencyKey
+	(*Meta)(nil),                 // 64: parley.log.v1.Meta
+	(*LinkPosition)(nil),         // 65: parley.log.v1.LinkPosition
+	(*Row)(nil),                  // 66: parley.log.v1.Row
+	(*ConversationInfo)(nil),     // 67: parley.log.v1.ConversationInfo
+	(*Pos)(nil),                  // 68: parley.log.v1.Pos
+	(*Place)(nil),                // 69: parley.log.v1.Place
+	(*Ban)(nil),                  // 70: parley.log.v1.Ban
+	(*Decision)(nil),             // 71: parley.log.v1.Decision
+	(*RoomSettings)(nil),         // 72: parley.log.v1.RoomSettings
+	(*Zone)(nil),                 // 73: parley.log.v1.Zone
+	(*FieldStamps)(nil),          // 74: parley.log.v1.FieldStamps
+	(*SignUpRule)(nil),           // 75: parley.log.v1.SignUpRule
+	(*Report)(nil),               // 76: parley.log.v1.Report
+	(*AddRecords)(nil),           // 77: parley.log.v1.AddRecords
+	(*Retention)(nil),            // 78: parley.log.v1.Retention
+	(*Measurements)(nil),         // 79: parley.log.v1.Measurements
+	(*AuditEntry)(nil),           // 80: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 81: parley.log.v1.Seen
+	(*Binding)(nil),              // 82: parley.log.v1.Binding
+	(*Reservation)(nil),          // 83: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 84: parley.log.v1.LoginChange
+	(*Login)(nil),                // 85: parley.log.v1.Login
+	(*HiddenRoom)(nil),           // 86: parley.log.v1.HiddenRoom
+	(*Newcomers)(nil),            // 87: parley.log.v1.Newcomers
+	(*Account)(nil),              // 88: parley.log.v1.Account
+	(*KeysInUse)(nil),            // 89: parley.log.v1.KeysInUse
+	(*Placement)(nil),            // 90: parley.log.v1.Placement
+	(*Warrant)(nil),              // 91: parley.log.v1.Warrant
+	(*RecordSet)(nil),            // 92: parley.log.v1.RecordSet
+	(*DeliveryTrace)(nil),        // 93: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
-	4,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
-	67,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
-	2,   // 2: parley.log.v1.Event.files:type_name -> parley.log.v1.File
-	4,   // 3: parley.log.v1.Membership.member:type_name -> parley.log.v1.Member
-	68,  // 4: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
-	5,   // 5: parley.log.v1.ConversationSnapshot.memberships:type_name -> parley.log.v1.Membership
-	67,  // 6: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
-	10,  // 7: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
-	11,  // 8: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
-	9,   // 9: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
-	69,  // 10: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
-	70,  // 11: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
-	8,   // 12: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
-	7,   // 13: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
-	71,  // 14: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
-	72,  // 15: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
-	67,  // 16: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
-	68,  // 17: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
-	67,  // 18: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
-	17,  // 19: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
-	12,  // 20: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
-	67,  // 21: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
-	67,  // 22: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
-	67,  // 23: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
-	67,  // 24: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
-	67,  // 25: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
-	67,  // 26: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
-	16,  // 27: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
-	16,  // 28: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
-	67,  // 29: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
-	67,  // 30: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
-	67,  // 31: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	73,  // 32: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	19,  // 33: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
-	20,  // 34: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
-	54,  // 35: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
-	30,  // 36: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	74,  // 37: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	1,   // 38: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
-	37,  // 39: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
-	37,  // 40: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
-	37,  // 41: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
-	37,  // 42: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
-	38,  // 43: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
-	11,  // 44: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
-	36,  // 45: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
-	38,  // 46: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
-	34,  // 47: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
-	35,  // 48: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
-	33,  // 49: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	75,  // 50: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
-	76,  // 51: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
-	75,  // 52: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
-	37,  // 53: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
-	77,  // 54: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
-	78,  // 55: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	79,  // 56: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	80,  // 57: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
-	21,  // 58: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	81,  // 59: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	81,  // 60: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	82,  // 61: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	82,  // 62: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	83,  // 63: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	84,  // 64: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
-	11,  // 65: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
-	13,  // 66: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
-	37,  // 67: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	37,  // 68: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
-	37,  // 69: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	85,  // 70: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
-	52,  // 71: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	86,  // 72: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
-	26,  // 73: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	31,  // 74: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
-	27,  // 75: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
-	28,  // 76: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
-	29,  // 77: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	87,  // 78: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
-	23,  // 79: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
-	32,  // 80: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	39,  // 81: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	41,  // 82: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
-	53,  // 83: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	47,  // 84: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	49,  // 85: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	38,  // 86: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	30,  // 87: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	51,  // 88: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	44,  // 89: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	52,  // 90: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	74,  // 91: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	88,  // 92: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
-	89,  // 93: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
-	22,  // 94: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
-	67,  // 95: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
-	90,  // 96: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
-	38,  // 97: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	38,  // 98: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	67,  // 99: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	8,   // 100: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	67,  // 101: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	1,   // 102: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	67,  // 103: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	4,   // 104: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	67,  // 105: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	72,  // 106: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	21,  // 107: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	39,  // 108: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	81,  // 109: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	84,  // 110: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
-	42,  // 111: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	23,  // 112: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	79,  // 113: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
-	77,  // 114: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
-	75,  // 115: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
-	91,  // 116: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
-	87,  // 117: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	49,  // 118: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	73,  // 119: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	40,  // 120: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	39,  // 121: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	40,  // 122: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	45,  // 123: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	46,  // 124: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	43,  // 125: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	73,  // 126: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	45,  // 127: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	46,  // 128: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	43,  // 129: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	67,  // 130: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	67,  // 131: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	67,  // 132: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	48,  // 133: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	48,  // 134: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	48,  // 135: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	48,  // 136: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	90,  // 137: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
-	50,  // 138: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	4,   // 139: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	50,  // 140: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	4,   // 141: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	56,  // 142: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	55,  // 143: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 144: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
-	1,   // 145: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	6,   // 146: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	57,  // 147: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	11,  // 148: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	92,  // 149: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	38,  // 150: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	67,  // 151: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	67,  // 152: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	67,  // 153: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	61,  // 154: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	60,  // 155: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	10,  // 156: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	67,  // 157: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	67,  // 158: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	8,   // 159: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	71,  // 160: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	72,  // 161: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	67,  // 162: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	19,  // 163: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	25,  // 164: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	67,  // 165: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	30,  // 166: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	74,  // 167: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	66,  // 168: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	6,   // 169: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	11,  // 170: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	92,  // 171: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	38,  // 172: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	11,  // 173: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	67,  // 174: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	4,   // 175: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	11,  // 176: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	71,  // 177: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	72,  // 178: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	179, // [179:179] is the sub-list for method output_type
-	179, // [179:179] is the sub-list for method input_type
-	179, // [179:179] is the sub-list for extension type_name
-	179, // [179:179] is the sub-list for extension extendee
-	0,   // [0:179] is the sub-list for field type_name
+	5,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
+	68,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
+	3,   // 2: parley.log.v1.Event.files:type_name -> parley.log.v1.File
+	5,   // 3: parley.log.v1.Membership.member:type_name -> parley.log.v1.Member
+	69,  // 4: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
+	6,   // 5: parley.log.v1.ConversationSnapshot.memberships:type_name -> parley.log.v1.Membership
+	68,  // 6: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
+	11,  // 7: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
+	12,  // 8: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
+	10,  // 9: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
+	70,  // 10: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
+	71,  // 11: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
+	9,   // 12: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
+	8,   // 13: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
+	72,  // 14: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
+	73,  // 15: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
+	68,  // 16: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
+	69,  // 17: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
+	68,  // 18: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
+	18,  // 19: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
+	13,  // 20: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
+	68,  // 21: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
+	68,  // 22: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
+	68,  // 23: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
+	68,  // 24: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
+	68,  // 25: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
+	68,  // 26: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
+	17,  // 27: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
+	17,  // 28: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
+	68,  // 29: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
+	68,  // 30: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
+	68,  // 31: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
+	74,  // 32: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	20,  // 33: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
+	21,  // 34: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
+	55,  // 35: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
+	31,  // 36: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	75,  // 37: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	2,   // 38: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
+	38,  // 39: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
+	38,  // 40: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
+	38,  // 41: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
+	38,  // 42: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
+	39,  // 43: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
+	12,  // 44: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
+	37,  // 45: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
+	39,  // 46: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
+	35,  // 47: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
+	36,  // 48: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
+	34,  // 49: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
+	76,  // 50: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
+	77,  // 51: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
+	76,  // 52: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
+	38,  // 53: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
+	78,  // 54: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	79,  // 55: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	80,  // 56: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	81,  // 57: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	22,  // 58: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
+	82,  // 59: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	82,  // 60: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	83,  // 61: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	83,  // 62: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	84,  // 63: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	85,  // 64: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	12,  // 65: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
+	14,  // 66: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
+	38,  // 67: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	38,  // 68: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
+	38,  // 69: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
+	86,  // 70: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
+	53,  // 71: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	87,  // 72: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	27,  // 73: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
+	32,  // 74: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	28,  // 75: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
+	29,  // 76: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
+	30,  // 77: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
+	88,  // 78: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	24,  // 79: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
+	33,  // 80: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	40,  // 81: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	42,  // 82: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
+	54,  // 83: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	48,  // 84: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	50,  // 85: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	39,  // 86: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	31,  // 87: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
+	52,  // 88: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	45,  // 89: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	53,  // 90: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	75,  // 91: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	89,  // 92: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
+	90,  // 93: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	23,  // 94: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
+	68,  // 95: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
+	91,  // 96: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
+	39,  // 97: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	39,  // 98: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	68,  // 99: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	9,   // 100: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	68,  // 101: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	2,   // 102: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	68,  // 103: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	5,   // 104: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	68,  // 105: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	73,  // 106: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	22,  // 107: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	40,  // 108: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	82,  // 109: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	85,  // 110: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
+	43,  // 111: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	24,  // 112: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	80,  // 113: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
+	78,  // 114: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
+	76,  // 115: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
+	92,  // 116: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
+	88,  // 117: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	50,  // 118: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	74,  // 119: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	41,  // 120: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	40,  // 121: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	41,  // 122: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	46,  // 123: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	47,  // 124: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	44,  // 125: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	74,  // 126: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	46,  // 127: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	47,  // 128: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	44,  // 129: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	68,  // 130: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	68,  // 131: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	68,  // 132: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	49,  // 133: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	49,  // 134: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	49,  // 135: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	49,  // 136: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	91,  // 137: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
+	51,  // 138: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	5,   // 139: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	51,  // 140: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	5,   // 141: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	1,   // 142: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
+	57,  // 143: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	56,  // 144: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 145: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
+	2,   // 146: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	7,   // 147: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	58,  // 148: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	12,  // 149: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	93,  // 150: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	39,  // 151: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	68,  // 152: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	68,  // 153: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	68,  // 154: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	62,  // 155: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	61,  // 156: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	11,  // 157: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	68,  // 158: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	68,  // 159: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	9,   // 160: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	72,  // 161: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	73,  // 162: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	68,  // 163: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	20,  // 164: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	26,  // 165: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	68,  // 166: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	31,  // 167: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	75,  // 168: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	67,  // 169: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	7,   // 170: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	12,  // 171: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	93,  // 172: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	39,  // 173: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	12,  // 174: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	68,  // 175: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	5,   // 176: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	12,  // 177: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	72,  // 178: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	73,  // 179: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	180, // [180:180] is the sub-list for method output_type
+	180, // [180:180] is the sub-list for method input_type
+	180, // [180:180] is the sub-list for extension type_name
+	180, // [180:180] is the sub-list for extension extendee
+	0,   // [0:180] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -7846,7 +7911,7 @@ func file_region_commitlog_logpb_log_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_log_proto_rawDesc), len(file_region_commitlog_logpb_log_proto_rawDesc)),
-			NumEnums:      1,
+			NumEnums:      2,
 			NumMessages:   66,
 			NumExtensions: 0,
 			NumServices:   0,

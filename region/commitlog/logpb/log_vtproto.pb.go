@@ -5494,6 +5494,15 @@ func (m *InvitationChange) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.Step != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.Step))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x9b
+		i--
+		dAtA[i] = 0xd0
+	}
 	if len(m.WithdrawnBy) > 0 {
 		i -= len(m.WithdrawnBy)
 		copy(dAtA[i:], m.WithdrawnBy)
@@ -9138,6 +9147,9 @@ func (m *InvitationChange) SizeVT() (n int) {
 	l = len(m.WithdrawnBy)
 	if l > 0 {
 		n += 1 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	if m.Step != 0 {
+		n += 3 + protohelpers.SizeOfVarint(uint64(m.Step))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -24706,6 +24718,25 @@ func (m *InvitationChange) UnmarshalVT(dAtA []byte) error {
 			}
 			m.WithdrawnBy = string(dAtA[iNdEx:postIndex])
 			iNdEx = postIndex
+		case 2490:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Step", wireType)
+			}
+			m.Step = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Step |= InvitationChange_Step(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

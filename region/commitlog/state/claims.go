@@ -82,8 +82,8 @@ func (r Reader) reservations() (all []*logpb.Reservation, err error) {
 }
 
 // isNameTaken reports whether the shard knows a user with a name in any case. That includes those who have never signed
-// in, but whom an operator has bound, deactivated or made an administrator, and the member that a registration leaves
-// in a room if it fails after using an invitation.
+// in, but whom an operator has bound, deactivated or made an administrator, and the member that a failed registration
+// has left in a room before VersionSignUp.
 func (r Reader) isNameTaken(name string) (bool, error) {
 	for _, table := range []byte{tableLogin, tableUserHome, tableProfile, tableBinding, tableAccount} {
 		if found, err := r.spellings([]byte{table}, name); len(found) > 0 || err != nil {

@@ -70,6 +70,8 @@ func (t *txn) changeInvitation(x *logpb.InvitationChange) (Result, error) {
 		return refuse(BadRequest, "invitation: want a secret of up to %d bytes", maxSecret), nil
 	}
 	switch {
+	case x.GetJoins() != nil && x.GetStep() != logpb.InvitationChange_WHOLE && t.version >= VersionSignUp:
+		return t.joinInSteps(conv, x)
 	case x.GetJoins() != nil:
 		return t.useInvitation(conv, x.GetInvitation().GetSecret(), x.GetJoins())
 	case x.GetWithdrawnBy() != "":
@@ -188,7 +190,7 @@ func (t *txn) useInvitation(conv event.Conv, secret string, users ...*logpb.Memb
 	if secret == "" {
 		return t.joinPublicRoom(conv, users)
 	}
-	ended := refuse(NotFound, "This invite link has expired or was revoked. Ask for a new one.")
+	ended := refuseEndedInvitation()
 	x, c, err := t.backedInvitation(conv, secret)
 	if err != nil || x == nil {
 		return ended, err
@@ -229,6 +231,33 @@ func (t *txn) useInvitation(conv event.Conv, secret string, users ...*logpb.Memb
 		result = ended
 	}
 	return result, errors.Join(t.put(invitationKey(conv, secret), x), t.spendInvitation(x, x.GetUsed()))
+}
+
+func refuseEndedInvitation() Result {
+	return refuse(NotFound, "This invite link has expired or was revoked. Ask for a new one.")
+}
+
+// joinInSteps applies one step of a join by someone who is signing up. The use is counted before the account exists,
+// so that an invitation creates no more accounts than it has uses. The user enters only afterward, because the name of
+// a failed registration may go to someone else.
+func (t *txn) joinInSteps(conv event.Conv, change *logpb.InvitationChange) (Result, error) {
+	x, c, err := t.backedInvitation(conv, change.GetInvitation().GetSecret())
+	if err != nil || x == nil {
+		return refuseEndedInvitation(), err
+	}
+	users := []*logpb.Member{change.GetJoins()}
+	if change.GetStep() == logpb.InvitationChange_ENTER {
+		return t.addMembers(&logpb.ConversationChange{Conv: conv[:], By: x.GetBy(), Members: users})
+	}
+	if HasEnded(x, t.now) {
+		return refuseEndedInvitation(), nil
+	}
+	join := &event.Event{Kind: event.KindJoin, Members: logpb.ToMembers(users)}
+	if r, err := t.checkJoin(c, join); err != nil || r.Refusal != nil {
+		return r, err
+	}
+	x.Used++
+	return Result{}, errors.Join(t.put(invitationKey(conv, x.GetSecret()), x), t.spendInvitation(x, x.GetUsed()))
 }
 
 func (t *txn) withdrawInvitation(conv event.Conv, secret, by string) (Result, error) {

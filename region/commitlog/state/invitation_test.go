@@ -39,3 +39,25 @@ func TestEndedInvitationIsRefused(t *testing.T) {
 	require.Equal(t, ended, join("many uses", "a3"))
 	require.Nil(t, join("many uses", "a2"), "a member is in the room already")
 }
+
+func TestNewcomerSpendsAUseBeforeEnteringTheRoom(t *testing.T) {
+	for _, version := range []uint32{VersionSignUp - 1, VersionSignUp} {
+		aa, _, _ := newRoomRegions(t)
+		aa.version = version
+		room := aa.room("a0")
+		invitation := &logpb.Invitation{Conv: room[:], By: "a0", Secret: "s", Uses: 1, Expires: aa.clock + 1e6}
+		aa.do(&logpb.Command{Invitation: &logpb.InvitationChange{Invitation: invitation}})
+		take := func(step logpb.InvitationChange_Step, user string) Code {
+			joins := &logpb.Member{User: user, Home: "aa", Role: event.RoleMember}
+			x := &logpb.InvitationChange{Invitation: invitation, Joins: joins, Step: step}
+			return aa.try(&logpb.Command{Invitation: x})
+		}
+		aa.do(setBan(room, event.Administrator, "a3", true))
+		require.Equal(t, Forbidden, take(logpb.InvitationChange_SPEND, "a3"))
+		require.Empty(t, take(logpb.InvitationChange_SPEND, "a1"))
+		require.Equal(t, version < VersionSignUp, aa.CheckMember(room, "a1") == nil)
+		require.Equal(t, NotFound, take(logpb.InvitationChange_SPEND, "a2"))
+		require.Empty(t, take(logpb.InvitationChange_ENTER, "a1"))
+		require.Equal(t, []string{"a0", "a1"}, aa.names(room))
+	}
+}

@@ -144,20 +144,26 @@ func (t *txn) writeMemberEvent(c *conversation, e *event.Event) (Result, error) 
 		return refuse(BadRequest, "users: %d at once: want fewer, with names of at most %d bytes in total", len(changed), event.MaxText), nil
 	}
 	if e.Kind == event.KindJoin {
-		if c.settings.IsArchived() {
-			return refuseArchived(), nil
-		}
-		if refusal := t.checkMemberLimit(c, len(changed)); refusal != nil {
-			return Result{Refusal: refusal}, nil
-		}
-		if r, err := t.checkBans(c, changed, refuseBannedJoin); err != nil || r.Refusal != nil {
+		if r, err := t.checkJoin(c, e); err != nil || r.Refusal != nil {
 			return r, err
-		}
-		if refusal, err := t.checkHomesInZone(c, e); refusal != nil || err != nil {
-			return Result{Refusal: refusal}, err
 		}
 	}
 	return t.writeServerEvent(c, e)
+}
+
+// checkJoin returns a refusal if a room can't take the members of a join.
+func (t *txn) checkJoin(c *conversation, join *event.Event) (Result, error) {
+	if c.settings.IsArchived() {
+		return refuseArchived(), nil
+	}
+	if refusal := t.checkMemberLimit(c, len(join.Members)); refusal != nil {
+		return Result{Refusal: refusal}, nil
+	}
+	if r, err := t.checkBans(c, join.Members, refuseBannedJoin); err != nil || r.Refusal != nil {
+		return r, err
+	}
+	refusal, err := t.checkHomesInZone(c, join)
+	return Result{Refusal: refusal}, err
 }
 
 // applyMemberEvent applies a join or leave to the memberships, and describes the result in the event's row. The

@@ -125,6 +125,8 @@ func (in *Invitations) changeOwnInvitation(
 		if err := in.zones.CheckJoin(ctx, id.conv, x.GetJoins()); err != nil {
 			return err
 		}
+	}
+	if x.GetJoins() != nil && x.GetStep() == logpb.InvitationChange_WHOLE {
 		err = in.joins.join(ctx, sh, id, x.GetJoins())
 	} else {
 		_, err = sh.Execute(ctx, &logpb.Command{Invitation: x})
