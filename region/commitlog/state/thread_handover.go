@@ -75,3 +75,20 @@ func (t *txn) repeatThreadMark(c *conversation, user string, root event.ID) erro
 	}
 	return t.sendThreadMark(c, user, m, to...)
 }
+
+// announceReplies precedes a mark in a thread whose root is deleted. A region that lacks the replies takes the thread
+// for ended, and would drop the mark. The heads make it fetch them first, including those from third regions.
+func (t *txn) announceReplies(c *conversation, root event.ID, to []string) error {
+	isAllOwn := len(c.heads) == 1 && event.RegionOf(c.heads[0].Origin) == t.s.region // those arrive in order
+	if t.version < versionHandover || len(to) == 0 || isAllOwn {
+		return nil
+	}
+	th, err := t.findThread(c.id, root)
+	if err != nil || th.root == nil || !th.root.IsDeleted() {
+		return err
+	}
+	for _, region := range to {
+		err = errors.Join(err, t.addRow(&SnapshotSent{c.briefSnapshot()}, region))
+	}
+	return err
+}

@@ -107,6 +107,52 @@ func TestFollowSurvivesADeletionThatCrossesAReply(t *testing.T) {
 	}
 }
 
+// The thread ends at the standby, which gets the marks from aa before it gets the reply from cc. cc has joined too late
+// to have any mark.
+func TestFollowSurvivesADeletionThatCrossesAReplyFromAThirdRegion(t *testing.T) {
+	for _, deleter := range []string{"a1", "b0"} {
+		rs := newRetentionRegions(t, regions...)
+		aa, bb, cc := rs.at("aa"), rs.at("bb"), rs.at("cc")
+		room, origin := aa.room("a0", "a1", "b0"), rs.at(rs.person(deleter).GetHome())
+		rs.addStandby("a0", "bb")
+		root := origin.say(room, deleter, "root")
+		rs.replicateAll(true)
+		aa.do(markThread(room, "a0", root, new(true)))
+		aa.add(room, "a0", "c0")
+		rs.replicateAll(true)
+		cc.do(hiddenReply(room, "c0", "reply", root))
+		aa.pull(cc, 100, true)
+		origin.refer(room, deleter, event.KindDelete, "deletion", root)
+		aa.pull(bb, 100, true)
+		bb.pull(aa, 100, true)
+		rs.replicateAll(true)
+		want := []string{root.String() + " with 1 unread", "reply"}
+		require.Equal(t, want, aa.followedBy("a0"), deleter)
+		require.Equal(t, want, bb.followedBy("a0"), deleter)
+	}
+}
+
+// bb has a replica, and has ended the thread, when it becomes the standby.
+func TestFollowSurvivesAHandoverThatOvertakesAReply(t *testing.T) {
+	rs := newRetentionRegions(t, regions...)
+	aa, bb, cc := rs.at("aa"), rs.at("bb"), rs.at("cc")
+	room := aa.room("a0", "b0")
+	rs.replicateAll(true)
+	root := bb.say(room, "b0", "root")
+	rs.replicateAll(true)
+	aa.do(markThread(room, "a0", root, new(true)))
+	aa.add(room, "a0", "c0")
+	rs.replicateAll(true)
+	cc.do(hiddenReply(room, "c0", "reply", root))
+	bb.refer(room, "b0", event.KindDelete, "deletion", root)
+	aa.pull(cc, 100, true)
+	aa.pull(bb, 100, true)
+	aa.do(&logpb.Command{MoveUser: rs.nextHomeOf("a0", "bb")})
+	bb.pull(aa, 100, true)
+	rs.replicateAll(true)
+	require.Equal(t, []string{root.String() + " with 1 unread", "reply"}, bb.followedBy("a0"))
+}
+
 // The standby lacks the mark because of an earlier version.
 func TestMoveToTheStandbyHandsTheMarksOverAgain(t *testing.T) {
 	rs, room, _, want := newFollowedThread(t)

@@ -283,7 +283,7 @@ func compareUse(a, b *logpb.ThreadMark) int {
 // sendThreadMark writes the row of a mark. Earlier versions take it for the user's read mark, which it repeats.
 func (t *txn) sendThreadMark(c *conversation, user string, m *logpb.ThreadMark, destinations ...string) error {
 	read, err := t.ReadUpTo(c.id, user)
-	if err != nil {
+	if err = cmp.Or(err, t.announceReplies(c, logpb.ToID(m.GetRoot()), destinations)); err != nil {
 		return err
 	}
 	mark := &logpb.ReadMark{Conv: c.id[:], User: user, Upto: logpb.FromCursor(read), Private: true, Thread: m}
