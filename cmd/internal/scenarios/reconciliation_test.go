@@ -72,13 +72,15 @@ func TestRegionWithoutLogGetsItsEventsBack(t *testing.T) {
 		w.add(private, "ann", "ben")
 		aa.say(private, "ann", "to ben")
 
-		// aa has the beginning of this one too, but no member, so nobody will tell it about the room again.
+		// aa has the beginning of this one too, but will have no member, so nobody will tell it about the room again.
 		left := w.open("ann")
 		w.add(left, "ann", "ben")
-		aa.remove(left, "ann", "ann")
 		bb.waitFor(private, left)
 
 		aa.destroy()
+		// An earlier leave would make bb copy the beginning from aa.
+		leave := &logpb.ConversationChange{Conv: left.id[:], By: "ann", Members: []*logpb.Member{{User: "ann"}}}
+		bb.execute(left, &logpb.Command{RemoveMembers: leave})
 		bb.say(shared, "ben", "where are you?")
 		aa.start()
 		w.waitUntilReconciled()
