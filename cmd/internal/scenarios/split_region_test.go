@@ -16,6 +16,7 @@ import (
 	"github.com/parley-chat/parley/cmd/internal/admin"
 	"github.com/parley-chat/parley/cmd/internal/worldtest"
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -89,8 +90,14 @@ func TestRevocationIsPendingWhileARegionIsSplit(t *testing.T) {
 		require.NoError(t, err)
 		require.Empty(t, result.Pending)
 
+		signedIn := userInShard0("amy")
+		token := client.StaticToken(w.Token(signedIn, "aa"))
+		far := w.Connect(signedIn, client.Config{URLs: []string{halves[1][0].URL()}, Token: token})
+		before, err := far.Connected(w.ctx)
+		require.NoError(t, err)
+
 		w.split(halves)
-		result, err = near.Revoke(w.ctx, admin.RevokeRequest{User: name})
+		result, err = near.Revoke(w.ctx, admin.RevokeRequest{User: signedIn})
 		require.NoError(t, err)
 		assert.Equal(t, []string{"aa"}, pendingRegions(result.Pending))
 
@@ -104,6 +111,17 @@ func TestRevocationIsPendingWhileARegionIsSplit(t *testing.T) {
 		assert.ErrorContains(t, err, "incomplete")
 		_, err = halves[1][0].Admin().Deactivate(w.ctx, name)
 		assert.ErrorContains(t, err, "incomplete", "without the user's shard, which records the decision")
+
+		after, err := far.Connected(w.ctx)
+		require.NoError(t, err)
+		require.Equal(t, before.Session, after.Session, "the session has outlasted its revocation")
+		w.Heal()
+		select {
+		case <-far.Done():
+			assert.ErrorContains(t, far.Err(), "revoked")
+		case <-w.ctx.Done():
+			t.Fatal("the session is still open after the heal")
+		}
 	})
 }
 
