@@ -44,6 +44,7 @@ const (
 	copyDir     = "copies/"  // likewise, cached copies of other files
 	unsentDir   = "unsent/"  // an empty object for each file that is not sent yet, or that the sweeper should settle soon
 	leavingDir  = "leaving/" // an empty object for each attempt to give a file up: see give_up.go
+	forwardDir  = "forward/" // an empty object for each recent forward of a file: see hold.go
 	uploadDir   = "uploads/" // a folder for each upload, with its description and its pieces
 	usageDir    = "usage/"   // a folder for each user, with an empty object for each upload or file: see quota.go
 	infoSuffix  = ".json"

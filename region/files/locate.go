@@ -277,6 +277,9 @@ func (f *Files) answerLocate(ctx context.Context, q *filespb.LocateRequest) (*fi
 	if err == nil {
 		reply.Holdings, err = f.holdings(ctx, q.GetIds())
 	}
+	if err == nil {
+		reply.Forwarding, err = f.forwarding(ctx, q.GetIds()) // after the uses
+	}
 	reply.Generation, reply.StorageFailed = bootstrap.GetOrigin()+" "+bucket, err != nil // bucketError has logged it
 	return reply, nil
 }

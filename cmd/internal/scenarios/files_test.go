@@ -10,12 +10,16 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cmd/internal/worldtest"
+	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -118,5 +122,80 @@ func TestFileFollowsItsUserToTheStandbyAndTheNextHome(t *testing.T) {
 		cc.requireFile(tea, "cid", file, "hello")
 		cc.send(tea, "cid", wire.Send{Kind: event.KindDelete, Ref: message})
 		w.waitUntilStoredIn(file)
+	})
+}
+
+// The shard of amy's room is slow: it commits her forward after the region has dealt with the original's deletion.
+func TestForwardThatCommitsAfterTheDeletionKeepsItsFile(t *testing.T) {
+	worldtest.InVirtualTime(t, func(t *testing.T) {
+		isSlow, resume := make(chan struct{}), make(chan struct{})
+		w := newWorld(t, worldtest.Config{Regions: []string{"aa"}, ObserveCommand: func(_ string, c *logpb.Command) {
+			if c.GetPostEvent().GetText() == "slow" {
+				close(isSlow)
+				<-resume
+			}
+		}})
+		aa, tea, art := w.aa, w.open("ann", "amy"), w.open("amy", "abe")
+		for art.id.Shard(2) == tea.id.Shard(2) {
+			art = w.open("amy", "abe")
+		}
+		file, message := aa.sendFile(tea, "ann", "north")
+		amy, forwarded := aa.user("amy"), make(chan *wire.Sent, 1)
+		f := wire.Send{Conv: art.id, Key: "slow", Kind: event.KindMessage, Text: "slow"}
+		require.NoError(t, aa.user("abe").Post(f, func(*wire.Sent, error) {}))
+		<-isSlow
+		f.Key, f.Text, f.Files = "forward", "north", []string{file}
+		f.Forward = wire.Original{Conv: tea.id, Ref: message}
+		require.NoError(t, amy.Post(f, func(sent *wire.Sent, err error) {
+			assert.NoError(t, err)
+			forwarded <- sent
+		}))
+		time.Sleep(100 * time.Millisecond) // virtual time, in which the session checks the original
+
+		aa.send(tea, "ann", wire.Send{Kind: event.KindDelete, Ref: message})
+		w.Eventually("the deletion has reached file storage", func() bool {
+			pending, err := aa.ShardOf(tea.id).DeletedFiles(w.ctx, 1)
+			return err == nil && len(pending) == 0
+		})
+		close(resume)
+		sent := <-forwarded
+		require.NotNil(t, sent)
+		aa.requireFile(art, "amy", file, "north")
+
+		aa.send(art, "amy", wire.Send{Kind: event.KindDelete, Ref: sent.ID})
+		w.waitUntilStoredIn(file)
+	})
+}
+
+// aa can't hold the files for as long as the cut lasts. bb has cached only one of them.
+func TestForwardDuringALongCutKeepsOnlyACachedFile(t *testing.T) {
+	cfg := twoRegions
+	cfg.Configure = func(c *config.Config) { c.Log.PurgeWithin, c.Files.CopyBytes = time.Minute, 160 }
+	run(t, cfg, func(t *testing.T, w *world) {
+		const small, large = "small", "too large to prefetch"
+		aa, bb := w.aa, w.bb
+		tea, art := w.open("ann", "ben"), w.open("ben")
+		cached, first := aa.sendFile(tea, "ann", small)
+		uncached, second := aa.sendFile(tea, "ann", large)
+		bb.waitFor(tea)
+		w.waitUntilStoredIn(cached, "aa/files", "bb/copies")
+
+		w.Isolate("aa")
+		crossDeletion := func(text, file string, message event.ID) {
+			_, err := aa.user("ann").Send(w.ctx, wire.Send{Conv: tea.id, Kind: event.KindDelete, Ref: message})
+			require.NoError(t, err)
+			original := wire.Original{Conv: tea.id, Ref: message}
+			bb.send(art, "ben", wire.Send{Text: text, Files: []string{file}, Forward: original})
+		}
+		crossDeletion(small, cached, first)
+		crossDeletion(large, uncached, second)
+		w.waitUntilStoredIn(cached, "bb/copies")
+		w.waitUntilStoredIn(uncached)
+
+		w.Heal()
+		w.waitUntilStoredIn(cached, "aa/files", "bb/copies")
+		bb.requireFile(art, "ben", cached, small)
+		_, err := bb.user("ben").Download(w.ctx, art.id, uncached)
+		require.ErrorContains(t, err, "not_found: This file is no longer available.")
 	})
 }

@@ -138,6 +138,13 @@ func (h *handler) serveFile(w http.ResponseWriter, r *http.Request) {
 	}
 	defer download.end()
 	file, content, err := h.files.Open(r.Context(), id)
+	if errors.Is(err, files.ErrNotFound) { // a new URL wouldn't help
+		writeError(w, &wire.Error{
+			Code:    wire.CodeNotFound,
+			Message: "This file is no longer available. Ask the sender to share it again.",
+		})
+		return
+	}
 	if err != nil {
 		writeError(w, refusalOf(err))
 		return

@@ -121,6 +121,11 @@ func checkForwarded(s *Session, f *wire.Send) ([]*logpb.File, string, error) {
 		return nil, "", err
 	}
 	original, err := readable(ctx, s, f.Forward)
+	if err == nil && original != nil && len(f.Files) > 0 { // a deletion must not take the files before the commit
+		if err = s.Files.BeginForward(ctx, original.Files); err == nil {
+			original, err = readable(ctx, s, f.Forward)
+		}
+	}
 	if err != nil {
 		return nil, "", err
 	}

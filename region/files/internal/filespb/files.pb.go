@@ -443,6 +443,7 @@ type LocateReply struct {
 	StorageFailed bool                   `protobuf:"varint,3,opt,name=storage_failed,json=storageFailed,proto3" json:"storage_failed,omitempty"` // the holdings are unknown
 	Generation    string                 `protobuf:"bytes,4,opt,name=generation,proto3" json:"generation,omitempty"`                             // changes when the region's log or file storage is replaced
 	Zones         []string               `protobuf:"bytes,5,rep,name=zones,proto3" json:"zones,omitempty"`                                       // those whose rooms the region may hold
+	Forwarding    []string               `protobuf:"bytes,2470,rep,name=forwarding,proto3" json:"forwarding,omitempty"`                          // those of the files whose forward may still be on its way into the region's log
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -508,6 +509,13 @@ func (x *LocateReply) GetGeneration() string {
 func (x *LocateReply) GetZones() []string {
 	if x != nil {
 		return x.Zones
+	}
+	return nil
+}
+
+func (x *LocateReply) GetForwarding() []string {
+	if x != nil {
+		return x.Forwarding
 	}
 	return nil
 }
@@ -828,7 +836,7 @@ const file_region_files_internal_filespb_files_proto_rawDesc = "" +
 	"\fonly_deleted\x18\xd2\x06 \x01(\bR\vonlyDeleted\">\n" +
 	"\rLocateRequest\x12\x10\n" +
 	"\x03ids\x18\x01 \x03(\tR\x03ids\x12\x1b\n" +
-	"\tonly_uses\x18\x02 \x01(\bR\bonlyUses\"\xcc\x01\n" +
+	"\tonly_uses\x18\x02 \x01(\bR\bonlyUses\"\xed\x01\n" +
 	"\vLocateReply\x12*\n" +
 	"\x04uses\x18\x01 \x03(\v2\x16.parley.log.v1.FileUseR\x04uses\x124\n" +
 	"\bholdings\x18\x02 \x03(\v2\x18.parley.files.v1.HoldingR\bholdings\x12%\n" +
@@ -836,7 +844,10 @@ const file_region_files_internal_filespb_files_proto_rawDesc = "" +
 	"\n" +
 	"generation\x18\x04 \x01(\tR\n" +
 	"generation\x12\x14\n" +
-	"\x05zones\x18\x05 \x03(\tR\x05zones\"\x91\x01\n" +
+	"\x05zones\x18\x05 \x03(\tR\x05zones\x12\x1f\n" +
+	"\n" +
+	"forwarding\x18\xa6\x13 \x03(\tR\n" +
+	"forwarding\"\x91\x01\n" +
 	"\aHolding\x12'\n" +
 	"\x04file\x18\x01 \x01(\v2\x13.parley.log.v1.FileR\x04file\x12\x14\n" +
 	"\x05owner\x18\x02 \x01(\tR\x05owner\x12\x17\n" +
