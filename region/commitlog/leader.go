@@ -79,9 +79,16 @@ func (s *Shard) currentLeader() *Leader {
 func (l LeaderView) Version() uint32 { return l.shard.version() }
 
 // AwaitsDatabase reports whether the region's database may have records that the shard has lost. meta is the shard's.
+// Before state.VersionRestore, the log can't record a restore, so a recovered one waits again on each node and start.
 func (l LeaderView) AwaitsDatabase(meta *logpb.Meta) bool {
-	isRestored := meta.GetRestoredOrigin() == meta.GetBootstrap().GetOrigin()
-	return l.shard.hasDatabase && l.Version() >= state.VersionRestore && !isRestored
+	switch b, version := meta.GetBootstrap(), l.Version(); {
+	case l.shard.hasRecords == nil || version < state.VersionRecords:
+		return false
+	case version < state.VersionRestore:
+		return IDOf(b).IsRecovered() && !l.shard.hasRecords(l.shard.number)
+	default:
+		return meta.GetRestoredOrigin() != b.GetOrigin()
+	}
 }
 
 // Read calls f, and keeps the shard open until f returns. It returns a *NotLeader if the shard was closed or dropped.

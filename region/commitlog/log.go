@@ -59,8 +59,9 @@ type Config struct {
 	// ObserveLeaderless receives how long a shard had no leader, when it has one again. Each voter that took part in the
 	// election calls it, if it has missed the leader for LeaderTimeout or more. It must not block. It may be nil.
 	ObserveLeaderless func(shard int, lasted time.Duration)
-	// HasDatabase means that the log is written to a database, from which it is restored after a recovery.
-	HasDatabase bool
+	// HasRecords reports whether this node has seen to it that a shard has the early records of the database, from
+	// which the log is restored after a recovery. It must not block. Nil means that there is no database.
+	HasRecords func(shard int) bool
 	// IsBacklogFull reports whether a shard must refuse new messages because too many wait to be written to the
 	// database. It must not block. Nil means never.
 	IsBacklogFull func(shard int) bool

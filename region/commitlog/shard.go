@@ -58,7 +58,7 @@ type Shard struct {
 	observeCommit     func(time.Duration)
 	observeCommand    func(*logpb.Command)                  // may be nil
 	observeLeaderless func(shard int, lasted time.Duration) // see Config
-	hasDatabase       bool                                  // see Config
+	hasRecords        func(shard int) bool                  // see Config
 	isBacklogFull     func(shard int) bool                  // see Config
 	checkFitness      func() error                          // see Config
 	tail              *tail
@@ -127,7 +127,7 @@ func openShard(ctx context.Context, cfg Config, number, shards int) (*Shard, err
 	s := &Shard{
 		region: cfg.Region, number: number, shards: shards, name: cfg.Node, dir: dir, mustRebootstrap: cfg.rebootstrap, sharedVersion: cfg.SharedVersion, state: st, wal: wal,
 		log: cfg.Logger, now: cfg.Now, stamps: cfg.StampClock, checkFitness: cfg.CheckFitness, observeCommit: cfg.ObserveCommit, observeLeaderless: cfg.ObserveLeaderless, isBacklogFull: cfg.IsBacklogFull, disk: cfg.disk, isSolo: cfg.Peers == nil, leadershipChanged: make(chan struct{}),
-		hasDatabase:    cfg.HasDatabase,
+		hasRecords:     cfg.HasRecords,
 		observeCommand: cfg.ObserveCommand,
 		recheck:        make(chan struct{}, 1), pendingSpace: semaphore.NewWeighted(maxPendingBytes),
 	}

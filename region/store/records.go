@@ -242,8 +242,9 @@ func (w *writer) appendRecords(ctx context.Context, step logpb.RestoreStep, reco
 }
 
 // confirmRecords tells the log that it has the early records of the database. It returns false while the log's version
-// can't record that.
+// can't record that, and only this node knows.
 func (w *writer) confirmRecords(ctx context.Context) (bool, error) {
+	w.hasRecords.Store(true)
 	bootstrap, err := w.shard.Bootstrap(ctx)
 	if err == nil && bootstrap.GetAwaitsDatabase() {
 		err = w.appendToLog(ctx, logpb.RestoreStep_EARLY_RECORDS_DONE)

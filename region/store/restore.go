@@ -36,6 +36,7 @@ func (w *writer) restoreLog(ctx context.Context, version uint32) error {
 	if err := w.restoreRecords(ctx, logpb.RestoreStep_EARLY_RECORDS, early...); err != nil {
 		return err
 	}
+	w.hasRecords.Store(version >= state.VersionRecords)
 	if version >= state.VersionRestore {
 		if _, err := w.confirmRecords(ctx); err != nil {
 			return err

@@ -41,6 +41,7 @@ type writer struct {
 	trimmedUpTo   atomic.Uint64    // last row whose content was trimmed from the log
 	caughtUpAt    clock.AtomicTime // when the database last had all rows
 	isBacklogFull atomic.Bool      // the backlog has reached MaxBacklogBytes
+	hasRecords    atomic.Bool      // see Store.HasRecords
 
 	failure atomic.Pointer[error] // the error that stops writing; nil while rows are written
 

@@ -26,7 +26,7 @@ func databasePart(n *Node) part {
 				Logger:          n.log,
 			})
 			if err == nil {
-				n.commitLog.HasDatabase, n.commitLog.IsBacklogFull = true, n.database.IsBacklogFull
+				n.commitLog.HasRecords, n.commitLog.IsBacklogFull = n.database.HasRecords, n.database.IsBacklogFull
 			}
 			return err
 		},

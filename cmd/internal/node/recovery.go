@@ -105,6 +105,9 @@ func (n *Node) recoverRegion(ctx context.Context) error {
 	}
 	cfg := n.commitLog
 	cfg.Node, cfg.AllowEmptyShards, cfg.LostVoters = n.cfg.Node, r.AllowEmptyShards, r.LostVoters
+	if limit := n.dev.MaxEntryVersion; limit > 0 {
+		cfg.SharedVersion = func() uint32 { return limit }
+	}
 	if n.cfg.Log.Replicas > 0 {
 		cfg.Pool = n.cfg.Log.Voters
 	}

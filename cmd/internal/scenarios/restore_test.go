@@ -2,7 +2,7 @@ package scenarios
 
 import (
 	"context"
-	"net/url"
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -11,11 +11,11 @@ import (
 
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/cmd/internal/worldtest"
-	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/store/storetest"
@@ -42,12 +42,7 @@ func (s *site) waitUntilStored() {
 func (s *site) restoreWithoutDatabase(backup string) {
 	s.t.Helper()
 	s.destroy()
-	s.nodes.Configure = func(c *config.Config) {
-		address, err := url.Parse(c.Store.URL)
-		require.NoError(s.t, err)
-		address.Path = "/missing"
-		c.Store.URL = address.String()
-	}
+	s.nodes.Configure = worldtest.WithoutDatabase
 	s.restore(backup)
 }
 
@@ -60,7 +55,18 @@ func (s *site) reconnectDatabase() {
 }
 
 func TestRecoveredRegionTakesNoPasswordUntilItsDatabaseResponds(t *testing.T) {
-	w := withDatabase(t, "aa")
+	slowtest.Mark(t, "check-simulation")
+	for _, version := range []uint32{state.VersionLogins, state.VersionRestore} {
+		t.Run(fmt.Sprint("version ", version), func(t *testing.T) { testOldPassword(t, version) })
+	}
+}
+
+func testOldPassword(t *testing.T, version uint32) {
+	w := newWorld(t, worldtest.Config{
+		Regions:       []string{"aa"},
+		Database:      storetest.Database(t),
+		EntryVersions: map[string]uint32{"aa": version},
+	})
 	aa := w.aa
 	old := aa.signUp("ann", proceed)
 	backup := aa.nodes.Backup()
@@ -68,7 +74,10 @@ func TestRecoveredRegionTakesNoPasswordUntilItsDatabaseResponds(t *testing.T) {
 	aa.waitUntilStored()
 
 	aa.restoreWithoutDatabase(backup)
-	_, err := aa.Logins.AddDevice(w.ctx, aa.login("ann"), accounts.SignIn{Expires: time.Now().Add(time.Hour)})
+	bootstrap, err := aa.UserShard("ann").Bootstrap(w.ctx)
+	require.NoError(t, err)
+	require.Equal(t, version, bootstrap.GetInUse())
+	_, err = aa.Logins.AddDevice(w.ctx, aa.login("ann"), accounts.SignIn{Expires: time.Now().Add(time.Hour)})
 	require.ErrorIs(t, err, shard.ErrUnavailable)
 	require.ErrorIs(t, aa.Logins.SetPassword(w.ctx, aa.login("ann"), "stolen", ""), shard.ErrUnavailable)
 
@@ -77,9 +86,16 @@ func TestRecoveredRegionTakesNoPasswordUntilItsDatabaseResponds(t *testing.T) {
 	aa.restoreWithoutDatabase(aa.nodes.Backup())
 	require.ErrorIs(t, aa.Logins.SetPassword(w.ctx, aa.login("ann"), "stolen", ""), shard.ErrUnavailable)
 
-	// Once restored, the region no longer depends on the database.
 	unreachable := aa.nodes.Configure
 	aa.reconnectDatabase()
+	aa.restart() // the database has nothing to restore this time
+	_, err = whenAvailable(w, func() (accounts.Device, error) { return aa.addDevice(aa.login("ann")) })
+	require.NoError(t, err)
+	if version < state.VersionRestore {
+		return
+	}
+
+	// The log has recorded the restore, so the region no longer depends on the database.
 	aa.nodes.Configure = unreachable
 	aa.restart()
 	require.NoError(t, aa.Logins.SetPassword(w.ctx, aa.login("ann"), "newer", ""))

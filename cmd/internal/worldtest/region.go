@@ -3,6 +3,7 @@ package worldtest
 import (
 	"context"
 	"fmt"
+	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
@@ -39,6 +40,14 @@ func newRegion(w *World, name string, index int) *Region {
 		})
 	}
 	return r
+}
+
+// WithoutDatabase is a Region.Configure with which the nodes can't open the World's database.
+func WithoutDatabase(c *config.Config) {
+	if address, err := url.Parse(c.Store.URL); err == nil {
+		address.Path = "/missing"
+		c.Store.URL = address.String()
+	}
 }
 
 // IsRunning reports whether any of the region's nodes runs.
