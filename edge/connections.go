@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/netip"
 	"slices"
+	"time"
 
 	"github.com/parley-chat/parley/edge/internal/api"
 	"github.com/parley-chat/parley/edge/internal/connection"
@@ -163,7 +164,7 @@ func (s *Server) heartbeat() {
 		s.mu.Unlock()
 		if beat == 0 {
 			s.tokens.Expire(s.tokenTime(now))
-			s.userLimits.Prune(now)
+			s.userLimits.Prune(time.Now()) // the clock by which limits are taken
 			s.verifier.ForgetCached(tokens.CacheIdle)
 		}
 	}
