@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
@@ -19,10 +20,13 @@ func signedIn(name string) fact { return fact{kind: isSignedIn, name: name} }
 // passwordFor returns a password that follows the rules.
 func passwordFor(word string) string { return "plum ferry lantern " + word }
 
+// firstPassword is the password with which every account registers.
+var firstPassword = passwordFor("at first")
+
 // deviceVerbs are the requests of users with a password.
 var deviceVerbs = []verb{
 	{"register", topicDevices, 1, byNewAccount, args(argNewDevice), func(c *call) error {
-		c.passwords[c.actor()] = passwordFor("at first")
+		c.passwords[c.actor()] = firstPassword
 		return c.signInWithPassword("/v1/login/register")
 	}},
 	{"sign-in", topicDevices, 2, byAccount, args(argNewDevice), func(c *call) error {
@@ -45,6 +49,7 @@ var deviceVerbs = []verb{
 		return c.overHTTP(http.MethodDelete, "/v1/account/devices/"+claims.ID, c.devices[c.arg(0)].token, nil, nil)
 	}},
 	{"password", topicDevices, 1, byAccount, args(argDevice, argWord), changePassword},
+	{"first-password", topicDevices, 1, byAccount, nil, tryFirstPassword},
 }
 
 // credentials is a right that ends with any revocation of all of a user's sessions.
@@ -109,6 +114,24 @@ func changePassword(c *call) error {
 	err := c.request(c.ctx, http.MethodPut, url, header, object{"password": password}, nil)
 	if err == nil {
 		c.passwords[d.user] = password
+		c.passwordChanges[d.user] = cmp.Or(c.passwordChanges[d.user], c.decision)
 	}
 	return err
+}
+
+// tryFirstPassword signs in as someone who knows only the actor's first password. That must fail once all regions have
+// had a later one, unless a region has lost its disks since and has no database.
+func tryFirstPassword(c *call) error {
+	body := object{"user": c.actor(), "password": firstPassword, "token": true}
+	err := c.overHTTP(http.MethodPost, "/v1/login/password", "", body, nil)
+	change := c.passwordChanges[c.actor()]
+	if err != nil || change == nil || !change.isSafe() {
+		return err
+	}
+	isSettled := slices.ContainsFunc(c.settled, func(step int) bool { return change.end <= step })
+	if isSettled && (c.scenario.HasDatabase || !c.hasRecovery(change.start, c.now)) {
+		detail := fmt.Sprintf("%q has succeeded after %q", c.step, change.step)
+		c.report(Violation{Promise: restrictionsWin, Case: "old password", Detail: detail})
+	}
+	return nil
 }

@@ -90,7 +90,7 @@ var faultVerbs = []verb{
 		return err
 	}},
 	{"backup", topicRecovery, 1, byNobody, args(argRegion), makeBackup},
-	{"recover", topicRecovery, 3, byNobody, args(argRegion, "with-backup|without-backup"), recoverRegion},
+	{"recover", topicRecovery, 3, byNobody, args(argRegion, argRecovery), recoverRegion},
 	{"wait", topicTalk, 0, byNobody, args(argWait), func(c *call) error {
 		d, err := time.ParseDuration(c.arg(0))
 		c.wait(d)
@@ -170,12 +170,16 @@ func (r *run) correctClocks(region *worldtest.Region) {
 	}
 }
 
-// repair heals the network, corrects the clocks and starts all nodes.
+// repair heals the network, corrects the clocks, and starts all nodes with their database.
 func (r *run) repair() {
 	r.world.Heal()
 	clear(r.faults.cuts)
 	for _, region := range r.world.Regions {
 		r.correctClocks(region)
+		if region.Configure != nil {
+			region.Configure = nil
+			region.Stop()
+		}
 	}
 	for _, region := range r.world.Regions {
 		region.Start()
@@ -201,9 +205,9 @@ func (r *run) repairAll() {
 	}
 }
 
-// isWhole reports whether all of a region's nodes run, with the right time.
+// isWhole reports whether all of a region's nodes run, with the right time and their database.
 func (r *run) isWhole(region *worldtest.Region) bool {
-	return !slices.ContainsFunc(region.Nodes, func(n *worldtest.Node) bool {
+	return region.Configure == nil && !slices.ContainsFunc(region.Nodes, func(n *worldtest.Node) bool {
 		return !n.IsRunning() || r.faults.clocks[n] != 0
 	})
 }
@@ -256,10 +260,11 @@ func makeBackup(c *call) error {
 	return nil
 }
 
-// recoverRegion destroys the disks of a region, and brings it back from its latest backup or without one.
+// recoverRegion destroys the disks of a region, and brings it back from its latest backup or without one. A
+// recovery without-database uses the backup, and the region can't open its database until the repair.
 func recoverRegion(c *call) error {
 	lost, from := c.world.Region(c.arg(0)), backup{}
-	if c.arg(1) == "with-backup" {
+	if c.arg(1) != "without-backup" {
 		from = c.faults.backups[lost.Name]
 	}
 	c.checkZone()
@@ -273,6 +278,9 @@ func recoverRegion(c *call) error {
 	c.recoveries, c.faults.mayBeMoving = append(c.recoveries, c.now), true // a backup may have the start of one
 	lost.Destroy()
 	c.correctClocks(lost)
+	if c.arg(1) == "without-database" && c.scenario.HasDatabase {
+		lost.Configure = worldtest.WithoutDatabase
+	}
 	if from.dir == "" {
 		lost.Start()
 	} else {

@@ -85,6 +85,7 @@ type run struct {
 	faults      faults
 	erasures    []*decision
 
+	passwordChanges    map[string]*decision // the first of each user
 	holders            []holder
 	isRegistrationOnly bool
 
@@ -107,6 +108,7 @@ func play(t *testing.T, s *Scenario, opts Options) (r *run) {
 		faults:      newFaults(),
 		result:      Result{Acknowledged: make(map[string]bool), Commands: make(map[string]bool)},
 	}
+	r.passwordChanges = make(map[string]*decision)
 	cfg := r.worldConfig(t)
 	r.t = harnessReporter{TB: t, run: r}
 	defer recoverFromHarness()

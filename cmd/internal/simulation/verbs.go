@@ -137,6 +137,7 @@ const (
 	argClockStep     argument = "signed DURATION"
 	argRole          argument = "owner|member"
 	argOnOff         argument = "on|off"
+	argRecovery      argument = "with-backup|without-backup|without-database"
 )
 
 // usage returns the last word of the kind.
