@@ -108,9 +108,9 @@ func TestRevocationIsPendingWhileARegionIsSplit(t *testing.T) {
 		require.NoError(t, err)
 		assert.Equal(t, []string{"aa"}, pendingRegions(deactivated.Pending))
 		_, err = near.Deactivate(w.ctx, name)
-		assert.ErrorContains(t, err, "incomplete")
+		require.ErrorContains(t, err, "incomplete")
 		_, err = halves[1][0].Admin().Deactivate(w.ctx, name)
-		assert.ErrorContains(t, err, "incomplete", "without the user's shard, which records the decision")
+		require.ErrorContains(t, err, "incomplete", "without the user's shard, which records the decision")
 
 		after, err := far.Connected(w.ctx)
 		require.NoError(t, err)
@@ -118,7 +118,7 @@ func TestRevocationIsPendingWhileARegionIsSplit(t *testing.T) {
 		w.Heal()
 		select {
 		case <-far.Done():
-			assert.ErrorContains(t, far.Err(), "revoked")
+			require.ErrorContains(t, far.Err(), "revoked")
 		case <-w.ctx.Done():
 			t.Fatal("the session is still open after the heal")
 		}

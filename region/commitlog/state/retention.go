@@ -207,12 +207,12 @@ func (t *txn) settleRetention(x, old *logpb.Retention) (*logpb.Retention, error)
 	}
 	winner, err := t.unlessVoid(x)
 	loser, oldErr := t.unlessVoid(old)
-	firstTs := func(x *logpb.Retention) int64 { return cmp.Or(x.GetFirstTs(), x.GetTs()) }
-	if cmp.Or(cmp.Compare(firstTs(winner), firstTs(loser)), CompareRetentions(winner, loser)) < 0 {
+	firstTS := func(x *logpb.Retention) int64 { return cmp.Or(x.GetFirstTs(), x.GetTs()) }
+	if cmp.Or(cmp.Compare(firstTS(winner), firstTS(loser)), CompareRetentions(winner, loser)) < 0 {
 		winner, loser = loser, winner
 	}
 	if winner = withoutClock(winner); CompareRetentions(winner, loser) < 0 {
-		winner.FirstTs, winner.Ts = firstTs(winner), loser.GetTs()+1
+		winner.FirstTs, winner.Ts = firstTS(winner), loser.GetTs()+1
 	}
 	return winner, errors.Join(err, oldErr)
 }
