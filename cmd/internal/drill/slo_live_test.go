@@ -33,6 +33,8 @@ const (
 	recordedRate = 40
 	// calm is how long users talk before a fault, and after the recovery.
 	calm = 3 * time.Second
+	// maxWorlds is how many faults have their nodes running at once. Even idle, four would keep two cores half busy.
+	maxWorlds = 2
 )
 
 // Each fault gets new regions, so that all they record is about that fault. The nodes write their measurements once a
@@ -61,9 +63,12 @@ func TestReportsMatchWhatClientsSee(t *testing.T) {
 	// machine is held by the only fault that isn't idle. Stopping nine nodes or building a report would stall the
 	// clients of another fault, which no node can measure.
 	var machine sync.Mutex
+	worlds := make(chan struct{}, maxWorlds)
 	for i, f := range kinds {
+		worlds <- struct{}{}
 		machine.Lock()
 		running.Go(func() {
+			defer func() { <-worlds }()
 			defer machine.Unlock()
 			t.Run(f.name, func(t *testing.T) {
 				rec := recordFault(t, cfg, f, &machine)
