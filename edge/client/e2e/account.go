@@ -2,145 +2,136 @@ package e2e
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 )
 
-// account is the evaluation of a user's set: their root keys, from the oldest to the current one.
+// maxFirstRoot is the highest number at which a user's root keys may start. Sets can lack the earliest ones.
+const maxFirstRoot = 1000
+
+// account is the evaluation of a user's set: all of their root keys, sorted by number and key.
 type account []*root
 
-// root is the evaluation of the records under one root key.
-type root struct {
-	*record
-	isAccepted bool      // by this device
-	records    []*record // sorted by ID, like all lists here
-
-	requests map[string]*record // by device
-	known    map[string]bool    // devices that were ever approved, even by a revoked one
-	valid    map[string]bool    // devices with an approval that counts; they may be revoked
-	revokes  []*record          // those that count
-	// generations are those of known devices, the highest first. best is the one that senders use, or nil.
-	generations []*record
-	best        *record
+// standing is a root key's place in its account, and what this device has stored about it.
+type standing struct {
+	counts      bool    // no gap precedes it
+	isAccepted  bool    // at some time
+	isPinned    bool    // it was accepted last
+	isConfirmed bool    // the device's user has shown that it is theirs
+	identities  keyring // those that the device has had under it
 }
 
 // evaluateAccount evaluates the records of one user, which are sorted by ID.
-func evaluateAccount(records []*record, accepted map[string]bool) (a account) {
-	for _, r := range ofType(records, typeRoot) {
-		if a.find(r.Root) == nil {
-			own := filter(records, func(other *record) bool { return other.Root == r.Root })
-			a = append(a, evaluateRoot(r, own, accepted[r.Root]))
+func evaluateAccount(records []*record, t trust) (a account) {
+	for _, key := range ofType(records, typeRoot) {
+		if a.find(key.Root) == nil {
+			own := filter(records, func(other *record) bool { return other.Root == key.Root })
+			r := evaluateRoot(key, own, t.accepted[key.Root])
+			r.isConfirmed, r.identities = t.confirmed[key.Root], t.identities[key.Root]
+			a = append(a, r)
 		}
 	}
 	slices.SortFunc(a, func(x, y *root) int { return cmp.Or(cmp.Compare(x.N, y.N), cmp.Compare(x.Root, y.Root)) })
+	var highest *root // of the accepted ones, preferring those that count
+	for i, r := range a {
+		r.counts = r.N == a[0].N && r.N <= maxFirstRoot || slices.ContainsFunc(a[:i], r.follows)
+		if r.isAccepted && (highest == nil || r.counts || !highest.counts) {
+			highest = r
+		}
+		r.isPinned = r.Root == t.pinned
+	}
+	if t.turn == 0 && highest != nil {
+		highest.isPinned = true
+	}
 	return a
 }
 
-// find returns nil if the user has no such root key.
-func (a account) find(key string) *root {
-	for _, r := range a {
-		if r.Root == key {
+// follows reports whether r counts because of an earlier root key.
+func (r *root) follows(earlier *root) bool {
+	return earlier.counts && earlier.N == r.N-1 && (!earlier.Strict || slices.Contains(r.After, earlier.Root))
+}
+
+// next returns the fields that make a new root key the current one. If some don't count, it is strict, so that they
+// can't follow it.
+func (a account) next() record {
+	fields := record{N: 1, Strict: slices.ContainsFunc(a, func(r *root) bool { return !r.counts })}
+	if current := a.current(); current != nil {
+		fields.N, fields.After = current.N+1, []string{current.Root}
+	}
+	return fields
+}
+
+// last returns the highest root key for which is returns true, or nil.
+func (a account) last(is func(*root) bool) *root {
+	for _, r := range slices.Backward(a) {
+		if is(r) {
 			return r
 		}
 	}
 	return nil
 }
 
+// find returns nil if the user has no such root key.
+func (a account) find(key string) *root { return a.last(func(r *root) bool { return r.Root == key }) }
+
 // current returns nil if the user has no keys.
-func (a account) current() *root {
-	if len(a) == 0 {
-		return nil
-	}
-	return a[len(a)-1]
-}
+func (a account) current() *root { return a.last(func(r *root) bool { return r.counts }) }
 
+// hasChanged reports whether the current root key needs to be accepted. Having been accepted once isn't enough: whoever
+// has a former root key can make it current again.
 func (a account) hasChanged() bool {
-	return slices.ContainsFunc(a, func(r *root) bool { return !r.isAccepted })
+	current := a.current()
+	return current != nil && !current.isPinned
 }
 
-func evaluateRoot(key *record, records []*record, isAccepted bool) *root {
-	r := &root{record: key, isAccepted: isAccepted, records: records, requests: map[string]*record{}}
-	for _, request := range ofType(records, typeRequest) {
-		r.requests[request.By] = cmp.Or(r.requests[request.By], request)
-	}
-	// A revoke counts even if its signer is revoked, so more records never bring a device back.
-	r.known = r.approved()
-	isKnown := func(signed *record) bool { return r.known[signed.By] }
-	r.revokes = filter(ofType(records, typeRevoke), isKnown)
-	r.valid = r.approved()
+// replaced returns the account with another evaluation of one root key.
+func (a account) replaced(r *root) account {
+	a = slices.Clone(a)
+	a[slices.Index(a, a.find(r.Root))] = r
+	return a
+}
 
-	r.generations = filter(ofType(records, typeGeneration), isKnown)
-	slices.SortFunc(r.generations, func(a, b *record) int { return cmp.Or(cmp.Compare(b.N, a.N), byID(b, a)) })
-	revokes := idsOf(r.revokes)
-	for _, g := range r.generations {
-		if r.isActive(g.By) && containsAll(g.After, revokes) {
-			r.best = g
-			break
+// openVault returns the root key that a recovery code belongs to, and its keys.
+func (a account) openVault(code string) (*root, *keyPair, error) {
+	for _, r := range a {
+		for _, key := range ofType(r.records, typeRoot) {
+			if keys, err := openVault(key, code); err == nil {
+				return r, keys, nil
+			}
 		}
 	}
-	return r
+	return nil, nil, fail(CodeWrongRecoveryCode)
 }
 
-// approved returns the devices to which approvals lead from the root key, leaving out those that r.revokes don't keep.
-func (r *root) approved() map[string]bool {
-	devices := map[string]bool{}
-	settle(ofType(r.records, typeApprove), func(approve *record) bool {
-		ok := approve.By == r.Root || devices[approve.By] && r.keeps(approve)
-		if ok {
-			devices[approve.Device] = true
-		}
-		return ok
-	})
-	return devices
-}
-
-// keeps reports whether every revoke of a record's device lists the record.
-func (r *root) keeps(signed *record) bool {
-	return !slices.ContainsFunc(r.revokes, func(revoke *record) bool {
-		return revoke.Device == signed.By && !slices.Contains(revoke.Keeps, signed.id)
-	})
-}
-
-func (r *root) isRevoked(device string) bool {
-	return slices.ContainsFunc(r.revokes, func(revoke *record) bool { return revoke.Device == device })
-}
-
-func (r *root) isActive(device string) bool { return r.valid[device] && !r.isRevoked(device) }
-
-func (r *root) stateOf(device string) State {
+// vouch judges the signer of h at a time. The result is a warning, an error, or both: a revoked device's signature can
+// still be shown with the warning. Revokes by revoked devices and the times of root keys never cause an error, because
+// a thief chooses them.
+func (a account) vouch(h *header, at int64) (warning string, err error) {
+	r := a.find(h.Root)
 	switch {
-	case r.isRevoked(device):
-		return Revoked
-	case r.valid[device]:
-		return Ready
-	case r.requests[device] != nil:
-		return Waiting
+	case r != nil && r == a.current() && !r.isAccepted:
+		return "", fail(CodeKeyChanged, h.User)
+	case r == nil || !r.known[h.By]:
+		return "", fail(CodeUnknownDevice)
+	case r.refusal(h.By, at) != "":
+		if code := r.undisputed().refusal(h.By, at); code != "" {
+			err = fail(code)
+		}
+		return WarningRevokedDevice, err
+	case !r.isAccepted:
+		return WarningUnverifiedKey, nil
+	case !a.isLatest(h.Root):
+		return WarningFormerKey, nil
 	}
-	return Unapproved
+	return "", nil
 }
 
-// devices returns the devices in a state, sorted. It leaves out those whose request is missing.
-func (r *root) devices(state State) []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.requests)), func(d string) bool { return r.stateOf(d) != state })
+// isLatest reports whether a root key is both current and the one that was accepted last.
+func (a account) isLatest(key string) bool {
+	current := a.current()
+	return current != nil && current.Root == key && current.isPinned
 }
 
-// with returns the evaluation after some more records.
-func (r *root) with(records ...*record) *root {
-	return evaluateRoot(r.record, sortedSet(slices.Concat(r.records, records)), r.isAccepted)
-}
-
-// revocation returns the fields of a revoke, which keeps what the device is known to have signed.
-func (r *root) revocation(device string) record {
-	signed := filter(r.records, func(signed *record) bool { return signed.By == device })
-	slices.SortFunc(signed, byTime)
-	keeps := idsOf(ofType(signed, typeApprove))
-	for _, receipt := range ofType(signed, typeReceipt) {
-		keeps = append(keeps, receipt.IDs...)
-	}
-	keeps = slices.DeleteFunc(keeps, func(id string) bool { return len(id) != len(r.id) })
-	return record{Device: device, Keeps: keeps[:min(len(keeps), maxKeeps)]}
-}
-
-func containsAll(list, wanted []string) bool {
-	return !slices.ContainsFunc(wanted, func(s string) bool { return !slices.Contains(list, s) })
+// isBeyondDoubt reports whether what h was signed with gets no warning, judging by its own time.
+func (a account) isBeyondDoubt(h *header) bool {
+	return a.isLatest(h.Root) && a.current().refusal(h.By, h.TS) == ""
 }

@@ -22,7 +22,7 @@ type Config struct {
 	// Dir is where the device keeps its keys and records, for one user of one deployment. It is created if necessary.
 	// Anyone who can read it can read the user's messages. It has no text of any message.
 	Dir string
-	// Name labels the device in the user's list, such as "Terminal on laptop". It is public, up to 128 bytes.
+	// Name labels the device in the user's list, such as "Terminal on laptop". The server sees it. Up to 128 bytes.
 	Name string
 	// Changed is called after keys, devices or members may have changed. It is the time to look for devices that wait
 	// for approval, and to open unreadable messages again. It may use the device, but not close it.
@@ -67,11 +67,14 @@ type Device struct {
 	changed     chan struct{}    // closed and replaced at each notice
 	unwrapped   unwrapped
 	opened      *simplelru.LRU // see maxRemembered
+	// What the application was last told, and so all that a revoke or a removal may keep. The values are immutable.
+	shownDevices map[string]bool
+	shownMembers map[event.Conv]shown
 }
 
 // unwrapped caches the costly results for one state of the user's records.
 type unwrapped struct {
-	root     *root
+	root     *root // any of the account: all are replaced when its set changes
 	device   string
 	keyring  keyring
 	isHealed bool
@@ -131,6 +134,8 @@ func newDevice(user string, s server, cfg Config) (*Device, error) {
 		changedAt: map[setID]uint64{},
 		changed:   make(chan struct{}),
 		opened:    must(simplelru.NewLRU(maxRemembered, nil)),
+
+		shownMembers: map[event.Conv]shown{},
 	}
 	if _, err := d.keys(); err != nil {
 		return nil, err
@@ -216,6 +221,8 @@ func (s self) state() State {
 	switch current := s.account.current(); {
 	case current == nil:
 		return NotSetUp
+	case s.mustAsk():
+		return Revoked
 	case s.keyPair == nil:
 		return Unapproved
 	case s.Root != current.Root:
@@ -257,11 +264,17 @@ func (d *Device) heal(ctx context.Context, a account) (self, error) {
 	if err := d.publish(ctx, generation...); err != nil {
 		return self{}, err
 	}
+	return d.recall()
+}
+
+// recall returns what the device has stored, without asking the server.
+func (d *Device) recall() (self, error) {
 	own, err := d.local(setID{user: d.user})
 	if err != nil {
 		return self{}, err
 	}
-	return self{keys, own.account}, nil
+	keys, err := d.keys()
+	return self{keys, own.account}, err
 }
 
 // dueGeneration returns the generation that the device should publish, if any.
@@ -270,10 +283,10 @@ func (d *Device) dueGeneration(s self) []*record {
 		return nil
 	}
 	r := s.account.current()
-	generation := r.heal(s.signer, d.ts(), r.held(s.identity))
+	generation := r.heal(s.signer, d.ts(), s.account.held(s.identity))
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.unwrapped.isHealed = generation == nil && d.unwrapped.root == r && d.unwrapped.device == s.id()
+	d.unwrapped.isHealed = generation == nil && d.unwrapped.root == s.account[0] && d.unwrapped.device == s.id()
 	return generation
 }
 
@@ -288,15 +301,19 @@ func (d *Device) ready(ctx context.Context) (self, error) {
 
 // unwrap returns the identities with which the device reads.
 func (d *Device) unwrap(s self) unwrapped {
-	if s.keyPair == nil || s.account.find(s.Root) == nil {
+	if len(s.account) == 0 {
 		return unwrapped{}
 	}
-	r := s.account.find(s.Root)
+	var device string
+	var openers keyring
+	if s.keyPair != nil {
+		device, openers = s.id(), keyring{s.identity}
+	}
 	d.mu.Lock()
 	u := d.unwrapped
 	d.mu.Unlock()
-	if u.root != r || u.device != s.id() {
-		u = unwrapped{root: r, device: s.id(), keyring: keyring(nil).unwrap(r.generations, s.identity)}
+	if u.root != s.account[0] || u.device != device {
+		u = unwrapped{root: s.account[0], device: device, keyring: s.account.readable(openers...)}
 		d.mu.Lock()
 		d.unwrapped = u
 		d.mu.Unlock()

@@ -19,7 +19,7 @@ const (
 	Unapproved State = "unapproved" // call RequestApproval, Recover or Reset
 	Waiting    State = "waiting"    // for another device to approve it
 	Ready      State = "ready"
-	Revoked    State = "revoked" // it was removed, or the user's key was reset elsewhere: as for Unapproved
+	Revoked    State = "revoked" // it was removed, or the user's key has changed: see DeviceInfo.KeyChanged
 )
 
 // DeviceInfo describes one of the user's devices.
@@ -29,27 +29,39 @@ type DeviceInfo struct {
 	State            State
 	Added            time.Time // by the device's own clock
 	VerificationCode string    // 30 digits in groups of five
+	ApprovedBy       string    // a device's ID; "" for the first device, a recovered one, or one that isn't approved
+	// KeyChanged is set by Status if the user's key was reset elsewhere, which anyone with their sign-in token can do.
+	// Ask whether it was them. If so, call AcceptKey once they have compared Person.Fingerprint with the device where
+	// they did it, or Recover with the new code. If not, sign them out everywhere and call Reset. A revoked device
+	// without KeyChanged continues as an unapproved one does.
+	KeyChanged bool
 }
 
-// Status describes this device. Until it has requested approval, only State is set.
+// Status describes this device. Until it has requested approval, only State and KeyChanged are set.
 func (d *Device) Status(ctx context.Context) (DeviceInfo, error) {
 	s, err := d.look(ctx, ifChanged)
 	if err != nil {
 		return DeviceInfo{}, err
 	}
-	if r := s.account.current(); s.keyPair != nil && r != nil && r.requests[s.id()] != nil {
-		return r.describe(s.id()), nil
+	var info DeviceInfo
+	if r := s.account.current(); s.keyPair != nil && r != nil && s.Root == r.Root && r.requests[s.id()] != nil {
+		info = r.describe(s.id())
 	}
-	return DeviceInfo{State: s.state()}, nil
+	info.State, info.KeyChanged = s.state(), s.mustAsk()
+	return info, nil
 }
 
-// Devices returns all of the user's devices, the oldest first. It includes revoked ones, and those that wait.
+// Devices returns all of the user's devices, the oldest first. It includes revoked ones, and those that wait. Show the
+// result before calling Revoke, which relies on it.
 func (d *Device) Devices(ctx context.Context) (devices []DeviceInfo, err error) {
 	s, err := d.look(ctx, always)
 	r := s.account.current()
 	if err != nil || r == nil {
 		return nil, err
 	}
+	d.mu.Lock()
+	d.shownDevices = r.settled()
+	d.mu.Unlock()
 	ids := maps.Clone(r.valid)
 	for id := range r.requests {
 		ids[id] = true
@@ -63,6 +75,7 @@ func (d *Device) Devices(ctx context.Context) (devices []DeviceInfo, err error) 
 
 func (r *root) describe(device string) DeviceInfo {
 	info := DeviceInfo{ID: device, State: r.stateOf(device), VerificationCode: verificationCode(r.principal, device)}
+	info.ApprovedBy = r.approver(device)
 	if request := r.requests[device]; request != nil {
 		info.Name, info.Added = request.Name, time.UnixMilli(request.TS)
 	}
@@ -84,9 +97,9 @@ func (d *Device) SetUp(ctx context.Context) (recoveryCode string, err error) {
 
 // Reset replaces the user's keys, and returns a new recovery code. All other devices lose their approval, other users
 // are warned, and a member of each room must admit the user again. Only the messages that this device can read now
-// stay readable.
+// stay readable, until Recover is given an earlier code. It works in every state.
 func (d *Device) Reset(ctx context.Context) (recoveryCode string, err error) {
-	s, err := d.sync(ctx)
+	s, err := d.look(ctx, always)
 	if err != nil {
 		return "", err
 	}
@@ -94,40 +107,46 @@ func (d *Device) Reset(ctx context.Context) (recoveryCode string, err error) {
 }
 
 func (d *Device) startRoot(ctx context.Context, old self) (string, error) {
-	n, ts := int64(1), d.ts()
-	if current := old.account.current(); current != nil {
-		n = current.N + 1
-	}
-	rootKeys, key, code := newRoot(d.user, n, ts)
+	ts := d.ts()
+	rootKeys, key, code := newRootAt(old.account.next(), d.user, ts)
 	device := newKeyPair(key.principal)
 	records := []*record{key, d.request(device), rootKeys.record(typeApprove, ts, record{Device: device.id()})}
-	r := evaluateRoot(key, nil, true).with(records...)
-	records = append(records, r.heal(device.signer, ts, d.unwrap(old).keyring)...)
+	history := old.account.recorded(d.unwrap(old).keyring)
+	records = append(records, evaluateRoot(key, records, true).wrap(device.signer, ts, history)...)
+	// The key is confirmed first, so that the device recognizes it as soon as the server announces it.
+	if err := d.remember(batch{Confirmed: []string{key.Root}}); err != nil {
+		return "", err
+	}
 	// Stored records are uploaded sooner or later, and nobody would have this root's code after a failure.
 	if err := d.uploadNew(ctx, records); err != nil {
 		return "", err
 	}
-	if _, err := d.save(key.set(), records); err != nil {
+	if _, err := d.save(key.set(), records, key.Root); err != nil {
 		return "", err
 	}
-	return code, d.adopt(device, append(slices.Clip(old.account), r))
+	return code, d.adopt(device, old.keyPair)
 }
 
 func (d *Device) request(device *keyPair) *record {
 	return device.record(typeRequest, d.ts(), record{Recipient: device.recipient(), Name: d.name})
 }
 
-// adopt makes keys those of this device, and accepts the user's root keys.
-func (d *Device) adopt(keys *keyPair, a account) error {
+// adopt makes keys those of this device, and keeps the identity of its former ones, if any. It keeps the new identity
+// too, in case another process replaces the keys at the same time.
+func (d *Device) adopt(keys, former *keyPair) error {
 	defer d.notice(&wire.RecordsChanged{User: d.user})
-	if err := d.accept(a); err != nil {
+	b := batch{Identities: []storedIdentity{keys.storedIdentity()}}
+	if former != nil {
+		b.Identities = append(b.Identities, former.storedIdentity())
+	}
+	if err := d.remember(b); err != nil {
 		return err
 	}
 	return d.store.saveKeys(keys)
 }
 
 // RequestApproval asks the user's other devices to approve this one. It returns the verification code for Approve.
-// Config.Changed is called when that has happened.
+// Config.Changed is called when that has happened. It fails with CodeKeyChanged while Status reports KeyChanged.
 func (d *Device) RequestApproval(ctx context.Context) (code string, err error) {
 	s, err := d.sync(ctx)
 	switch {
@@ -135,6 +154,8 @@ func (d *Device) RequestApproval(ctx context.Context) (code string, err error) {
 		return "", err
 	case s.state() == NotSetUp:
 		return "", fail(CodeNotSetUp)
+	case s.mustAsk():
+		return "", fail(CodeKeyChanged, d.user)
 	case s.state() == Ready:
 		return "", fail(CodeAlreadySetUp)
 	}
@@ -151,24 +172,39 @@ func (d *Device) enroll(s *self) (*record, error) {
 	if s.keyPair != nil && r.requests[s.id()] != nil && s.state() != Revoked {
 		return r.requests[s.id()], nil
 	}
+	former := s.keyPair
 	s.keyPair = newKeyPair(r.principal)
-	return d.request(s.keyPair), d.adopt(s.keyPair, s.account)
+	return d.request(s.keyPair), d.adopt(s.keyPair, former)
 }
 
 // Recover approves this device with the recovery code. Case, spaces and hyphens don't matter. On an approved device it
 // restores keys that only lost devices had.
+//
+// A code from before a reset approves nothing, but unlocks the messages of its time. Unless the device is ready
+// afterward, Recover then fails with CodeFormerRecoveryCode.
 func (d *Device) Recover(ctx context.Context, recoveryCode string) error {
-	s, err := d.sync(ctx)
+	s, err := d.look(ctx, always)
 	if err != nil {
 		return err
 	}
-	r := s.account.current()
-	if r == nil {
+	if len(s.account) == 0 {
 		return fail(CodeNotSetUp)
 	}
-	rootKeys, err := openVault(r.record, recoveryCode)
+	r, rootKeys, err := s.account.openVault(recoveryCode)
 	if err != nil {
 		return err
+	}
+	if r != s.account.current() {
+		return d.recoverFormer(ctx, s.account.current(), r, rootKeys)
+	}
+	if err := d.accept(r.principal); err != nil {
+		return err
+	}
+	if s, err = d.recall(); err != nil {
+		return err
+	}
+	if !s.account.isLatest(r.Root) { // another one has just arrived
+		return fail(CodeKeyChanged, d.user)
 	}
 	request, err := d.enroll(&s)
 	if err != nil {
@@ -176,6 +212,25 @@ func (d *Device) Recover(ctx context.Context, recoveryCode string) error {
 	}
 	approve := rootKeys.record(typeApprove, d.ts(), record{Device: s.id()})
 	return d.change(ctx, s, []*record{request, approve}, rootKeys.identity)
+}
+
+// recoverFormer keeps the recovery identity of a root key that isn't the current one, which may be nil.
+func (d *Device) recoverFormer(ctx context.Context, current, r *root, rootKeys *keyPair) error {
+	// If r was meant to replace the current key, that one's devices must not get r's history.
+	if current != nil && (r.N >= current.N || slices.Contains(r.After, current.Root)) {
+		if err := d.accept(r.principal); err != nil {
+			return err
+		}
+	}
+	if err := d.remember(batch{Identities: []storedIdentity{rootKeys.storedIdentity()}}); err != nil {
+		return err
+	}
+	d.notice(&wire.RecordsChanged{User: d.user})
+	s, err := d.sync(ctx)
+	if err == nil && s.state() != Ready {
+		return fail(CodeFormerRecoveryCode)
+	}
+	return err
 }
 
 // Approve approves the waiting device that shows a verification code. It can then read the whole history. The user must
@@ -194,23 +249,53 @@ func (d *Device) Approve(ctx context.Context, code string) error {
 	return fail(CodeWrongVerificationCode)
 }
 
-// Revoke removes another device for good, or rejects its request. Devices that it has approved stay approved, so check
-// them too. It doesn't sign the device out of the server.
+// Revoke removes another device for good, or rejects its request. It doesn't sign the device out of the server.
+//
+// The devices that it has approved stay approved if the latest result of Devices showed them so. Without such a result,
+// those stay that this device already knew of.
 func (d *Device) Revoke(ctx context.Context, id string) error {
-	s, err := d.ready(ctx)
+	shown, err := d.devicesShown()
+	if err != nil {
+		return err
+	}
+	s, err := d.look(ctx, always) // nothing is healed first, since the device to revoke can make that fail
 	if err != nil {
 		return err
 	}
 	r := s.account.current()
-	if id == s.id() || id == r.Root || r.stateOf(id) == Unapproved {
+	switch {
+	case s.state() != Ready:
+		return fail(CodeNotReady)
+	case id == s.id() || id == r.Root || r.stateOf(id) == Unapproved:
 		return fail(CodeNoSuchDevice)
 	}
-	return d.change(ctx, s, []*record{s.record(typeRevoke, d.ts(), r.revocation(id))})
+	// This device may have been approved since the list was shown, or since it last heard from the server.
+	isShown := func(device string) bool { return shown[device] || device == s.id() }
+	var revokes []*record
+	for _, fields := range r.revocations(id, isShown) {
+		revokes = append(revokes, s.record(typeRevoke, d.ts(), fields))
+	}
+	return d.change(ctx, s, revokes)
 }
 
-// change publishes records of the user together with the generation that they call for.
+// devicesShown returns the devices whose approvals a revoke may keep.
+func (d *Device) devicesShown() (map[string]bool, error) {
+	d.mu.Lock()
+	shown := d.shownDevices
+	d.mu.Unlock()
+	if shown != nil {
+		return shown, nil
+	}
+	s, err := d.recall()
+	if err != nil || s.account.current() == nil {
+		return nil, err
+	}
+	return s.account.current().settled(), nil
+}
+
+// change publishes records of the user together with the generations that they call for.
 func (d *Device) change(ctx context.Context, s self, records []*record, openers ...identity) error {
 	r := s.account.current().with(records...)
-	held := r.held(append(openers, s.identity)...)
+	held := s.account.replaced(r).held(append(openers, s.identity)...)
 	return d.publish(ctx, append(records, r.heal(s.signer, d.ts(), held)...)...)
 }

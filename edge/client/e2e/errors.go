@@ -29,13 +29,35 @@ const (
 	CodeNoKeys                = "no_keys"                 // another user has no usable keys
 	CodeNotAdmitted           = "not_admitted"            // nobody has signed this user's addition
 	CodeNotEncrypted          = "not_encrypted"           // the conversation isn't the encrypted one that it should be
-	CodeWrongRecoveryCode     = "wrong_recovery_code"     // it doesn't open the user's current key
+	CodeWrongRecoveryCode     = "wrong_recovery_code"     // it opens none of the user's keys
+	CodeFormerRecoveryCode    = "former_recovery_code"    // it has unlocked older messages, but approves no device
+	CodeSetFull               = "set_full"                // the server takes no more of the user's records
 	CodeWrongVerificationCode = "wrong_verification_code" // no waiting device has it
 	CodeNoSuchDevice          = "no_such_device"          // the ID isn't that of another device of this user
 	CodeTooLarge              = "too_large"               // the message is too long
 	CodeConflict              = "conflict"                // the draft's key was used with other content
 	CodeDamagedFile           = "damaged_file"            // a file doesn't match its key
 )
+
+// The values of Message.Warning. They are the same in all clients.
+const (
+	WarningFormerKey     = "former_key"     // it was signed with a key that this device once accepted
+	WarningUnverifiedKey = "unverified_key" // it was signed with a key that anyone may have made up
+	WarningRevokedDevice = "revoked_device" // its device had been removed, or has lost its approval
+)
+
+// WarningText returns the sentence that a chat user reads for a Message.Warning, or "" if there is no warning.
+func WarningText(code string) string {
+	switch code {
+	case WarningFormerKey:
+		return "Signed with a key that the sender has since replaced."
+	case WarningUnverifiedKey:
+		return "Signed with a key that this device has never accepted, so someone else may have written it."
+	case WarningRevokedDevice:
+		return "Sent from a device that was removed, so someone else may have written it."
+	}
+	return ""
+}
 
 // sentences are what a chat user reads for each code. USERS stands for Error.Users.
 var sentences = map[string]string{
@@ -62,6 +84,10 @@ var sentences = map[string]string{
 		"To add a device, approve it from another one, or enter your recovery code.",
 	CodeNoKeys: "USERS can't receive encrypted messages yet. " +
 		"Ask them to set up encryption, or to go online if they already have.",
+	CodeFormerRecoveryCode: "That code belongs to your earlier keys. " +
+		"It has unlocked your older messages on this device. Approve the device, or enter your new code, to send.",
+	CodeSetFull: "Your key storage is full, so someone else may be using your account. " +
+		"Sign out everywhere, and try again.",
 	CodeNotSetUp:              "You haven't set up encryption yet. Set it up on this device first.",
 	CodeNotAdmitted:           "You haven't been admitted to this encrypted room yet. Ask a member to admit you.",
 	CodeNotEncrypted:          "This conversation isn't end-to-end encrypted. Start an encrypted one instead.",
@@ -78,6 +104,9 @@ type Error struct {
 	Code  string
 	Users []string     // whom it concerns, for CodeKeyChanged and CodeNoKeys
 	Event *event.Event // the event that can't be read, if any
+	// Message is the event's content, if all that is wrong is that its device was removed. It has
+	// WarningRevokedDevice. Show it to a person with that warning, but don't act on it.
+	Message *Message
 }
 
 // Error returns sentences for a chat user, which say what happened and what to do.

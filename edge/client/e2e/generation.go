@@ -5,6 +5,15 @@ import (
 	"slices"
 
 	"filippo.io/age"
+
+	"github.com/parley-chat/parley/region/event"
+)
+
+const (
+	// maxWrapped bounds the earlier identities in a generation, so that it always fits in a record.
+	maxWrapped = 200
+	// maxOrdinary is a number that generations reach only if a stolen device has skipped ahead.
+	maxOrdinary = 1 << 32
 )
 
 // wrapping is the plain text of a generation's wrapped keys. It repeats After, or a revoked device could copy the
@@ -29,9 +38,11 @@ func (k keyring) find(recipient string) identity {
 
 // without returns the identities that other lacks.
 func (k keyring) without(other keyring) keyring {
-	return slices.DeleteFunc(slices.Clone(k), func(id identity) bool {
-		return other.find(id.Recipient().String()) != nil
-	})
+	has := map[string]bool{}
+	for _, id := range other {
+		has[id.Recipient().String()] = true
+	}
+	return slices.DeleteFunc(slices.Clone(k), func(id identity) bool { return has[id.Recipient().String()] })
 }
 
 // unwrap returns k with all identities that it leads to. Each identity opens its own generation, which has earlier
@@ -74,12 +85,51 @@ func (r *root) shareable() []*record {
 	return filter(r.generations, func(g *record) bool { return containsAll(revokes, g.After) })
 }
 
-// held returns the identities that the openers may pass on.
-func (r *root) held(openers ...identity) keyring {
-	return keyring(nil).unwrap(r.shareable(), openers...)
+// generations returns those that pick selects under each root key, the latest root key's first.
+func (a account) generations(pick func(*root) []*record) (all []*record) {
+	for _, r := range slices.Backward(a) {
+		all = append(all, pick(r)...)
+	}
+	return all
 }
 
-// heal returns a new generation, unless the best one gives every active device all that is held. This one rule covers
+// openers returns the identities that the device has had under any root key, and some more.
+func (a account) openers(more ...identity) keyring {
+	all := keyring(more)
+	for _, r := range a {
+		all = slices.Concat(all, r.identities.without(all))
+	}
+	return all
+}
+
+// readable returns the identities with which a device reads.
+func (a account) readable(openers ...identity) keyring {
+	all := a.generations(func(r *root) []*record { return r.generations })
+	return keyring(nil).unwrap(all, a.openers(openers...)...)
+}
+
+// held returns the identities that a device may pass on under the current root key. Unless that is confirmed, it may
+// be a thief's, and gets nothing from the others.
+func (a account) held(openers ...identity) keyring {
+	from := a
+	if current := a.current(); !current.isConfirmed {
+		from = account{current}
+	}
+	return a.recorded(keyring(nil).unwrap(from.generations((*root).shareable), from.openers(openers...)...))
+}
+
+// recorded returns the identities that belong to a generation. A stolen device can wrap any number of others.
+func (a account) recorded(k keyring) keyring {
+	recipients := map[string]bool{}
+	for _, r := range a {
+		for _, g := range r.generations {
+			recipients[g.Recipient] = true
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(k), func(id identity) bool { return !recipients[id.Recipient().String()] })
+}
+
+// heal returns new generations, unless the best one gives every active device all that is held. This one rule covers
 // approvals, revokes, and forks after a partition.
 func (r *root) heal(device signer, ts int64, held keyring) []*record {
 	shareable := r.shareable()
@@ -97,23 +147,50 @@ func (r *root) heal(device signer, ts int64, held keyring) []*record {
 		link := keyring{held.find(base.Recipient)}
 		earlier = slices.Concat(link, held.without(link.unwrap(shareable)))
 	}
-	g := record{N: 1, After: idsOf(r.revokes), For: r.devices(Ready)}
-	if base != nil && base == r.best && len(earlier) == 1 && containsAll(base.For, g.For) {
+	active := r.devices(Ready)
+	isForAll := func(g *record) bool {
+		return r.isUsable(g) && containsAll(g.For, active) && held.find(g.Recipient) != nil
+	}
+	switch {
+	case base != nil && base == r.best && len(earlier) == 1 && isForAll(base):
 		return nil
+	case r.best != nil && r.best.N == event.MaxSeq && slices.ContainsFunc(shareable, isForAll):
+		return nil // no generation is sure to beat the best one, so trying would never end
 	}
-	if i := slices.IndexFunc(r.generations, func(g *record) bool { return r.isActive(g.By) }); i >= 0 {
-		g.N = r.generations[i].N + 1
+	return r.wrap(device, ts, earlier)
+}
+
+// lastNumber returns the number that a new generation must exceed. Leaving out the absurd ones that senders don't use
+// lets the numbers recover once their signer is revoked.
+func (r *root) lastNumber() (n int64) {
+	for _, g := range r.generations {
+		if g == r.best || g.N < maxOrdinary && r.isActive(g.By) {
+			n = max(n, g.N)
+		}
 	}
-	own := newIdentity()
-	g.Recipient = own.Recipient().String()
-	w := wrapping{After: g.After, Identities: []string{own.String()}}
-	for _, id := range earlier {
-		w.Identities = append(w.Identities, id.String())
-	}
-	recipients := []string{g.Recipient, r.Recovery}
+	return n
+}
+
+// wrap returns as many generations as it takes to give the active devices the earlier identities. Each one leads to
+// the one before it.
+func (r *root) wrap(device signer, ts int64, earlier keyring) (generations []*record) {
+	g := record{N: r.lastNumber(), After: idsOf(r.revokes), For: r.devices(Ready)}
+	recipients := []string{r.Recovery}
 	for _, d := range g.For {
 		recipients = append(recipients, r.requests[d].Recipient)
 	}
-	g.Wrapped = encrypt(marshal(w), recipients...)
-	return []*record{device.record(typeGeneration, ts, g)}
+	for {
+		own, count := newIdentity(), min(len(earlier), maxWrapped)
+		w := wrapping{After: g.After, Identities: []string{own.String()}}
+		for _, id := range earlier[:count] {
+			w.Identities = append(w.Identities, id.String())
+		}
+		g.N, g.Recipient = min(g.N+1, event.MaxSeq), own.Recipient().String()
+		g.Wrapped = encrypt(marshal(w), append([]string{g.Recipient}, recipients...)...)
+		generations = append(generations, device.record(typeGeneration, ts, g))
+		if count == len(earlier) {
+			return generations
+		}
+		earlier = append(keyring{own}, earlier[count:]...)
+	}
 }

@@ -27,6 +27,8 @@ const (
 type Member struct {
 	User  string
 	State MemberState
+	// AddedBy is the user who has signed their addition to a room, or "" if none has. The creator adds themselves.
+	AddedBy string
 }
 
 // replicationGrace is how long the server may take to list a member whose addition has arrived from another region.
@@ -96,13 +98,21 @@ func (d *Device) principals(accounts map[string]account, users []string) (found 
 	return found, nil
 }
 
-// Members returns the users whom the server lists in a conversation, sorted by name.
+// Members returns the users whom the server lists in a conversation, sorted by name. Show the result before calling
+// Remove, Ban or Leave, which rely on it.
 func (d *Device) Members(ctx context.Context, conv event.Conv) (members []Member, err error) {
 	v, listed, err := d.survey(ctx, conv)
-	for _, user := range listed {
-		members = append(members, Member{user, v.stateOf(user)})
+	if err != nil {
+		return nil, err
 	}
-	return members, err
+	for _, user := range listed {
+		members = append(members, Member{User: user, State: v.stateOf(user), AddedBy: v.adder(user)})
+	}
+	seen := v.show(listed)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.shownMembers[conv] = seen
+	return members, nil
 }
 
 // survey returns the latest view of a conversation, and the users whom the server lists.
@@ -184,27 +194,16 @@ func (d *Device) enter(ctx context.Context, conv event.Conv) (*roster, error) {
 		return nil, fail(CodeNotAdmitted)
 	}
 	v.accounts[d.user] = s.account
-	return &roster{v, s.signer, listed}, d.signRemovals(ctx, v, s.signer, func(p principal) bool {
+	return &roster{v, s.signer, listed}, d.signRemovals(ctx, v, s.signer, v.show(listed), func(p principal) bool {
+		if !v.isMember(p) {
+			return false
+		}
 		if !slices.Contains(listed, p.User) {
 			return d.now().Sub(time.UnixMilli(v.room.members[p].TS)).Abs() > replicationGrace
 		}
 		a := v.accounts[p.User]
-		return a.find(p.Root) != nil && a.current().Root != p.Root && a.current().isAccepted
+		return a.find(p.Root) != nil && a.current() != nil && a.current().Root != p.Root && !a.hasChanged()
 	})
-}
-
-// signRemovals publishes the removal of the members of a room for whom isGone is true.
-func (d *Device) signRemovals(ctx context.Context, v *view, device signer, isGone func(principal) bool) error {
-	if v.room == nil {
-		return nil
-	}
-	var removals []*record
-	for p := range v.room.members {
-		if isGone(p) {
-			removals = append(removals, device.record(typeRemove, d.ts(), v.room.removal(v.conv.String(), p)))
-		}
-	}
-	return d.publish(ctx, removals...)
 }
 
 // Add adds users to a room, and admits those who have keys. They read what is sent from then on.
@@ -247,6 +246,7 @@ func (d *Device) Admit(ctx context.Context, conv event.Conv, users ...string) er
 		if err := d.publish(ctx, r.device.record(typeReceipt, d.ts(), record{IDs: []string{add.id}})); err != nil {
 			return err
 		}
+		d.noteAdmission(conv, add)
 		if err := d.publish(ctx, add); err != nil {
 			return err
 		}
@@ -255,44 +255,4 @@ func (d *Device) Admit(ctx context.Context, conv event.Conv, users ...string) er
 		return fail(CodeNoKeys, keyless...)
 	}
 	return nil
-}
-
-// Remove removes a user from a room, if the server lets this user do that. They get no later message.
-func (d *Device) Remove(ctx context.Context, conv event.Conv, user string) error {
-	if user == d.user {
-		return d.Leave(ctx, conv)
-	}
-	if err := d.server.Remove(ctx, conv, user); err != nil {
-		return err
-	}
-	return d.signRemoval(ctx, conv, user)
-}
-
-// Ban is Remove, and also keeps the user from returning.
-func (d *Device) Ban(ctx context.Context, conv event.Conv, user string) error {
-	if err := d.server.Ban(ctx, conv, user); err != nil {
-		return err
-	}
-	return d.signRemoval(ctx, conv, user)
-}
-
-// Leave leaves a room, or closes a direct conversation.
-func (d *Device) Leave(ctx context.Context, conv event.Conv) error {
-	if err := d.signRemoval(ctx, conv, d.user); err != nil {
-		return err
-	}
-	return d.server.Remove(ctx, conv, d.user)
-}
-
-// signRemoval publishes the removal of a user. If this device can't sign it, the next member to send does.
-func (d *Device) signRemoval(ctx context.Context, conv event.Conv, user string) error {
-	v, err := d.load(ctx, always, conv)
-	if err != nil {
-		return err
-	}
-	s, err := d.heal(ctx, v.accounts[d.user])
-	if err != nil || s.state() != Ready || !v.isMember(s.principal) {
-		return err
-	}
-	return d.signRemovals(ctx, v, s.signer, func(p principal) bool { return p.User == user })
 }

@@ -1,8 +1,8 @@
 package e2e
 
 import (
+	"cmp"
 	"errors"
-	"slices"
 
 	"filippo.io/age"
 
@@ -91,23 +91,6 @@ func (c *content) isEditOf(e *event.Event) bool {
 	return c.Kind == event.KindEdit && e.Kind == event.KindMessage && c.Target == target{e.From, e.Key}
 }
 
-// vouch returns an error unless the user's accepted keys vouched for the signer of h at a time.
-func (a account) vouch(h *header, at int64) error {
-	r := a.find(h.Root)
-	switch {
-	case r != nil && !r.isAccepted:
-		return fail(CodeKeyChanged, h.User)
-	case r == nil || !r.valid[h.By]:
-		return fail(CodeUnknownDevice)
-	}
-	isRevoked := slices.ContainsFunc(r.revokes, func(v *record) bool { return v.Device == h.By && v.TS < at })
-	isReset := slices.ContainsFunc(a[slices.Index(a, r)+1:], func(l *root) bool { return l.isAccepted && l.TS < at })
-	if isRevoked || isReset {
-		return fail(CodeRevokedDevice)
-	}
-	return nil
-}
-
 // view is what a device knows about a conversation.
 type view struct {
 	self     string
@@ -121,16 +104,14 @@ func (v *view) isParty(user string) bool {
 	return user == v.self || event.EncryptedDirect(v.self, user) == v.conv
 }
 
-// checkSender returns an error unless a member's device has signed c. ts is when the server accepted it.
-func (v *view) checkSender(c *content, ts int64) error {
-	if err := v.accounts[c.User].vouch(&c.header, max(ts, c.TS)); err != nil {
-		return err
-	}
+// checkSender is account.vouch for the signer of c, who must also be a member. ts is when the server accepted c.
+func (v *view) checkSender(c *content, ts int64) (warning string, err error) {
+	warning, err = v.accounts[c.User].vouch(&c.header, max(ts, c.TS))
 	// Former members count, or any member could erase the history by signing removals.
 	if v.room != nil && !v.room.ever[c.principal] || v.room == nil && !v.isParty(c.User) {
-		return fail(CodeNotMember)
+		return "", cmp.Or(err, fail(CodeNotMember))
 	}
-	return nil
+	return warning, err
 }
 
 // isMember reports whether p is a member now.
@@ -155,4 +136,27 @@ func (v *view) stateOf(user string) MemberState {
 		return MemberNoGeneration
 	}
 	return MemberAdmitted
+}
+
+// adder returns who has signed the addition of a user under their current root key, or "".
+func (v *view) adder(user string) string {
+	current := v.accounts[user].current()
+	if v.room == nil || current == nil || !v.isMember(current.principal) {
+		return ""
+	}
+	return v.room.members[current.principal].User
+}
+
+// show returns what a user sees of a room in which the server lists some users.
+func (v *view) show(listed []string) (seen shown) {
+	if v.room == nil {
+		return seen
+	}
+	seen.additions = v.room.additions
+	for _, user := range listed {
+		if v.stateOf(user) == MemberAdmitted {
+			seen.admitted = append(seen.admitted, v.accounts[user].current().principal)
+		}
+	}
+	return seen
 }

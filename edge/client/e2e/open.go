@@ -24,8 +24,11 @@ type Message struct {
 	IsEdited bool
 	// Replaces is the ID of a copy of this message that the device has opened before, and that sorts later.
 	Replaces event.ID
-	// FormerKey means that the sender has reset their keys since, so the safety number doesn't vouch for it.
+	// FormerKey means that it wasn't signed with the sender's current key, so the safety number doesn't vouch for it.
 	FormerKey bool
+	// Warning is "" or a constant such as WarningUnverifiedKey, if the sender may not be who the event says. Show
+	// WarningText with the message. A program that acts on messages should ignore those with a warning.
+	Warning string
 }
 
 // Open decrypts and verifies a live event, or one from the history. If it can't be read, the error is an *Error with
@@ -79,19 +82,25 @@ func (d *Device) open(ctx context.Context, when freshness, e *event.Event, isSum
 	if c.isEditOf(e) && !isSummary {
 		return nil, fail(CodeMismatch)
 	}
-	if err := v.checkSender(c, e.Stamp.TS); err != nil {
-		return nil, err
+	warning, refusal := v.checkSender(c, e.Stamp.TS)
+	if refusal != nil && warning == "" {
+		return nil, refusal
 	}
 	m, err := c.message(e, referenced)
 	if err != nil {
 		return nil, err
 	}
+	sender := v.accounts[c.User]
+	m.Warning, m.FormerKey = warning, !sender.isLatest(c.Root)
 	if !isSummary {
-		if m.Replaces, err = d.checkReplay(e, c); err != nil {
+		if m.Replaces, err = d.checkReplay(e, c, sender, warning != ""); err != nil {
 			return nil, err
 		}
 	}
-	m.FormerKey = v.accounts[c.User].current().Root != c.Root
+	if failure, ok := errors.AsType[*Error](refusal); ok {
+		failure.Message = m
+		return nil, failure
+	}
 	return m, nil
 }
 

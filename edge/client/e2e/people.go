@@ -1,19 +1,17 @@
 package e2e
 
-import (
-	"context"
-
-	"github.com/parley-chat/parley/edge/wire"
-)
+import "context"
 
 // Person describes a user's keys.
 type Person struct {
 	User string
 	// Key is their current root key, or "" if they haven't set up encryption.
 	Key string
-	// KeyChanged means that they have a key that this device hasn't accepted: they have reset their keys, or the server
-	// has made one up. Nothing can be sent to them until AcceptKey is called.
+	// KeyChanged means that this device hasn't accepted Key: they have reset their keys, or someone has made it up.
+	// Nothing can be sent to them until AcceptKey is called. For the device's own user, see DeviceInfo.KeyChanged.
 	KeyChanged bool
+	// Fingerprint is their half of the safety number: 30 digits in groups of five, or "" if they have no keys.
+	Fingerprint string
 	// SafetyNumber has 60 digits in groups of five, or is "" unless both users have keys. If the other user sees the
 	// same number, both have the right keys.
 	SafetyNumber string
@@ -27,8 +25,11 @@ func (d *Device) Person(ctx context.Context, user string) (Person, error) {
 	}
 	keys, err := d.keys()
 	p := Person{User: user, KeyChanged: accounts[user].hasChanged()}
+	if user == d.user {
+		p.KeyChanged = self{keys, accounts[user]}.mustAsk()
+	}
 	if current := accounts[user].current(); current != nil {
-		p.Key = current.Root
+		p.Key, p.Fingerprint = current.Root, current.fingerprint()
 		if keys != nil {
 			p.SafetyNumber = safetyNumber(keys.principal, current.principal)
 		}
@@ -37,7 +38,8 @@ func (d *Device) Person(ctx context.Context, user string) (Person, error) {
 }
 
 // AcceptKey accepts the key in p, on this device. It fails with CodeKeyChanged if there is an even newer one. In a
-// room, the user is then pending until a member calls Admit.
+// room, the user is then pending until a member calls Admit. For the device's own user, it confirms that they
+// have reset their keys themselves: the devices under the new key will get this one's history.
 func (d *Device) AcceptKey(p Person) error {
 	s, err := d.local(setID{user: p.User})
 	switch {
@@ -48,16 +50,5 @@ func (d *Device) AcceptKey(p Person) error {
 	case s.account.current().Root != p.Key:
 		return fail(CodeKeyChanged, p.User)
 	}
-	defer d.notice(&wire.RecordsChanged{User: p.User})
-	return d.accept(s.account)
-}
-
-// accept accepts all root keys of a user who has some.
-func (d *Device) accept(a account) error {
-	var keys []string
-	for _, r := range a {
-		keys = append(keys, r.Root)
-	}
-	_, err := d.save(a.current().set(), nil, keys...)
-	return err
+	return d.accept(s.account.current().principal)
 }

@@ -61,12 +61,14 @@ type payload interface{ head() *header }
 type record struct {
 	header
 	N         int64       `json:"n,omitempty"`
+	Strict    bool        `json:"strict,omitempty"`
 	Recovery  string      `json:"recovery,omitempty"`
 	Vault     binary      `json:"vault,omitempty"`
 	Recipient string      `json:"recipient,omitempty"`
 	Name      string      `json:"name,omitempty"`
 	Device    string      `json:"device,omitempty"`
 	Keeps     []string    `json:"keeps,omitempty"`
+	Receipts  int64       `json:"receipts,omitempty"`
 	After     []string    `json:"after,omitempty"`
 	For       []string    `json:"for,omitempty"`
 	Wrapped   binary      `json:"wrapped,omitempty"`
@@ -86,7 +88,7 @@ type record struct {
 func parseRecord(jws string) *record {
 	r := &record{jws: jws}
 	var ok bool
-	if r.id, ok = verify(jws, r); !ok || r.N < 0 || r.N > event.MaxSeq {
+	if r.id, ok = verify(jws, r); !ok || min(r.N, r.Receipts) < 0 || max(r.N, r.Receipts) > event.MaxSeq {
 		return nil
 	}
 	switch r.Type {
@@ -260,6 +262,16 @@ func idsOf(records []*record) (ids []string) {
 		ids = append(ids, r.id)
 	}
 	return ids
+}
+
+// traverse calls visit once for each of the items, and for each item that visit returns.
+func traverse[T comparable](items []T, visit func(T) []T) {
+	for seen := map[T]bool{}; len(items) > 0; items = items[1:] {
+		if !seen[items[0]] {
+			seen[items[0]] = true
+			items = append(items, visit(items[0])...)
+		}
+	}
 }
 
 // settle offers the records to accept until it takes no more of them. It yields the least fixed point of a rule by

@@ -22,68 +22,76 @@ type (
 		conv event.Conv
 		id   event.ID
 	}
-	editKey struct { // its value is the signed time of the message's latest edit
+	editKey struct { // its value is the header of the message's latest edit with, or without, a warning
 		conv event.Conv
 		target
+		hasWarning bool
 	}
 )
 
 // checkReplay notes a verified event. It fails for a later copy of a message, and for an outdated edit. For an earlier
-// copy it returns the ID of the one that it replaces.
-func (d *Device) checkReplay(e *event.Event, c *content) (replaces event.ID, err error) {
-	copies, err := d.store.noteCopy(e, c.TS)
+// copy it returns the ID of the one that it replaces. An event with a warning may be a thief's, so it never displaces
+// one without.
+func (d *Device) checkReplay(e *event.Event, c *content, sender account, hasWarning bool) (event.ID, error) {
+	peers, superiors, err := d.store.noteCopy(e, c.TS, hasWarning)
 	if err != nil {
 		return event.ID{}, err
 	}
 	d.mu.Lock()
-	defer d.mu.Unlock()
 	d.opened.Add(eventKey{e.Conv, e.ID()}, target{e.From, e.Key})
-	if len(copies) > 0 {
-		first := slices.MinFunc(copies, event.Order)
-		if !e.Place().Before(first.Place()) {
-			return event.ID{}, fail(CodeReplay)
-		}
-		replaces = first.ID()
+	d.mu.Unlock()
+	isEarlier := func(other *event.Event) bool { return !e.Place().Before(other.Place()) }
+	if slices.ContainsFunc(slices.Concat(peers, superiors), isEarlier) ||
+		c.Kind == event.KindEdit && !d.noteEdit(editKey{e.Conv, c.Target, hasWarning}, c.header, sender) {
+		return event.ID{}, fail(CodeReplay)
 	}
-	if key := (editKey{e.Conv, c.Target}); c.Kind == event.KindEdit {
-		if c.TS < d.editedAtLocked(key) {
-			return event.ID{}, fail(CodeReplay)
-		}
-		d.opened.Add(key, c.TS)
+	if len(peers) == 0 {
+		return event.ID{}, nil
 	}
-	return replaces, nil
+	return slices.MinFunc(peers, event.Order).ID(), nil
 }
 
 // noteCopy records where a message is in its conversation, and returns its copies with other IDs. They were all signed
-// at the same time, so they are in the same file.
-func (s store) noteCopy(e *event.Event, signedAt int64) (others []*event.Event, err error) {
+// at the same time, so they are in the same file. peers are those that it may replace. If it has had a warning
+// whenever it was opened, superiors are the copies that haven't.
+func (s store) noteCopy(e *event.Event, signedAt int64, hasWarning bool) (peers, superiors []*event.Event, err error) {
 	path := filepath.Join(s.dir, seenDir, strconv.FormatInt(signedAt/time.Hour.Milliseconds(), 10))
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600) //nolint:gosec // in the store
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
 	text, err := io.ReadAll(f)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	prefix, isNoted := "\n"+fileName(e.Conv.String(), e.From, e.Key)+" ", false
-	for _, rest := range strings.Split(string(text), prefix)[1:] {
+	name := fileName(e.Conv.String(), e.From, e.Key)
+	peers, isNoted := parseCopies(string(text), name, e.ID())
+	if hasWarning && !isNoted {
+		name, superiors = "?"+name, peers
+		peers, isNoted = parseCopies(string(text), name, e.ID())
+	}
+	if !isNoted {
+		_, err = fmt.Fprintf(f, "\n%s %s %d %d %d %d", name, e.Origin, e.Seq, e.Stamp.Epoch, e.Stamp.TS, e.Stamp.N)
+	}
+	return peers, superiors, err
+}
+
+// parseCopies returns the events in the lines that start with a name, except the one with an ID.
+func parseCopies(text, name string, id event.ID) (others []*event.Event, hasID bool) {
+	for _, rest := range strings.Split(text, "\n"+name+" ")[1:] {
 		var c event.Event
 		line, _, _ := strings.Cut(rest, "\n")
 		if _, err := fmt.Sscan(line, &c.Origin, &c.Seq, &c.Stamp.Epoch, &c.Stamp.TS, &c.Stamp.N); err != nil {
 			continue // cut off by a crash
 		}
-		if c.ID() == e.ID() {
-			isNoted = true
+		if c.ID() == id {
+			hasID = true
 		} else {
 			others = append(others, &c)
 		}
 	}
-	if !isNoted {
-		_, err = fmt.Fprintf(f, "%s%s %d %d %d %d", prefix, e.Origin, e.Seq, e.Stamp.Epoch, e.Stamp.TS, e.Stamp.N)
-	}
-	return others, err
+	return others, hasID
 }
 
 // referenced returns the message that e refers to, or zero if the device hasn't opened it lately.
@@ -95,15 +103,32 @@ func (d *Device) referenced(e *event.Event) target {
 	return t
 }
 
-func (d *Device) editedAtLocked(key editKey) int64 {
-	known, _ := d.opened.Get(key)
-	ts, _ := known.(int64)
+// noteEdit remembers an edit, and reports false instead if it is outdated.
+func (d *Device) noteEdit(key editKey, edit header, sender account) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if edit.TS < d.editedAtLocked(key, sender) {
+		return false
+	}
+	d.opened.Add(key, edit)
+	return true
+}
+
+// editedAtLocked returns the signed time of the latest edit that can outdate one under key. An edit that had no warning
+// when it was opened may have one by now.
+func (d *Device) editedAtLocked(key editKey, sender account) (ts int64) {
+	for _, hadWarning := range []bool{false, key.hasWarning} {
+		known, _ := d.opened.Get(editKey{key.conv, key.target, hadWarning})
+		if edit, ok := known.(header); ok && (key.hasWarning || sender.isBeyondDoubt(&edit)) {
+			ts = max(ts, edit.TS)
+		}
+	}
 	return ts
 }
 
 // nextEdit returns the time to sign in an edit. It is after the previous edit, even if that came from a faster clock.
-func (d *Device) nextEdit(conv event.Conv, t target, now int64) int64 {
+func (d *Device) nextEdit(conv event.Conv, t target, own account, now int64) int64 {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return max(now, d.editedAtLocked(editKey{conv, t})+1)
+	return min(max(now, d.editedAtLocked(editKey{conv: conv, target: t}, own)+1), event.MaxSeq)
 }

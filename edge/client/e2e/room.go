@@ -75,9 +75,31 @@ func (m *room) addition(conv string, by principal, members []principal) record {
 	return record{Conv: conv, Via: m.members[by].id, Members: members, After: idsOf(earlier)}
 }
 
-// removal returns the fields of a remove, which keeps the members whom p has added.
-func (m *room) removal(conv string, p principal) record {
-	keeps := filter(m.additions, func(r *record) bool { return r.Type == typeAdd && r.principal == p })
-	slices.SortFunc(keeps, byTime)
-	return record{Conv: conv, Member: p, Keeps: idsOf(keeps[:min(len(keeps), maxKeeps)])}
+// shown is what a user has seen of a room.
+type shown struct {
+	additions []*record   // those that counted
+	admitted  []principal // the members who got new messages
+}
+
+// removalsOf returns the fields of the removes that take some members out. Each keeps those of its member's additions
+// that hold no surprise for the user. A former member whom such an addition names is removed again, because the first
+// removal may be their own, and keep anything.
+func (m *room) removalsOf(conv string, gone []principal, seen shown) (removals []record) {
+	isMember := func(p principal) bool { return m.members[p] != nil }
+	isSurprise := func(p principal) bool { return isMember(p) && !slices.Contains(seen.admitted, p) }
+	counted := idsOf(seen.additions)
+	traverse(gone, func(p principal) (former []principal) {
+		keeps := filter(m.additions, func(r *record) bool {
+			return r.Type == typeAdd && r.principal == p &&
+				slices.Contains(counted, r.id) && !slices.ContainsFunc(r.Members, isSurprise)
+		})
+		slices.SortFunc(keeps, byTime)
+		keeps = keeps[:min(len(keeps), maxKeeps)]
+		removals = append(removals, record{Conv: conv, Member: p, Keeps: idsOf(keeps)})
+		for _, addition := range keeps {
+			former = append(former, addition.Members...)
+		}
+		return slices.DeleteFunc(former, isMember)
+	})
+	return removals
 }

@@ -3,6 +3,7 @@ package e2e
 import (
 	"encoding/json"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,33 +13,51 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// The scenarios state what they expect. Nothing in the vectors is the output of an evaluation.
+// The scenarios state what they expect. Nothing in the vectors is the output of an evaluation. Those in the file stay,
+// because they stand for what released clients have written: delete one to have it made again.
 func TestUpdateVectors(t *testing.T) {
 	if !*update {
 		t.Skip("run with -update to write the vectors")
 	}
+	v := loadVectors(t)
+	if v.Digits == nil {
+		v.addCodes()
+	}
+	v.Users = merged(v.Users, slices.Concat(userScenarios(t), receiptScenarios(t), gapScenarios(t)),
+		func(c userVector) string { return c.Name })
+	v.Rooms = merged(v.Rooms, roomScenarios(t), func(c roomVector) string { return c.Name })
+	if v.Messages.Cases == nil {
+		v.Messages = messageScenarios(t)
+	}
+	if v.Warnings.Cases == nil {
+		v.Warnings = warningScenarios(t)
+	}
+	require.NoError(t, os.WriteFile(vectorsFile, append(must(json.MarshalIndent(v, "", " ")), '\n'), 0o644))
+}
+
+// merged appends the scenarios whose names are new.
+func merged[T any](stored, scenarios []T, name func(T) string) []T {
+	names := listOf(stored, name)
+	return append(stored, slices.DeleteFunc(scenarios, func(c T) bool { return slices.Contains(names, name(c)) })...)
+}
+
+func (v *vectors) addCodes() {
 	rootKeys, key, code := newRoot("alice", 1, 1)
 	other, _, otherCode := newRoot("Bob", 1, 1)
 	stolen := other.record(typeRoot, 1, record{N: 1, Recovery: key.Recovery, Vault: key.Vault})
 	sloppy := strings.NewReplacer("-", " ", "0", "o", "1", "l").Replace(strings.ToLower(code))
 	s, plain := rootKeys.secrets(), []byte("The quick brown fox\x00\xff")
-	v := vectors{
-		Digits: []digitsVector{{key.principal, other.id(), verificationCode(key.principal, other.id())}},
-		Safety: []safetyVector{
-			{[2]principal{key.principal, other.principal}, safetyNumber(key.principal, other.principal)},
-		},
-		Vaults: []vaultVector{
-			{key.jws, code, s.Seed, s.Identity},
-			{key.jws, sloppy, s.Seed, s.Identity},
-			{Record: key.jws, Code: otherCode},
-			{Record: stolen.jws, Code: code},
-		},
-		Files:    []fileVector{{s.Identity, encrypt(plain, rootKeys.recipient()), plain}},
-		Users:    userScenarios(t),
-		Rooms:    roomScenarios(t),
-		Messages: messageScenarios(t),
+	v.Digits = []digitsVector{{key.principal, other.id(), verificationCode(key.principal, other.id())}}
+	v.Safety = []safetyVector{
+		{[2]principal{key.principal, other.principal}, safetyNumber(key.principal, other.principal)},
 	}
-	require.NoError(t, os.WriteFile(vectorsFile, append(must(json.MarshalIndent(v, "", " ")), '\n'), 0o644))
+	v.Vaults = []vaultVector{
+		{key.jws, code, s.Seed, s.Identity},
+		{key.jws, sloppy, s.Seed, s.Identity},
+		{Record: key.jws, Code: otherCode},
+		{Record: stolen.jws, Code: code},
+	}
+	v.Files = []fileVector{{s.Identity, encrypt(plain, rootKeys.recipient()), plain}}
 }
 
 func (d *testDevice) generation() string { return d.own().best.Recipient }
@@ -281,15 +300,21 @@ func messageScenarios(t *testing.T) (v messageVectors) {
 	accept("a device that was revoked later", phone.say(conv, "before"), "before")
 	signal("a revoked device", "alice", phone, conv, "", CodeRevokedDevice)
 	alice.revoke(phone)
-	refuse("a revoked device", w.forge(phone.pair(), conv, "after", bob), CodeRevokedDevice)
+	add(messageVector{
+		Name: "a revoked device", Reason: CodeRevokedDevice,
+		Want: messageResult{Text: "after", Kind: event.KindMessage, Warning: WarningRevokedDevice},
+	}, w.forge(phone.pair(), conv, "after", bob))
 
 	add(messageVector{
 		Name: "a root key that was reset later",
-		Want: messageResult{Text: "old", Kind: event.KindMessage, FormerKey: true},
+		Want: messageResult{Text: "old", Kind: event.KindMessage, FormerKey: true, Warning: WarningFormerKey},
 	}, erin.say(conv, "old"))
 	old := erin.pair()
 	must(erin.Reset(ctx))
-	refuse("a root key after its reset", w.forge(old, conv, "no", bob), CodeRevokedDevice)
+	add(messageVector{
+		Name: "a root key after its reset",
+		Want: messageResult{Text: "no", Kind: event.KindMessage, FormerKey: true, Warning: WarningFormerKey},
+	}, w.forge(old, conv, "no", bob))
 	frank := w.user("frank")
 	fake, records := w.impostor("frank", 2)
 	w.home.inject(records...)

@@ -97,8 +97,9 @@ const (
 	maxVaultWorkFactor = 15
 )
 
-// newRoot returns a user's nth root key, its record, and the recovery code that opens the record's vault.
-func newRoot(user string, n, ts int64) (keys *keyPair, r *record, code string) {
+// newRootAt returns a root key, its record with the fields that place it among the user's others, and the recovery
+// code that opens the record's vault.
+func newRootAt(fields record, user string, ts int64) (keys *keyPair, r *record, code string) {
 	var groups []string
 	for group := range slices.Chunk(randomBytes(codeLength), 4) {
 		for i, b := range group {
@@ -111,8 +112,9 @@ func newRoot(user string, n, ts int64) (keys *keyPair, r *record, code string) {
 	keys.Root = keys.id()
 	lock := must(age.NewScryptRecipient(passphrase(code)))
 	lock.SetWorkFactor(vaultWorkFactor)
-	vault := must(io.ReadAll(must(age.EncryptReader(bytes.NewReader(marshal(keys.secrets())), lock))))
-	return keys, keys.record(typeRoot, ts, record{N: n, Recovery: keys.recipient(), Vault: vault}), code
+	fields.Vault = must(io.ReadAll(must(age.EncryptReader(bytes.NewReader(marshal(keys.secrets())), lock))))
+	fields.Recovery = keys.recipient()
+	return keys, keys.record(typeRoot, ts, fields), code
 }
 
 // passphrase undoes what happens to a recovery code when a person copies it.
@@ -147,8 +149,10 @@ func safetyNumber(a, b principal) string {
 	if b.User < a.User {
 		a, b = b, a
 	}
-	return digits("parley user", a.User, a.Root) + " " + digits("parley user", b.User, b.Root)
+	return a.fingerprint() + " " + b.fingerprint()
 }
+
+func (p principal) fingerprint() string { return digits("parley user", p.User, p.Root) }
 
 // digits returns a fingerprint of the lines, as six groups of five digits.
 func digits(lines ...string) string {

@@ -161,7 +161,7 @@ func (d *Device) seal(ctx context.Context, conv event.Conv, c *content) (data []
 	}
 	ts := d.ts()
 	if c.Kind == event.KindEdit {
-		ts = d.nextEdit(conv, c.Target, ts)
+		ts = d.nextEdit(conv, c.Target, r.accounts[d.user], ts)
 	}
 	if data = c.seal(r.device, ts, recipients); len(data) > event.MaxData {
 		return nil, nil, fail(CodeTooLarge)

@@ -3,6 +3,7 @@ package e2e
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"maps"
@@ -39,7 +40,8 @@ type world struct {
 type region struct {
 	sets    map[setID][]string // sorted
 	members map[event.Conv]map[string]membership
-	quota   int // records in a user's set; 0 for any number
+	quota   int            // records in a user's set; 0 for any number
+	spent   map[string]int // of each user's reserve
 	events  []*event.Event
 }
 
@@ -53,8 +55,18 @@ func newWorld(t tester) *world {
 }
 
 func newRegion() *region {
-	return &region{sets: map[setID][]string{}, members: map[event.Conv]map[string]membership{}}
+	return &region{
+		sets:    map[setID][]string{},
+		members: map[event.Conv]map[string]membership{},
+		spent:   map[string]int{},
+	}
 }
+
+// fakeReserve is how many records beyond the quota a user may upload with Replace.
+const fakeReserve = 20
+
+// signOutEverywhere renews a user's reserve.
+func (r *region) signOutEverywhere(user string) { delete(r.spent, user) }
 
 // now advances at each call.
 func (w *world) now() time.Time {
@@ -158,7 +170,9 @@ func (d *testDevice) pair() *keyPair { return must(d.keys()) }
 // own returns the device's latest view of its user's current root key.
 func (d *testDevice) own() *root { return must(d.look(d.w.t.Context(), always)).account.current() }
 
+// revoke revokes a device after a look at the list, as a person would.
 func (d *testDevice) revoke(other *testDevice) {
+	must(d.Devices(d.w.t.Context()))
 	require.NoError(d.w.t, d.Revoke(d.w.t.Context(), other.pair().id()))
 }
 
@@ -216,7 +230,8 @@ func (d *testDevice) canDecrypt(e *event.Event, r *region) bool {
 			generations = append(generations, &g)
 		}
 	}
-	_, err := decrypt(e.Data, keyring{d.pair().identity}.unwrap(generations, d.pair().identity)...)
+	openers := must(d.local(setID{user: d.user})).account.openers(d.pair().identity)
+	_, err := decrypt(e.Data, openers.unwrap(generations, openers...)...)
 	return err == nil
 }
 
@@ -225,6 +240,11 @@ func (w *world) forge(keys *keyPair, conv event.Conv, text string, reader *testD
 	c := &content{Conv: conv.String(), Key: fmt.Sprint("forged", w.seq), Kind: event.KindMessage, Text: text}
 	data := c.seal(keys.signer, w.now().UnixMilli(), []string{reader.own().best.Recipient})
 	return w.event(keys.User, wire.Send{Conv: conv, Key: c.Key, Kind: c.Kind, Data: data})
+}
+
+// newRoot returns a user's nth root key as older clients made it, its record, and its recovery code.
+func newRoot(user string, n, ts int64) (*keyPair, *record, string) {
+	return newRootAt(record{N: n}, user, ts)
 }
 
 // impostor returns a device under a new root key for a user, and the records that a server would make up for it.
@@ -276,6 +296,9 @@ func (s fakeServer) Records(_ context.Context, f wire.GetRecords) (*wire.Records
 			return nil, &wire.Error{Code: wire.CodeNotFound}
 		}
 		all, set := s.region.sets[setID{q.User, q.Conv}], wire.RecordSet{Watched: s.isWatched}
+		if q.User != s.as {
+			all = slices.DeleteFunc(slices.Clone(all), isRequest)
+		}
 		if len(all) > 0 {
 			set.Digest = hash([]byte(strings.Join(all, " ")))
 		}
@@ -289,6 +312,15 @@ func (s fakeServer) Records(_ context.Context, f wire.GetRecords) (*wire.Records
 	return reply, nil
 }
 
+// isRequest reports whether a record claims to be a request. The server checks no signatures.
+func isRequest(jws string) bool {
+	_, rest, _ := strings.Cut(jws, ".")
+	payload, _, _ := strings.Cut(rest, ".")
+	var text binary
+	var h header
+	return text.UnmarshalText([]byte(payload)) == nil && json.Unmarshal(text, &h) == nil && h.Type == typeRequest
+}
+
 func (s fakeServer) AddRecords(_ context.Context, f wire.AddRecords) error {
 	id := setID{conv: f.Conv}
 	if f.Conv.IsZero() {
@@ -297,11 +329,13 @@ func (s fakeServer) AddRecords(_ context.Context, f wire.AddRecords) error {
 	if s.refusal != nil {
 		return s.refusal
 	}
-	if id.user != "" && s.region.quota > 0 && len(s.region.sets[id])+len(f.Records) > s.region.quota {
-		if !f.Replace {
+	has := s.region.sets[id]
+	fresh := len(slices.DeleteFunc(slices.Clone(f.Records), func(jws string) bool { return slices.Contains(has, jws) }))
+	if id.user != "" && s.region.quota > 0 && fresh > 0 && len(has)+fresh > s.region.quota {
+		if !f.Replace || s.region.spent[s.as]+fresh > fakeReserve {
 			return &wire.Error{Code: wire.CodeTooLarge}
 		}
-		delete(s.region.sets, id)
+		s.region.spent[s.as] += fresh
 	}
 	s.region.add(id, f.Records...)
 	return nil

@@ -14,11 +14,12 @@ import (
 
 // set is a device's copy of a set of records. It is immutable.
 type set struct {
-	files    map[string]bool    // those of the store that it includes
-	byJWS    map[string]*record // so that no signature is checked twice
-	records  []*record          // sorted by ID
-	accepted map[string]bool    // root keys
-	account  account            // if it is a user's set
+	files   map[string]bool    // those of the store that it includes
+	byJWS   map[string]*record // so that no signature is checked twice
+	records []*record          // sorted by ID
+	// Only a user's set has these.
+	trust
+	account account
 }
 
 // remote is what the server had of a set. It is immutable.
@@ -39,10 +40,9 @@ func (d *Device) local(id setID, parsed ...*record) (*set, error) {
 	if err != nil || len(batches) == 0 {
 		return old, err
 	}
-	s := &set{files: map[string]bool{}, byJWS: map[string]*record{}, accepted: map[string]bool{}}
+	s := &set{files: map[string]bool{}, byJWS: map[string]*record{}, trust: old.clone()}
 	maps.Copy(s.files, old.files)
 	maps.Copy(s.byJWS, old.byJWS)
-	maps.Copy(s.accepted, old.accepted)
 	checked := map[string]*record{}
 	for _, r := range parsed {
 		checked[r.jws] = r
@@ -56,34 +56,32 @@ func (d *Device) local(id setID, parsed ...*record) (*set, error) {
 				s.byJWS[jws] = r
 			}
 		}
-		for _, key := range b.Accepted {
-			s.accepted[key] = true
+		if err := s.add(b); err != nil {
+			return nil, err
 		}
 	}
 	s.records = sortedSet(slices.Collect(maps.Values(s.byJWS)))
-	s.account = evaluateAccount(s.records, s.accepted)
+	s.account = evaluateAccount(s.records, s.trust)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.sets[id] = s // if a concurrent call has read more files, the next one reads them again
 	return s, nil
 }
 
-// save adds records and accepted root keys to the stored set. The first root keys that it sees of a user are accepted.
+// save adds records to the stored set, and accepts root keys in the order given.
 func (d *Device) save(id setID, records []*record, accepted ...string) (*set, error) {
 	s, err := d.local(id)
 	if err != nil {
 		return nil, err
 	}
-	b := batch{Accepted: slices.DeleteFunc(accepted, func(key string) bool { return s.accepted[key] })}
-	for _, r := range records {
-		if s.byJWS[r.jws] == nil {
-			b.Records = append(b.Records, r.jws)
-		}
-		if r.Type == typeRoot && len(s.accepted) == 0 {
-			b.Accepted = append(b.Accepted, r.Root)
-		}
+	fresh := filter(records, func(r *record) bool { return s.byJWS[r.jws] == nil })
+	b := batch{Accepted: slices.Concat(s.acceptedWith(ofType(fresh, typeRoot)), accepted)}
+	for _, r := range fresh {
+		b.Records = append(b.Records, r.jws)
 	}
-	if len(b.Records)+len(b.Accepted) == 0 {
+	if len(b.Accepted) > 0 {
+		b.Turn = s.turn + 1
+	} else if len(fresh) == 0 {
 		return s, nil
 	}
 	if err := d.store.addBatch(id, b); err != nil {
@@ -201,7 +199,7 @@ func (d *Device) merge(ctx context.Context, id setID, r remote, texts []string) 
 		}
 	}
 	if !r.isRefused && (id.user == "" || id.user == d.user) {
-		err := d.upload(ctx, id.conv, filter(s.records, func(lost *record) bool { return !r.ids[lost.id] }), false)
+		err := d.restore(ctx, id, filter(s.records, func(lost *record) bool { return !r.ids[lost.id] }))
 		if refusal, ok := errors.AsType[*wire.Error](err); ok && !refusal.Retryable() {
 			r.isRefused = true
 		} else if err != nil {
@@ -212,6 +210,30 @@ func (d *Device) merge(ctx context.Context, id setID, r remote, texts []string) 
 	defer d.mu.Unlock()
 	d.remotes[id] = r
 	return nil
+}
+
+// restore uploads stored records that the server lacks. Those that this device has made may never have fit.
+func (d *Device) restore(ctx context.Context, id setID, lost []*record) error {
+	err := d.upload(ctx, id.conv, lost, false)
+	if id.user == "" || !isTooLarge(err) {
+		return err
+	}
+	return cmp.Or(d.useReserve(ctx, lost, nil), err)
+}
+
+func isTooLarge(err error) bool { return errors.Is(err, &wire.Error{Code: wire.CodeTooLarge}) }
+
+// useReserve uploads new records of the user beyond the quota. They may build on this device's records that found no
+// room earlier, so it takes those from lost too.
+func (d *Device) useReserve(ctx context.Context, lost, records []*record) error {
+	keys, err := d.keys()
+	if err != nil {
+		return err
+	}
+	own := filter(lost, func(r *record) bool {
+		return keys != nil && (r.By == keys.id() || r.By == keys.Root && r.Device == keys.id())
+	})
+	return d.upload(ctx, event.Conv{}, sortedSet(append(own, records...)), true)
 }
 
 // publish stores new records of one set, and uploads them. If that fails, the next fetch tries again.
@@ -225,19 +247,29 @@ func (d *Device) publish(ctx context.Context, records ...*record) error {
 	return d.uploadNew(ctx, records)
 }
 
-// uploadNew uploads records of one set. If a stolen device has filled the user's set, they replace it, so that the
-// device can still be revoked. The next fetch restores as much as fits.
+// uploadNew uploads records of one set. If a thief has filled the user's set, they go into the server's reserve, so
+// that the user can still revoke a device or reset their keys.
 func (d *Device) uploadNew(ctx context.Context, records []*record) error {
 	id := records[0].set()
 	defer d.notice(&wire.RecordsChanged{User: id.user, Conv: id.conv})
 	err := d.upload(ctx, id.conv, records, false)
-	if id.user == "" || !errors.Is(err, &wire.Error{Code: wire.CodeTooLarge}) {
+	if id.user == "" || !isTooLarge(err) {
 		return err
 	}
-	if err := d.upload(ctx, id.conv, records, true); err != nil {
+	s, err := d.local(id)
+	if err != nil {
 		return err
 	}
-	_, err = d.fetch(ctx, always, id)
+	d.mu.Lock()
+	uploaded := d.remotes[id].ids
+	d.mu.Unlock()
+	lost := filter(s.records, func(r *record) bool { return !uploaded[r.id] })
+	if records[0].Type == typeRoot {
+		lost = nil // they belong to the key that is being replaced
+	}
+	if err = d.useReserve(ctx, lost, records); isTooLarge(err) {
+		return fail(CodeSetFull)
+	}
 	return err
 }
 
@@ -260,7 +292,7 @@ func (d *Device) upload(ctx context.Context, conv event.Conv, records []*record,
 		if err := d.server.AddRecords(ctx, request); err != nil {
 			return err
 		}
-		records, replace = records[len(request.Records):], false
+		records = records[len(request.Records):]
 	}
 	return nil
 }

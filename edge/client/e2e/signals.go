@@ -40,12 +40,13 @@ func (d *Device) VerifySignal(ctx context.Context, conv event.Conv, from, signed
 	if s.Conv != conv.String() || s.User != from {
 		return "", fail(CodeMismatch)
 	}
-	if err := v.accounts[from].vouch(&s.header, math.MaxInt64); err != nil {
-		return "", err
-	}
-	switch {
-	case v.accounts[from].current().Root != s.Root:
+	switch r := v.accounts[from].find(s.Root); {
+	case r == nil:
+		return "", fail(CodeUnknownDevice)
+	case !v.accounts[from].isLatest(s.Root):
 		return "", fail(CodeKeyChanged, from)
+	case !r.isActive(s.By):
+		return "", fail(r.refusal(s.By, math.MaxInt64))
 	case !v.isMember(s.principal):
 		return "", fail(CodeNotMember)
 	}

@@ -16,7 +16,7 @@ import (
 // The entries of a store.
 const (
 	keysFile  = "device.json"
-	setsDir   = "sets"   // a directory for each set, with files of records and accepted root keys
+	setsDir   = "sets"   // a directory for each set, with files of records, accepted root keys and identities
 	outboxDir = "outbox" // sealed messages, for retries
 	seenDir   = "seen"   // the IDs of opened messages, by the hour in which they were signed
 	tempDir   = "tmp"
@@ -132,9 +132,22 @@ func (s store) saveKeys(k *keyPair) error {
 
 // batch is a file of a set.
 type batch struct {
-	Records  []string `json:"records,omitempty"`
-	Accepted []string `json:"accepted,omitempty"` // root keys
+	Records []string `json:"records,omitempty"`
+	// Accepted are root keys. The last one in the batch with the highest Turn is the one that was accepted last.
+	Accepted []string `json:"accepted,omitempty"`
+	Turn     int64    `json:"turn,omitempty"`
+	// Only the user's own set has the rest. Identities are here because keysFile is replaced.
+	Confirmed  []string         `json:"confirmed,omitempty"`
+	Identities []storedIdentity `json:"identities,omitempty"`
 }
+
+// storedIdentity is an identity of the device, or a former recovery identity, with its root key.
+type storedIdentity struct {
+	Root     string `json:"root"`
+	Identity string `json:"identity"`
+}
+
+func (k *keyPair) storedIdentity() storedIdentity { return storedIdentity{k.Root, k.identity.String()} }
 
 // fileName returns a name that is valid and distinct on every file system, unlike a user's.
 func fileName(parts ...string) string {

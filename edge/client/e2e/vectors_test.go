@@ -21,7 +21,7 @@ import (
 // vectorsFile is shared with the JavaScript client.
 const vectorsFile = "testdata/vectors.json"
 
-var update = flag.Bool("update", false, "write "+vectorsFile+" again, with new keys")
+var update = flag.Bool("update", false, "add the scenarios that "+vectorsFile+" lacks")
 
 type (
 	vectors struct {
@@ -32,6 +32,7 @@ type (
 		Users    []userVector   `json:"users"`
 		Rooms    []roomVector   `json:"rooms"`
 		Messages messageVectors `json:"messages"`
+		Warnings messageVectors `json:"warnings"`
 	}
 	digitsVector struct {
 		principal
@@ -87,7 +88,7 @@ type (
 	}
 	messageVectors struct {
 		setsVector
-		Accepted map[string][]string `json:"accepted"`
+		Accepted map[string][]string `json:"accepted"` // in the order of acceptance
 		Reader   struct {
 			principal
 			Identity string `json:"identity"`
@@ -100,7 +101,7 @@ type (
 		Event      json.RawMessage `json:"event"`
 		Summary    bool            `json:"summary,omitempty"`
 		Referenced target          `json:"referenced,omitzero"`
-		Want       messageResult   `json:"want,omitzero"`
+		Want       messageResult   `json:"want,omitzero"` // with a Reason, what the failure carries
 		Reason     string          `json:"reason,omitempty"`
 	}
 	messageResult struct {
@@ -108,6 +109,7 @@ type (
 		Kind      string `json:"kind"` // as signed
 		Ref       string `json:"ref,omitempty"`
 		FormerKey bool   `json:"former_key,omitempty"`
+		Warning   string `json:"warning,omitempty"`
 	}
 	signalVector struct {
 		Name    string `json:"name"`
@@ -202,7 +204,7 @@ func TestVectorsOfUsers(t *testing.T) {
 			for _, u := range c.Unwrap {
 				id := must(age.ParseX25519Identity(u.Identity))
 				assert.Equal(t, u.Recipients, listOf(keyring(nil).unwrap(r.generations, id), recipientOf))
-				assert.Equal(t, u.Held, listOf(r.held(id), recipientOf))
+				assert.Equal(t, u.Held, listOf(keyring(nil).unwrap(r.shareable(), id), recipientOf))
 			}
 		})
 	}
@@ -219,8 +221,10 @@ func TestVectorsOfRooms(t *testing.T) {
 	}
 }
 
-func TestVectorsOfMessages(t *testing.T) {
-	v := loadVectors(t).Messages
+func TestVectorsOfMessages(t *testing.T) { loadVectors(t).Messages.check(t) }
+func TestVectorsOfWarnings(t *testing.T) { loadVectors(t).Warnings.check(t) }
+
+func (v messageVectors) check(t *testing.T) {
 	d, conv := v.reader(t, v.Reader.User)
 	for user, roots := range v.Accepted {
 		must(d.save(setID{user: user}, nil, roots...))
@@ -233,13 +237,18 @@ func TestVectorsOfMessages(t *testing.T) {
 		d.opened.Purge()
 		d.opened.Add(eventKey{conv, e.Ref}, c.Referenced)
 		m, err := d.openEvent(t.Context(), e, c.Summary)
-		if assert.Equal(t, c.Reason, codeOf(err), c.Name) && err == nil {
-			got := messageResult{m.Event.Text, m.Event.Kind, m.Event.Ref.String(), m.FormerKey}
+		assert.Equal(t, c.Reason, codeOf(err), c.Name)
+		if failure, ok := errors.AsType[*Error](err); ok {
+			m = failure.Message
+		}
+		var got messageResult
+		if m != nil {
+			got = messageResult{m.Event.Text, m.Event.Kind, m.Event.Ref.String(), m.FormerKey, m.Warning}
 			if m.IsEdited {
 				got.Kind = event.KindEdit
 			}
-			assert.Equal(t, c.Want, got, c.Name)
 		}
+		assert.Equal(t, c.Want, got, c.Name)
 	}
 	for _, c := range v.Signals {
 		payload, err := d.VerifySignal(t.Context(), conv, c.From, c.Signal)

@@ -1,0 +1,187 @@
+package e2e
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+)
+
+// root is the evaluation of the records under one root key.
+type root struct {
+	*record
+	standing
+	records []*record // sorted by ID, like all lists here
+
+	requests  map[string]*record // by device
+	receipted map[receipt]bool
+	known     map[string]bool // devices that were ever approved, even by a revoked one
+	valid     map[string]bool // devices with an approval that counts; they may be revoked
+	revokes   []*record       // those that count
+	// generations are those of known devices, the highest first. best is the one that senders use, or nil.
+	generations []*record
+	best        *record
+}
+
+// receipt is an ID that a device has announced as that of an addition.
+type receipt struct{ device, id string }
+
+func evaluateRoot(key *record, records []*record, isAccepted bool) *root {
+	r := &root{record: key, records: records, requests: map[string]*record{}, receipted: map[receipt]bool{}}
+	r.isAccepted = isAccepted
+	for _, request := range ofType(records, typeRequest) {
+		r.requests[request.By] = cmp.Or(r.requests[request.By], request)
+	}
+	for _, signed := range ofType(records, typeReceipt) {
+		for _, id := range signed.IDs {
+			r.receipted[receipt{signed.By, id}] = true
+		}
+	}
+	// A revoke counts even if its signer is revoked, so more records never bring a device back.
+	r.known = r.approved()
+	isKnown := func(signed *record) bool { return r.known[signed.By] }
+	r.revokes = filter(ofType(records, typeRevoke), isKnown)
+	r.valid = r.approved()
+
+	r.generations = filter(ofType(records, typeGeneration), isKnown)
+	slices.SortFunc(r.generations, func(a, b *record) int { return cmp.Or(cmp.Compare(b.N, a.N), byID(b, a)) })
+	if i := slices.IndexFunc(r.generations, r.isUsable); i >= 0 {
+		r.best = r.generations[i]
+	}
+	return r
+}
+
+// isUsable reports whether a generation excludes every revoked device.
+func (r *root) isUsable(g *record) bool {
+	return r.isActive(g.By) && !slices.ContainsFunc(r.revokes, func(v *record) bool {
+		return !slices.Contains(g.After, v.id)
+	})
+}
+
+// approved returns the devices to which approvals lead from the root key, leaving out those that r.revokes don't keep.
+func (r *root) approved() map[string]bool {
+	devices := map[string]bool{}
+	settle(ofType(r.records, typeApprove), func(approve *record) bool {
+		ok := approve.By == r.Root || devices[approve.By] && r.keeps(approve)
+		if ok {
+			devices[approve.Device] = true
+		}
+		return ok
+	})
+	return devices
+}
+
+// keeps reports whether every revoke of a record's device lists the record. A receipt can name anything, such as an
+// approval that its device holds back, so it keeps only additions.
+func (r *root) keeps(signed *record) bool {
+	return !slices.ContainsFunc(r.revokes, func(revoke *record) bool {
+		switch {
+		case revoke.Device != signed.By:
+			return false
+		case signed.Type != typeApprove:
+			return !slices.Contains(revoke.Keeps, signed.id)
+		}
+		// A revoke without Receipts may still have IDs from receipts, if an older client signed it.
+		approvals := revoke.Keeps[:max(0, int64(len(revoke.Keeps))-revoke.Receipts)]
+		return !slices.Contains(approvals, signed.id) || r.receipted[receipt{signed.By, signed.id}]
+	})
+}
+
+// approver returns the device whose approval of another one counts, or "" if the root key's does, or none.
+func (r *root) approver(device string) (by string) {
+	for _, approve := range ofType(r.records, typeApprove) {
+		switch {
+		case approve.Device != device || approve.By == device:
+		case approve.By == r.Root:
+			return ""
+		case r.valid[approve.By] && r.keeps(approve):
+			by = cmp.Or(by, approve.By)
+		}
+	}
+	return by
+}
+
+func (r *root) isRevoked(device string) bool {
+	return slices.ContainsFunc(r.revokes, func(revoke *record) bool { return revoke.Device == device })
+}
+
+func (r *root) isActive(device string) bool { return r.valid[device] && !r.isRevoked(device) }
+
+func (r *root) stateOf(device string) State {
+	switch {
+	case r.isRevoked(device):
+		return Revoked
+	case r.valid[device]:
+		return Ready
+	case r.requests[device] != nil:
+		return Waiting
+	}
+	return Unapproved
+}
+
+// devices returns the devices in a state, sorted. It leaves out those whose request is missing.
+func (r *root) devices(state State) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.requests)), func(d string) bool { return r.stateOf(d) != state })
+}
+
+// with returns the evaluation after some more records.
+func (r *root) with(records ...*record) *root {
+	next := evaluateRoot(r.record, sortedSet(slices.Concat(r.records, records)), r.isAccepted)
+	next.standing = r.standing
+	return next
+}
+
+// undisputed returns the evaluation without the revokes that only a revoked or invalid device vouches for.
+func (r *root) undisputed() *root {
+	isUndisputed := func(signed *record) bool { return signed.Type != typeRevoke || r.isActive(signed.By) }
+	return evaluateRoot(r.record, filter(r.records, isUndisputed), r.isAccepted)
+}
+
+// refusal returns the code that says why a device couldn't sign at a time, or "" if it could.
+func (r *root) refusal(device string, at int64) string {
+	switch {
+	case !r.valid[device]:
+		return CodeUnknownDevice
+	case slices.ContainsFunc(r.revokes, func(v *record) bool { return v.Device == device && v.TS < at }):
+		return CodeRevokedDevice
+	}
+	return ""
+}
+
+// settled returns the devices that are approved or revoked.
+func (r *root) settled() map[string]bool {
+	devices := maps.Clone(r.valid)
+	for _, revoke := range r.revokes {
+		devices[revoke.Device] = true
+	}
+	return devices
+}
+
+// revocations returns the fields of the revokes that remove a device. They keep its approvals of the devices that the
+// user was shown, and its additions. If it has approved a device that is revoked already, that one is revoked again,
+// because the first revoke may be its own, and keep anything.
+func (r *root) revocations(device string, isShown func(device string) bool) (revokes []record) {
+	traverse([]string{device}, func(device string) (revoked []string) {
+		signed := filter(r.records, func(signed *record) bool { return signed.By == device })
+		slices.SortFunc(signed, byTime)
+		var keeps []string
+		for _, approve := range ofType(signed, typeApprove) {
+			if isShown(approve.Device) && len(keeps) < maxKeeps {
+				keeps = append(keeps, approve.id)
+				revoked = append(revoked, approve.Device)
+			}
+		}
+		approvals := len(keeps)
+		for _, receipt := range ofType(signed, typeReceipt) {
+			keeps = append(keeps, receipt.IDs...)
+		}
+		keeps = slices.DeleteFunc(keeps, func(id string) bool { return len(id) != len(r.id) })
+		keeps = keeps[:min(len(keeps), maxKeeps)]
+		revokes = append(revokes, record{Device: device, Keeps: keeps, Receipts: int64(len(keeps) - approvals)})
+		return slices.DeleteFunc(revoked, func(other string) bool { return !r.isRevoked(other) })
+	})
+	return revokes
+}
+
+func containsAll(list, wanted []string) bool {
+	return !slices.ContainsFunc(wanted, func(s string) bool { return !slices.Contains(list, s) })
+}
