@@ -92,7 +92,11 @@ func (a account) replaced(r *root) account {
 
 // openVault returns the root key that a recovery code belongs to, and its keys.
 func (a account) openVault(code string) (*root, *keyPair, error) {
-	for _, r := range a {
+	candidates := slices.Clone(a)
+	if i := slices.Index(a, a.current()); i > 0 { // the likeliest first, since each attempt takes time
+		candidates[0], candidates[i] = a[i], a[0]
+	}
+	for _, r := range candidates {
 		for _, key := range ofType(r.records, typeRoot) {
 			if keys, err := openVault(key, code); err == nil {
 				return r, keys, nil

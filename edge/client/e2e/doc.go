@@ -1,20 +1,25 @@
 // Package e2e adds end-to-end encryption to a [client.Client]. A [Device] holds the keys of one of a user's devices,
 // manages the others, and seals and opens messages. docs/reference/encryption.md specifies the protocol, and
-// docs/operate/threat-model.md says what it protects.
+// docs/operate/threat-model.md says what it protects. It is in beta, and has had no independent audit.
 //
 // # Guarantees
 //
 //   - A message is encrypted only to members whose addition a member has signed, and whom the server still lists. The
 //     records are checked before each message, so it excludes every removed member and device that the region knows of.
-//   - Open returns only what a member's approved device has signed, or an [*Error] that says why not and what to do.
-//   - A user's keys are trusted on first use. After they change, sending fails until AcceptKey is called.
+//   - What Open returns without a warning was signed by a member's approved device, under the key that this device has
+//     accepted. A time that a thief has chosen never hides a message. An [*Error] says what to do.
+//   - A user's keys are trusted on first use, also the device's own user's. After they change, sending fails until
+//     AcceptKey is called.
+//   - A revoke or a removal keeps only the devices and members that Devices or Members has shown.
+//   - A device keeps every identity that it has had, and gives its history only to a root key that the user confirms.
 //   - A device never forgets a record. It uploads those of its user and its rooms again if the server loses them.
 //   - Sealing a draft with the same key again returns the same ciphertext for a week, also after a restart.
 //
 // # Structure
 //
-// record.go, secrets.go, account.go, generation.go, room.go and message.go are the protocol, and do no I/O. sets.go
-// keeps the records in step with the server, and store.go keeps them on disk. The other files are the API.
+// record.go, secrets.go, account.go, root.go, generation.go, room.go and message.go are the protocol, and do no I/O.
+// sets.go keeps the records in step with the server, trust.go has what a device has decided about root keys, and
+// store.go keeps both on disk. The other files are the API.
 //
 // # Ownership
 //

@@ -111,7 +111,13 @@ func (d *Device) startRoot(ctx context.Context, old self) (string, error) {
 	rootKeys, key, code := newRootAt(old.account.next(), d.user, ts)
 	device := newKeyPair(key.principal)
 	records := []*record{key, d.request(device), rootKeys.record(typeApprove, ts, record{Device: device.id()})}
-	history := old.account.recorded(d.unwrap(old).keyring)
+	history := old.account.entered("").readable()
+	if old.keyPair != nil {
+		history = old.account.entered(old.Root).readable(old.identity)
+	}
+	// One generation always fits. If the history needs more, healing adds them.
+	history = old.account.recorded(history)
+	history = history[:min(len(history), maxWrapped)]
 	records = append(records, evaluateRoot(key, records, true).wrap(device.signer, ts, history)...)
 	// The key is confirmed first, so that the device recognizes it as soon as the server announces it.
 	if err := d.remember(batch{Confirmed: []string{key.Root}}); err != nil {

@@ -108,12 +108,18 @@ func (a account) readable(openers ...identity) keyring {
 	return keyring(nil).unwrap(all, a.openers(openers...)...)
 }
 
+// entered returns a root key, and the others under which the device has had an identity. Only their generations are
+// passed on: anyone can add a root key with generations for the device, as many as would never fit in the set.
+func (a account) entered(key string) account {
+	return slices.DeleteFunc(slices.Clone(a), func(r *root) bool { return r.Root != key && len(r.identities) == 0 })
+}
+
 // held returns the identities that a device may pass on under the current root key. Unless that is confirmed, it may
 // be a thief's, and gets nothing from the others.
 func (a account) held(openers ...identity) keyring {
-	from := a
-	if current := a.current(); !current.isConfirmed {
-		from = account{current}
+	from := account{a.current()}
+	if a.current().isConfirmed {
+		from = a.entered(a.current().Root)
 	}
 	return a.recorded(keyring(nil).unwrap(from.generations((*root).shareable), from.openers(openers...)...))
 }

@@ -73,7 +73,9 @@ func (d *Device) noteAdmission(conv event.Conv, add *record) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if seen, ok := d.shownMembers[conv]; ok {
-		d.shownMembers[conv] = shown{append(slices.Clip(seen.additions), add), slices.Concat(seen.admitted, add.Members)}
+		seen.additions = append(slices.Clip(seen.additions), add)
+		seen.admitted = slices.Concat(seen.admitted, add.Members)
+		d.shownMembers[conv] = seen
 	}
 }
 
