@@ -36,7 +36,7 @@ func newChatEncryption() *cobra.Command {
 	}
 	c := &cobra.Command{
 		Use:   "encryption --url URL [--with CONVERSATION] [COMMAND]",
-		Short: "Manage end-to-end encryption on this machine",
+		Short: "Manage end-to-end encryption on this machine (beta)",
 		Long: `Manage your keys, devices and encrypted conversations. In the full-screen interface, /encryption has
 the same commands:
 
@@ -46,7 +46,9 @@ conversation. members, add, admit, remove and leave apply to the conversation in
 and verify change nothing until you run the command that they print.
 
 Keys are stored in parley/keys in your configuration directory, for each URL and user. Anyone who can
-read them can read your encrypted messages. You sign in as for parley chat.`,
+read them can read your encrypted messages. You sign in as for parley chat.
+
+End-to-end encryption is in beta, and hasn't had an independent audit.`,
 		Example: `  parley chat encryption --url https://chat.example.net setup
   parley chat encryption --url https://chat.example.net recover < recovery-code
   parley chat encryption --url https://chat.example.net room plans bob carol`,

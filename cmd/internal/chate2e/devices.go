@@ -3,6 +3,7 @@ package chate2e
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,15 +15,24 @@ import (
 // confirmed is the last word of a command to which the user has agreed.
 const confirmed = "confirm"
 
+const betaNotice = "End-to-end encryption is in beta, and hasn't had an independent audit."
+
 func (c *call) status(ctx context.Context) (Result, error) {
 	status, err := c.d.Status(ctx)
-	r := Result{Title: "End-to-end encryption"}
+	if status.KeyChanged {
+		return c.askAboutReset(ctx)
+	}
+	r := Result{Title: "End-to-end encryption (beta)"}
 	switch status.State {
 	case e2e.NotSetUp:
-		r.Lines = []string{c.deviceWarning(status.State)}
+		r.Lines = []string{c.deviceWarning(status)}
 	case e2e.Ready:
+		me, err := c.me(ctx)
+		if err != nil {
+			return Result{}, err
+		}
 		r.Lines = []string{
-			"This device can read and send encrypted messages.",
+			"This device can read and send encrypted messages. Your key's fingerprint is:", "", me.Fingerprint, "",
 			c.use("write to someone", "dm", "USER"),
 			c.use("create a room", "room", "NAME", "[USER...]"),
 			c.use("see your devices", "devices"),
@@ -42,7 +52,34 @@ func (c *call) status(ctx context.Context) (Result, error) {
 			c.use("start over if you have neither", "reset"),
 		}
 	}
+	r.Lines = append(r.Lines, "", betaNotice)
 	return r, err
+}
+
+// me returns the user's own key.
+func (c *call) me(ctx context.Context) (e2e.Person, error) {
+	welcome, err := c.client.Connected(ctx)
+	if err != nil {
+		return e2e.Person{}, err
+	}
+	return c.d.Person(ctx, welcome.User)
+}
+
+// askAboutReset asks whether the user's new key is really theirs. It leaves the answer to a command that they type,
+// because agreeing gives that key their history.
+func (c *call) askAboutReset(ctx context.Context) (Result, error) {
+	me, err := c.me(ctx)
+	return Result{Title: "Did you reset your keys?", Lines: []string{
+		"Your encryption keys were replaced on another device. This device sends nothing until you answer.",
+		"",
+		"Yes: " + c.use("compare fingerprints", "verify", me.User) + " " +
+			c.use("enter your new recovery code instead", "recover"),
+		"",
+		"That wasn't me: Someone else is using your account. In the web client, change your password if you have " +
+			"one, and select Sign out everywhere. Then sign in here again. Don't use --sign-out, which deletes your " +
+			"keys. " +
+			c.use("take your account back and keep your messages", "reset"),
+	}}, err
 }
 
 func (c *call) setUp(ctx context.Context) (Result, error) { return recoveryCode(c.d.SetUp(ctx)) }
@@ -54,8 +91,8 @@ func (c *call) reset(ctx context.Context) (Result, error) {
 	return Result{
 		Title: "Reset your encryption keys?",
 		Lines: []string{
-			"You permanently lose the encrypted messages that this device can't read now.",
-			"Your recovery code stops working, and your other devices need approval again.",
+			"You keep the encrypted messages that this device can read now. Others need your old recovery code.",
+			"You get a new recovery code, and your other devices need approval again.",
 			"Other people are warned that your key has changed, and must admit you to their rooms again.",
 		},
 		Confirm: []string{"reset", confirmed},
@@ -69,13 +106,15 @@ func recoveryCode(code string, err error) (Result, error) {
 			"", code, "",
 			"Keep it somewhere safe, such as a password manager. It won't be shown again.",
 			"If you lose your devices, it's the only way to read your encrypted messages.",
+			betaNotice,
 		},
 		HasSecret: true,
 	}, err
 }
 
 func (c *call) request(ctx context.Context) (Result, error) {
-	if _, err := c.d.RequestApproval(ctx); err != nil {
+	// If the user's key has changed, the status asks about that.
+	if _, err := c.d.RequestApproval(ctx); err != nil && !errors.Is(err, &e2e.Error{Code: e2e.CodeKeyChanged}) {
 		return Result{}, err
 	}
 	return c.status(ctx)
@@ -101,9 +140,9 @@ func handle(x e2e.DeviceInfo) string { return fingerprint(x.ID)[:8] }
 func (c *call) devices(ctx context.Context) (Result, error) {
 	status, err := c.d.Status(ctx)
 	if err != nil || status.State == e2e.NotSetUp {
-		return Result{Title: c.deviceWarning(status.State)}, err
+		return Result{Title: c.deviceWarning(status)}, err
 	}
-	devices, err := c.d.Devices(ctx)
+	devices, err := c.listDevices(ctx, c.d)
 	states := map[e2e.State]string{e2e.Ready: "approved", e2e.Waiting: "waiting for approval", e2e.Revoked: "removed"}
 	r := Result{Title: "Your devices"}
 	for _, x := range devices {
@@ -114,33 +153,62 @@ func (c *call) devices(ctx context.Context) (Result, error) {
 		if x.ID == status.ID {
 			parts = append(parts, "this device")
 		}
+		if x.ApprovedBy != "" {
+			parts = append(parts, "approved by "+handle(e2e.DeviceInfo{ID: x.ApprovedBy}))
+		}
 		r.Lines = append(r.Lines, strings.Join(parts, " · "))
 	}
 	r.Lines = append(r.Lines, "", c.use("remove one by the ID before its name", "revoke", "DEVICE"))
 	return r, err
 }
 
-func (c *call) revoke(ctx context.Context) (Result, error) {
-	devices, err := c.d.Devices(ctx)
-	if err != nil {
-		return Result{}, err
-	}
-	// The handle is short enough to type. The confirmation has the whole fingerprint.
-	for _, x := range devices {
-		switch {
-		case x.State == e2e.Revoked:
-		case slices.Equal(c.args, []string{fingerprint(x.ID), confirmed}):
-			return Result{Title: "Removed " + deviceName(x) + "."}, c.d.Revoke(ctx, x.ID)
-		case strings.EqualFold(c.args[0], handle(x)):
-			return Result{
-				Title: "Remove " + deviceName(x) + "?",
-				Lines: []string{
-					"It can't read new encrypted messages, but keeps those that it could read before.",
-					"It stays signed in, and devices that it has approved stay approved.",
-				},
-				Confirm: []string{"revoke", fingerprint(x.ID), confirmed},
-			}, nil
+func (c *call) revoke(ctx context.Context) (r Result, err error) {
+	err = c.whileListing(ctx, func() error {
+		devices, err := c.d.Devices(ctx)
+		if err != nil {
+			return err
+		}
+		// The handle is short enough to type. The confirmation has the whole fingerprint.
+		i := slices.IndexFunc(devices, func(x e2e.DeviceInfo) bool {
+			return c.args[0] == fingerprint(x.ID) || strings.EqualFold(c.args[0], handle(x))
+		})
+		if i < 0 {
+			return userError("You have no device with that ID. " + c.use("list them", "devices"))
+		}
+		x := devices[i]
+		r = revokeQuestion(x, devices)
+		if !slices.Equal(c.args, r.Confirm[1:]) && !slices.Equal(c.args, []string{fingerprint(x.ID), confirmed}) {
+			return nil
+		}
+		r = Result{Title: "Removed " + deviceName(x) + "."}
+		return c.d.Revoke(ctx, x.ID)
+	})
+	return r, err
+}
+
+// revokeQuestion asks whether to remove a device. The confirmation holds only while the same devices would stay.
+func revokeQuestion(x e2e.DeviceInfo, devices []e2e.DeviceInfo) Result {
+	r := Result{Title: "Remove " + deviceName(x) + "?", Lines: []string{
+		"It can't read new encrypted messages, but keeps those that it could read before. It stays signed in.",
+	}}
+	link := func(x e2e.DeviceInfo) (string, string) { return x.ID, x.ApprovedBy }
+	var lines []string
+	for _, other := range descendants(devices, link, x.ID) {
+		if other.State == e2e.Ready {
+			lines = append(lines, handle(other)+" · "+deviceName(other))
 		}
 	}
-	return Result{}, userError("You have no device with that ID. " + c.use("list them", "devices"))
+	if lines != nil {
+		r.Lines = append(r.Lines, "", "These devices were approved through it, and stay approved. "+
+			"Remove any that you don't recognize too.")
+		r.Lines = append(r.Lines, lines...)
+	}
+	var approved []string
+	for _, other := range devices {
+		if other.State == e2e.Ready {
+			approved = append(approved, other.ID)
+		}
+	}
+	r.Confirm = []string{"revoke", fingerprint(x.ID), fingerprint(strings.Join(approved, " ")), confirmed}
+	return r
 }

@@ -4,9 +4,10 @@
 // # Guarantees
 //
 //   - Nothing is stored or requested until the user meets an encrypted conversation or runs a command.
-//   - What Open returns has only content that its sender has signed, or else the reason why it has none.
+//   - What Open returns has only content that its sender has signed, or else the reason why it has none. If the
+//     signature may be someone else's, it has a warning.
 //   - An error that the user can resolve names the command for that.
-//   - A confirmation applies only to the key or device that the user was shown.
+//   - A confirmation applies only to the key or the devices that the user was shown.
 //   - Results, warnings and news have no control characters. Message text and errors are for the caller to escape.
 //
 // # Ownership

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"strings"
 	"time"
@@ -29,6 +30,8 @@ type Opened struct {
 	Files []e2e.File
 	// Remark has sentences that qualify a readable message, or is "".
 	Remark string
+	// Warning is that of [e2e.Message]. Remark includes it.
+	Warning string
 	// Err says why the event can't be read, and what to do.
 	Err error
 }
@@ -43,10 +46,18 @@ func Unreadable(e *event.Event, reason error) Opened {
 // IsCopy reports whether the event repeats another one, and must be hidden.
 func (o Opened) IsCopy() bool { return errors.Is(o.Err, &e2e.Error{Code: e2e.CodeReplay}) }
 
-// MayChange reports whether an unreadable event may become readable.
+// IsDoubtful reports whether a readable event may not be from its sender at all.
+func (o Opened) IsDoubtful() bool { return o.Warning != "" && o.Warning != e2e.WarningFormerKey }
+
+// Quote describes a readable event in a remark, for when it mustn't pass for its sender's.
+func (o Opened) Quote() string {
+	return fmt.Sprintf("The %s from %s says %q. %s", o.Event.Kind, o.Event.From, o.Event.Text, o.Remark)
+}
+
+// MayChange reports whether an unreadable event may become readable, or a readable one may lose its warning.
 func (o Opened) MayChange() bool {
 	failure, ok := errors.AsType[*e2e.Error](o.Err)
-	return o.Err != nil && (!ok || failure.Retryable())
+	return o.IsDoubtful() || o.Err != nil && (!ok || failure.Retryable())
 }
 
 // NeedsSealing reports whether an event of a kind must be encrypted in a conversation.
@@ -72,7 +83,9 @@ func (s *Session) Open(ctx context.Context, e *event.Event, isSummary bool) Open
 		}
 		return err
 	})
-	if err != nil {
+	if failure, ok := errors.AsType[*e2e.Error](err); ok && failure.Message != nil {
+		return opened(failure.Message)
+	} else if err != nil {
 		return Unreadable(e, err)
 	}
 	return opened(m)
@@ -90,6 +103,8 @@ func (s *Session) Receive(ctx context.Context, in *e2e.Inbox) (Opened, error) {
 	switch {
 	case ok && !NeedsOpening(failure.Event): // the server's own events may have data
 		return Opened{Event: failure.Event}, nil
+	case ok && failure.Message != nil:
+		return opened(failure.Message), nil
 	case ok:
 		return Unreadable(failure.Event, s.explain(err)), nil
 	case err != nil:
@@ -103,10 +118,10 @@ func opened(m *e2e.Message) Opened {
 	if m.IsEncrypted && !m.IsEdited && time.UnixMilli(m.Event.Stamp.TS).Sub(m.SignedAt).Abs() > maxDelay {
 		remarks = append(remarks, "Written on "+m.SignedAt.Format("January 2, 2006 at 15:04 MST")+".")
 	}
-	if m.FormerKey {
-		remarks = append(remarks, "Sent with an earlier key, which the safety number doesn't cover.")
+	if m.Warning != "" {
+		remarks = append(remarks, e2e.WarningText(m.Warning))
 	}
-	return Opened{Event: m.Event, Files: m.Files, Remark: strings.Join(remarks, " ")}
+	return Opened{Event: m.Event, Files: m.Files, Remark: strings.Join(remarks, " "), Warning: m.Warning}
 }
 
 // Seal encrypts a draft for the client's Post. It outlasts lost connections. A draft with the same key gets the same

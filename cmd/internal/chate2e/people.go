@@ -48,12 +48,18 @@ func (c *call) verify(ctx context.Context) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
+	welcome, err := c.client.Connected(ctx)
+	if err != nil {
+		return Result{}, err
+	}
 	p, err := c.d.Person(ctx, user)
 	switch {
 	case err != nil:
 		return Result{}, err
 	case p.Key == "":
 		return Result{}, &e2e.Error{Code: e2e.CodeNoKeys, Users: []string{user}}
+	case user == welcome.User:
+		return c.verifyOwn(ctx, p)
 	case p.SafetyNumber == "":
 		return Result{}, &e2e.Error{Code: e2e.CodeNotReady}
 	case slices.Equal(c.args[1:], []string{fingerprint(p.Key), confirmed}):
@@ -71,6 +77,29 @@ func (c *call) verify(ctx context.Context) (Result, error) {
 			"They have reset their keys, or someone is impersonating them. This is your new safety number:")
 	}
 	return r, nil
+}
+
+// verifyOwn is verify for the user's own key.
+func (c *call) verifyOwn(ctx context.Context, p e2e.Person) (Result, error) {
+	switch {
+	case slices.Equal(c.args[1:], []string{fingerprint(p.Key), confirmed}):
+		if err := c.d.AcceptKey(p); err != nil {
+			return Result{}, err
+		}
+		return c.status(ctx)
+	case !p.KeyChanged:
+		return Result{Title: "Your key's fingerprint", Lines: []string{"", p.Fingerprint}}, nil
+	}
+	return Result{
+		Title: "Did you reset your keys?",
+		Lines: []string{
+			"", p.Fingerprint, "",
+			"Confirm only if the device where you reset them shows this fingerprint. " +
+				"Whoever has this key will be able to read your encrypted messages, including earlier ones.",
+			c.use("see what to do if it wasn't you", "status"),
+		},
+		Confirm: []string{"verify", p.User, fingerprint(p.Key), confirmed},
+	}, nil
 }
 
 func (c *call) direct(ctx context.Context) (Result, error) {
@@ -106,10 +135,10 @@ func (c *call) room(ctx context.Context) (Result, error) {
 }
 
 func (c *call) members(ctx context.Context) (Result, error) {
-	members, err := c.d.Members(ctx, c.conv)
+	members, err := c.listMembers(ctx, c.d, c.conv)
 	r := Result{Title: "Members"}
 	for _, x := range members {
-		r.Lines = append(r.Lines, x.User+" · "+memberStates[x.State])
+		r.Lines = append(r.Lines, x.User+" · "+memberState(x))
 	}
 	return r, err
 }
@@ -121,14 +150,44 @@ func (c *call) admit(ctx context.Context) (Result, error) {
 }
 
 func (c *call) remove(ctx context.Context) (Result, error) {
-	return c.change(ctx, "Removed", func(ctx context.Context, conv event.Conv, users ...string) error {
-		for _, user := range users {
-			if err := c.d.Remove(ctx, conv, user); err != nil {
-				return err
+	var stay []string
+	r, err := c.change(ctx, "Removed", func(ctx context.Context, conv event.Conv, users ...string) error {
+		return c.whileListing(ctx, func() error {
+			members, err := c.d.Members(ctx, conv)
+			for _, user := range users {
+				if err == nil {
+					err = c.d.Remove(ctx, conv, user)
+				}
 			}
-		}
-		return nil
+			stay = broughtIn(members, users)
+			return err
+		})
 	})
+	if stay != nil {
+		r.Lines = append([]string{
+			"These members were added through someone who is no longer in the room, and can still read new messages. " +
+				"Remove any who shouldn't.",
+		}, stay...)
+	}
+	return r, err
+}
+
+// broughtIn returns a line for each admitted member who owes that to some users, or to someone who has left: those
+// users may have added that person too.
+func broughtIn(members []e2e.Member, users []string) (lines []string) {
+	gone := slices.Clone(users)
+	for _, x := range members {
+		if x.AddedBy != "" && !slices.ContainsFunc(members, func(m e2e.Member) bool { return m.User == x.AddedBy }) {
+			gone = append(gone, x.AddedBy)
+		}
+	}
+	link := func(x e2e.Member) (string, string) { return x.User, x.AddedBy }
+	for _, x := range descendants(members, link, gone...) {
+		if x.State == e2e.MemberAdmitted {
+			lines = append(lines, x.User+" · added by "+x.AddedBy)
+		}
+	}
+	return lines
 }
 
 // change applies f to the users in the arguments.
@@ -148,5 +207,11 @@ func (c *call) change(
 }
 
 func (c *call) leave(ctx context.Context) (Result, error) {
-	return Result{Title: "You left the conversation."}, c.d.Leave(ctx, c.conv)
+	return Result{Title: "You left the conversation."}, c.whileListing(ctx, func() error {
+		if !c.conv.IsEncryptedDirect() {
+			// An earlier list may lack members whom the user has added on another device. Leave reports errors.
+			_, _ = c.d.Members(ctx, c.conv)
+		}
+		return c.d.Leave(ctx, c.conv)
+	})
 }

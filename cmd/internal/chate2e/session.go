@@ -33,14 +33,22 @@ type Session struct {
 	opened   *e2e.Device
 	isClosed bool
 
+	listing chan struct{} // a lock: see whileListing
+
 	// These belong to the device's goroutine.
-	state     e2e.State
+	status    e2e.DeviceInfo
 	announced map[string]bool // devices that wait for approval, by ID
 }
 
 // New returns the session of a client. Close it before the client.
 func New(c *client.Client, cfg Config) *Session {
-	return &Session{cfg: cfg, client: c, lock: make(chan struct{}, 1), announced: make(map[string]bool)}
+	return &Session{
+		cfg:       cfg,
+		client:    c,
+		lock:      make(chan struct{}, 1),
+		listing:   make(chan struct{}, 1),
+		announced: make(map[string]bool),
+	}
 }
 
 // DefaultDir returns the current user's directory for the keys for a server, or "" if they have no home directory.
@@ -145,7 +153,7 @@ func (s *Session) explain(err error) error {
 	}
 	var hint string
 	switch failure.Code {
-	case e2e.CodeNoDevice, e2e.CodeNotReady, e2e.CodeAlreadySetUp:
+	case e2e.CodeNoDevice, e2e.CodeNotReady, e2e.CodeAlreadySetUp, e2e.CodeFormerRecoveryCode:
 		hint = s.use("see how", "status")
 	case e2e.CodeNotSetUp:
 		hint = s.use("do that", "setup")

@@ -68,3 +68,29 @@ func TestDeviceNameCannotControlTheTerminal(t *testing.T) {
 	device := e2e.DeviceInfo{Name: "a\x1b[2J\n\" · approved"}
 	require.Equal(t, "\"a\ufffd[2J\ufffd\\\" · approved\"", deviceName(device))
 }
+
+func TestRemovalNamesWhoStaysBecauseOfTheRemovedMember(t *testing.T) {
+	members := []e2e.Member{
+		{User: "ada", State: e2e.MemberAdmitted, AddedBy: "ada"},
+		{User: "ben", State: e2e.MemberAdmitted, AddedBy: "ada"},
+		{User: "cyd", State: e2e.MemberAdmitted, AddedBy: "ben"},
+		{User: "dan", State: e2e.MemberAdmitted, AddedBy: "cyd"},
+		{User: "eve", State: e2e.MemberAdmitted, AddedBy: "gone"},
+		{User: "fay", State: e2e.MemberPending},
+	}
+	want := []string{"cyd · added by ben", "dan · added by cyd", "eve · added by gone"}
+	require.ElementsMatch(t, want, broughtIn(members, []string{"ben"}))
+}
+
+func TestRevokeIsConfirmedOnlyForTheDevicesThatWereShown(t *testing.T) {
+	devices := []e2e.DeviceInfo{
+		{ID: "a", Name: "laptop", State: e2e.Ready},
+		{ID: "b", Name: "stolen", State: e2e.Ready, ApprovedBy: "a"},
+		{ID: "c", Name: "helper", State: e2e.Revoked, ApprovedBy: "b"},
+		{ID: "d", Name: "thief", State: e2e.Ready, ApprovedBy: "c"},
+	}
+	before, after := revokeQuestion(devices[1], devices[:3]), revokeQuestion(devices[1], devices)
+	require.Len(t, before.Lines, 1)
+	require.Contains(t, after.Lines, handle(devices[3])+` · "thief"`)
+	require.NotEqual(t, before.Confirm, after.Confirm)
+}

@@ -26,16 +26,16 @@ func (s *Session) news() string {
 	if err != nil {
 		return ""
 	}
-	before := s.state
-	switch s.state = status.State; {
-	case before == e2e.Waiting && s.state == e2e.Ready:
+	before := s.status
+	switch s.status = status; {
+	case before.State == e2e.Waiting && status.State == e2e.Ready:
 		return "This device is approved, and can read your encrypted conversations."
-	case before == e2e.Ready && s.state == e2e.Revoked:
-		return s.deviceWarning(s.state)
-	case s.state != e2e.Ready:
+	case !before.KeyChanged && status.KeyChanged, before.State == e2e.Ready && status.State == e2e.Revoked:
+		return s.deviceWarning(status)
+	case status.State != e2e.Ready:
 		return ""
 	}
-	devices, _ := d.Devices(ctx) // the next change brings another try
+	devices, _ := s.listDevices(ctx, d) // the next change brings another try
 	var names []string
 	for _, x := range devices {
 		if x.State == e2e.Waiting && !s.announced[x.ID] {
@@ -49,9 +49,12 @@ func (s *Session) news() string {
 		s.use("approve a device of yours with the code that it shows", "approve", "CODE")
 }
 
-// deviceWarning says why a device in a state can't be used, or returns "".
-func (s *Session) deviceWarning(state e2e.State) string {
-	switch state {
+// deviceWarning says why a device can't be used, or returns "".
+func (s *Session) deviceWarning(status e2e.DeviceInfo) string {
+	if status.KeyChanged {
+		return "Did you reset your keys? If not, someone else is using your account. " + s.use("answer", "status")
+	}
+	switch status.State {
 	case e2e.NotSetUp:
 		return "You haven't set up encryption yet. " + s.use("do that", "setup")
 	case e2e.Unapproved:
@@ -74,13 +77,13 @@ func (s *Session) Warning(ctx context.Context, conv event.Conv) (string, error) 
 	}
 	status, err := d.Status(ctx)
 	if err != nil || status.State != e2e.Ready {
-		return s.deviceWarning(status.State), err
+		return s.deviceWarning(status), err
 	}
 	welcome, err := s.client.Connected(ctx)
 	if err != nil {
 		return "", err
 	}
-	members, err := d.Members(ctx, conv)
+	members, err := s.listMembers(ctx, d, conv)
 	return escape.Line(s.memberWarning(welcome.User, members)), err
 }
 
@@ -112,16 +115,24 @@ var memberStates = map[e2e.MemberState]string{
 	e2e.MemberNoGeneration: "must go online to renew their key",
 }
 
+// memberState says who has added a member, and whether they get new messages.
+func memberState(x e2e.Member) string {
+	if x.AddedBy == "" || x.AddedBy == x.User {
+		return memberStates[x.State]
+	}
+	return memberStates[x.State] + " · added by " + x.AddedBy
+}
+
 // MemberStates says for each member of an encrypted conversation whether they get new messages, or why not.
 func (s *Session) MemberStates(ctx context.Context, conv event.Conv) (map[string]string, error) {
 	d, err := s.device(ctx)
 	if err != nil {
 		return nil, err
 	}
-	members, err := d.Members(ctx, conv)
+	members, err := s.listMembers(ctx, d, conv)
 	states := make(map[string]string, len(members))
 	for _, x := range members {
-		states[x.User] = memberStates[x.State]
+		states[x.User] = memberState(x)
 	}
 	return states, err
 }

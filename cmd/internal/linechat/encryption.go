@@ -54,6 +54,11 @@ func (c *Chat) printSealed(ctx context.Context) {
 }
 
 func (c *Chat) printOpened(o chate2e.Opened) {
+	if o.IsDoubtful() { // a script mustn't take it for a message of that user
+		c.printRemark(o.Quote())
+		c.notePrinted(o.Event)
+		return
+	}
 	if o.Remark != "" {
 		c.printRemark("about the next line: " + o.Remark)
 	}

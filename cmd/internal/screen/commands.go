@@ -62,7 +62,7 @@ func commands() []command {
 		{"upload", "FILE [TEXT]", "Send a file", 1, (*model).upload},
 		{"save", "[FOLDER]", "Save the latest file", 0, (*model).saveLatest},
 		{"cancel", "", "Cancel an upload or a download", 0, (*model).cancelTransfer},
-		{encryptionCommand[1:], "[COMMAND]", "Manage end-to-end encryption", 0, (*model).runEncryption},
+		{encryptionCommand[1:], "[COMMAND]", "Manage end-to-end encryption (beta)", 0, (*model).runEncryption},
 		{"retry", "", "Resend failed messages", 0, (*model).retry},
 		{"drop", "", "Discard failed messages", 0, (*model).drop},
 		{"quit", "", "Quit", 0, func(m *model, _ []string) (tea.Cmd, error) { return m.quit(), nil }},

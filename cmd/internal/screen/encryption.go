@@ -180,7 +180,13 @@ func (m *model) signed(command string, plain roomChange) roomChange {
 		if !conv.IsEncrypted() {
 			return plain(ctx, conv, users...)
 		}
-		_, err := m.encryption.Run(ctx, conv, append([]string{command}, users...)...)
+		r, err := m.encryption.Run(ctx, conv, append([]string{command}, users...)...)
+		if len(r.Lines) > 0 { // there is more to say than that it is done
+			m.inbox.put(answerMsg(func(m *model) tea.Cmd {
+				m.showResult(r)
+				return nil
+			}))
+		}
 		return err
 	}
 }

@@ -22,8 +22,9 @@ var secretDM = &wire.Conversation{
 // fakeKeys takes an event's data for its text. Tests change it only while nothing moves.
 type fakeKeys struct {
 	encryptionAPI
-	failures map[string]error // by text
-	release  chan struct{}    // if not nil, Seal waits until it is closed
+	failures map[string]error  // by text
+	warnings map[string]string // by text
+	release  chan struct{}     // if not nil, Seal waits until it is closed
 	seals    int
 	result   chate2e.Result
 	ran      []string
@@ -44,7 +45,8 @@ func (k *fakeKeys) Open(_ context.Context, e *event.Event, _ bool) chate2e.Opene
 	}
 	plain := *e
 	plain.Text, plain.Data = string(e.Data), nil
-	return chate2e.Opened{Event: &plain}
+	warning := k.warnings[plain.Text]
+	return chate2e.Opened{Event: &plain, Warning: warning, Remark: e2e.WarningText(warning)}
 }
 
 func (k *fakeKeys) Seal(_ context.Context, d e2e.Draft) (wire.Send, []string, error) {
@@ -141,6 +143,35 @@ func TestEncryptedConversationShowsOnlySignedContent(t *testing.T) {
 		require.NotContains(t, p.screen(), "forged")
 		p.enter("/search forged")
 		require.Contains(t, p.screen(), "No results")
+	})
+}
+
+func TestDoubtfulEditDoesNotReplaceAGenuineMessage(t *testing.T) {
+	performEncrypted(t, func(t *testing.T, p *play, keys *fakeKeys) {
+		keys.warnings = map[string]string{"pay": e2e.WarningUnverifiedKey, "late": e2e.WarningRevokedDevice}
+		first := sealedBy("bob", event.KindMessage, 1, "genuine", event.ID{})
+		p.deliver(
+			first,
+			sealedBy("bob", event.KindEdit, 2, "pay", first.ID()),
+			sealedBy("bob", event.KindMessage, 3, "late", event.ID{}),
+		)
+		screen := p.screen()
+		require.Contains(t, screen, "bob: genuine\n")
+		require.Contains(t, screen, `The edit from bob says "pay".`)
+		require.Contains(t, screen, "bob: late\n")
+		require.Contains(t, screen, "Sent from a device that was removed")
+	})
+}
+
+func TestEncryptedDirectConversationIsNamedByItsID(t *testing.T) {
+	performEncrypted(t, func(t *testing.T, p *play, _ *fakeKeys) {
+		p.look(func(m *model) {
+			m.learn(wire.Profile{User: "bob", Name: "Carol"})
+			require.Equal(t, "bob", m.title(secretDM.ID))
+			lie := &wire.Conversation{ID: secretDM.ID, Name: "carol", Members: []wire.Member{{User: "carol"}}}
+			m.thread().describe(lie)
+			require.NotContains(t, m.title(secretDM.ID), "carol")
+		})
 	})
 }
 

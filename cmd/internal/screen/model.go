@@ -1,6 +1,7 @@
 package screen
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -397,6 +398,9 @@ func (m *model) title(conv event.Conv) string {
 	switch {
 	case t == nil || t.info == nil:
 		return "#" + conv.String()[:8]
+	case conv.IsEncryptedDirect() && m.directPartner(t) != m.user:
+		// Only the username is verified. The server can choose display names, and the conversation's name.
+		return cmp.Or(oneLine(m.directPartner(t)), "#"+conv.String()[:8])
 	case m.directPartner(t) != "":
 		if other := m.directPartner(t); other != m.user {
 			return m.name(other)

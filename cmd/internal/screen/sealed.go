@@ -131,9 +131,12 @@ func decryptedRows(conv event.Conv, events []*event.Event, opened map[event.ID]o
 		case o.IsCopy() || opened[e.ID()].Event == nil:
 			continue
 		case o.Err != nil:
-			remarks[ref] = "The " + e.Kind + " from " + e.From + " can't be read. " + errorText(o.Err)
+			remarks[ref] = joinRemarks(target.Remark, "The "+e.Kind+" from "+e.From+" can't be read. "+errorText(o.Err))
 			continue
 		case e.Kind == event.KindEdit && (!isLoaded || target.Event.From != e.From):
+			continue
+		case o.Warning != target.Warning && (o.IsDoubtful() || o.Warning != "" && e.Kind == event.KindEdit):
+			remarks[ref] = joinRemarks(target.Remark, o.Quote()) // it mustn't replace what is more trustworthy
 			continue
 		case e.Kind == event.KindEdit:
 			remarks[ref] = cmp.Or(target.Remark, o.Remark)
@@ -149,6 +152,8 @@ func decryptedRows(conv event.Conv, events []*event.Event, opened map[event.ID]o
 	}
 	return rows
 }
+
+func joinRemarks(a, b string) string { return strings.TrimSpace(a + " " + b) }
 
 // draftOf returns what is to be encrypted of an outgoing event, without its new files.
 func (t *thread) draftOf(o *outgoing) (*e2e.Draft, error) {
