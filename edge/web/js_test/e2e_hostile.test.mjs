@@ -3,28 +3,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { base64, encrypterTo, sign, utf8 } from '../../client/js/e2e/primitives.mjs';
-import { parseRecord, signPayload, signRecord } from '../../client/js/e2e/records.mjs';
+import { sign, utf8 } from '../../client/js/e2e/primitives.mjs';
+import { parseRecord, signPayload } from '../../client/js/e2e/records.mjs';
 import { idOf } from '../../client/js/order.mjs';
+import { forge, forgeAddition, keysOf } from './e2e_forgery.mjs';
 import { payloadOf, read, Server, serve, states } from './e2e_server.mjs';
-
-const keysOf = (device) => device.store.get('device');
-
-/** Returns a message that some keys signed, for every generation of a user. */
-async function forge(server, keys, conv, reader, fields) {
-  const message = { t: 'message', ts: ++server.time, conv, key: `k${server.time}`, kind: 'message', text: 'forged' };
-  const recipients = [...server.set(reader)].map(payloadOf).filter((r) => r.t === 'generation').map((r) => r.recipient);
-  const data = base64(await encrypterTo(recipients).encrypt(await signPayload(keys, { ...message, ...fields })));
-  return server.post(keys.user, { conv, key: message.key, kind: 'message', data });
-}
-
-/** Uploads the addition of a device's user, signed with some keys. */
-async function forgeAddition(server, keys, conv, device) {
-  const { id: via } = await parseRecord([...server.set(conv)].find((jws) => payloadOf(jws).t === 'create'));
-  const members = [{ user: device.user, root: (await keysOf(device)).root }];
-  server.upload({ conv }, [(await signRecord(keys, { t: 'add', ts: ++server.time, conv, via, members })).jws]);
-  server.join(conv, device.user);
-}
 
 test('an event that the server altered, moved or repeated is not shown', async (t) => {
   const server = serve(t);
@@ -157,6 +140,7 @@ test('a record that the Go client rejects is invalid here too', async (t) => {
     '"t":"root","\\u0074":"receipt"', '"t":"receipt","ts":1.0', '"t":"receipt","ts":-1', '"t":"receipt","ids":"a"',
     '"t":"receipt","ts":9007199254740992', '"t":"later"', '"t":"remove"', '"t":"add","members":[{"user":"a b"}]',
     '"t":"receipt","later":{"a":1,"a":2}', '"t":"receipt","vault":"AA\\nAA"',
+    '"t":"receipt","receipts":-1', '"t":"receipt","strict":1',
     `"t":"generation","recipient":"${lowOrder}"`,
   ]) assert.equal(await parse(rest), undefined, rest);
 });

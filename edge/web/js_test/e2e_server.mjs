@@ -11,6 +11,15 @@ export const refusal = (code) => Object.assign(new Error(code), { code });
 /** The payload of a record. */
 export const payloadOf = (jws) => JSON.parse(Buffer.from(jws.split('.')[1], 'base64url'));
 
+/** Reports whether a record is a device's request, which has its name. */
+function isRequest(jws) {
+  try {
+    return payloadOf(jws).t === 'request';
+  } catch {
+    return false;
+  }
+}
+
 export class Server {
   time = 1_800_000_000_000;
   sets = new Map(); // user or conversation -> Set of records
@@ -19,10 +28,13 @@ export class Server {
   requests = [];
   pageSize = 1000;
   maxRecords = Infinity;
+  /** How many records beyond `maxRecords` a user can upload with `replace`, until they are signed out everywhere. */
+  reserve = 100;
   announces = true;
   /** Sees each request first. It can throw, or return a response. */
   intercept = () => undefined;
   #seq = 0;
+  #reserved = new Map(); // user -> how much of the reserve is used
 
   set(name) {
     if (!this.sets.has(name)) this.sets.set(name, new Set());
@@ -83,6 +95,10 @@ export class Server {
     this.push({ t: 'records_changed', ...owner });
   }
 
+  signOutEverywhere(user) {
+    this.#reserved.delete(user);
+  }
+
   close() {
     for (const device of this.devices) device.close();
   }
@@ -100,7 +116,7 @@ export class Server {
     }
     const { conv } = frame;
     switch (frame.t) {
-      case 'records': return { sets: frame.sets.map((query) => this.#read(query)) };
+      case 'records': return { sets: frame.sets.map((query) => this.#read(user, query)) };
       case 'add_records': return this.#add(conv ? { conv } : { user }, frame);
       case 'create': return this.#create(user, frame);
       case 'info': case 'members': return { members: [...this.members.get(conv)].map((name) => ({ user: name })) };
@@ -114,8 +130,8 @@ export class Server {
     }
   }
 
-  #read({ user, conv, digest: known, after = '0' }) {
-    const all = [...this.set(conv ?? user)].sort();
+  #read(reader, { user, conv, digest: known, after = '0' }) {
+    const all = [...this.set(conv ?? user)].filter((jws) => reader === user || !isRequest(jws)).sort();
     const digest = all.length > 0 ? createHash('sha256').update(all.join()).digest('base64url') : undefined;
     const set = { user, conv, digest, watched: this.announces };
     if (digest === known) return set;
@@ -125,9 +141,11 @@ export class Server {
 
   #add(owner, { records, replace }) {
     const set = this.set(owner.conv ?? owner.user);
-    if (new Set([...set, ...records]).size > this.maxRecords) {
-      if (!replace) throw refusal('too_large');
-      set.clear();
+    const added = new Set(records.filter((record) => !set.has(record))).size;
+    if (added > 0 && set.size + added > this.maxRecords) {
+      const reserved = added + (this.#reserved.get(owner.user) ?? 0);
+      if (!replace || owner.conv || reserved > this.reserve) throw refusal('too_large');
+      this.#reserved.set(owner.user, reserved);
     }
     this.upload(owner, records);
   }

@@ -55,8 +55,8 @@ for (const { name, user, records, want, unwrap: keys } of vectors.users) {
     assert.deepEqual(sorted(new Set(devices.revokes.map(({ device }) => device))), sorted(want.revoked));
     assert.equal(devices.best?.recipient ?? '', want.generation ?? '');
     for (const { identity, recipients, held } of keys ?? []) {
-      assert.deepEqual(sorted((await unwrap(devices.generations, identity)).keys()), sorted(recipients));
-      assert.deepEqual(sorted((await unwrap(rewrappable(devices), identity)).keys()), sorted(held));
+      assert.deepEqual(sorted((await unwrap(devices.generations, [identity])).keys()), sorted(recipients));
+      assert.deepEqual(sorted((await unwrap(rewrappable(devices), [identity])).keys()), sorted(held));
     }
   });
 }
@@ -68,7 +68,7 @@ for (const { name, conv, users, records, want } of vectors.rooms) {
     const devicesOf = ({ user, root }) => (sets[user]?.hasRoot(root) ? sets[user].devices(root) : undefined);
     const membership = new Membership((await setOf({ conv }, records)).records, devicesOf);
     assert.deepEqual(sorted(membership.members.keys()), sorted(want.members));
-    assert.deepEqual(sorted(membership.ever), sorted(want.ever));
+    assert.deepEqual(sorted(membership.ever.keys()), sorted(want.ever));
   });
 }
 

@@ -4,22 +4,17 @@ import { newRecoveryCode, passphraseOf, verificationCode } from './codes.mjs';
 import { truncate } from './content.mjs';
 import { Devices } from './devices.mjs';
 import { codeOf, EncryptionError } from './errors.mjs';
-import { needsGeneration, nextGeneration, rewrappable, unwrap } from './generations.mjs';
-import {
-  base64url, bytesOf, jwkOf, lock, newIdentity, newNonExtractableIdentity, newSigningKey, unlock,
-} from './primitives.mjs';
+import { heldBy, needsGeneration, nextGenerations, unwrap } from './generations.mjs';
+import { Keychain } from './keychain.mjs';
+import { base64url, bytesOf, jwkOf, lock, newIdentity, newSigningKey, recipientOf, unlock } from './primitives.mjs';
 import { MAX_NAME_BYTES, signRecord } from './records.mjs';
+import { nextRoot } from './roots.mjs';
 
 /** @import { Directory } from './directory.mjs' */
 /** @import { Identities } from './generations.mjs' */
 /** @import { Status, Store } from './index.js' */
-/** @import { Identity } from './primitives.mjs' */
-/** @import { SignedRecord, Signer } from './records.mjs' */
-
-/** @typedef {Signer & {identity: Identity, recipient: string}} Device This device's keys. */
-
-/** The store's key for this device's keys. */
-export const DEVICE = 'device';
+/** @import { Device } from './keychain.mjs' */
+/** @import { SignedRecord } from './records.mjs' */
 
 /**
  * Returns the root key and the recovery identity in a root record.
@@ -38,8 +33,6 @@ export async function openVault({ user, root, vault }, code) {
 }
 
 export class Account {
-  /** @type {Device | undefined} */
-  device;
   /** @type {Map<string, string>} The verification codes of the devices that wait. */
   codes = new Map();
 
@@ -49,8 +42,10 @@ export class Account {
   #now;
   /** @type {Promise<unknown>} */
   #changing = Promise.resolve();
-  /** @type {{devices: Devices, id: string, identities: Promise<Identities>} | undefined} */
+  /** @type {{records: SignedRecord[], readers: string, identities: Promise<Identities>} | undefined} */
   #unwrapped;
+  /** @type {Set<string> | undefined} The devices that the application was last given. */
+  #shown;
 
   /**
    * @param {string} user
@@ -64,16 +59,17 @@ export class Account {
     this.#store = store;
     this.#now = now;
     this.set = directory.get({ user });
+    this.keychain = new Keychain(user, store);
+  }
+
+  get device() {
+    return this.keychain.device;
   }
 
   /** Reads the store, which another tab may have changed. */
   async load() {
-    const device = await this.#store.get(DEVICE);
-    if (device && device.user !== this.#user) {
-      throw new TypeError(`store: it has the keys of ${device.user}: want a separate one for ${this.#user}`);
-    }
     await this.#directory.load([this.set.owner]);
-    this.device = device;
+    await this.keychain.load();
     await this.updateCodes();
   }
 
@@ -83,14 +79,40 @@ export class Account {
     waiting.forEach((id, i) => this.codes.set(`${root} ${id}`, codes[i]));
   }
 
+  /**
+   * Whether the user must say that they reset their keys. Anyone with their token can upload a root, so this device
+   * neither joins a new one nor hands it the history on its own.
+   */
+  get mustAsk() {
+    const { set } = this;
+    if (!set.root) return false;
+    const hasOthers = this.keychain.readers.some(({ root }) => root !== set.root && set.hasRoot(root));
+    return set.hasKeyChanged || (hasOthers && set.saved.confirmed !== set.root);
+  }
+
   /** @returns {Status} */
   get status() {
     const { device, set } = this;
     if (!set.root) return 'none';
+    if (this.mustAsk) return 'revoked';
     if (!device || !set.devices(device.root).requests.has(device.id)) return 'unapproved';
     const devices = set.devices();
     if (device.root !== set.root || devices.isRevoked(device.id)) return 'revoked';
     return devices.isActive(device.id) ? 'ready' : 'waiting';
+  }
+
+  /** Returns the approved and the revoked devices, and notes that the user has seen them. */
+  show() {
+    const devices = this.set.devices();
+    this.#shown = new Set(devices.valid.keys());
+    return [...devices.valid].map(([id, approval]) => ({
+      id,
+      name: devices.requests.get(id)?.name ?? '',
+      ts: approval.ts,
+      approvedBy: approval.by === devices.root ? '' : approval.by,
+      current: id === this.device?.id,
+      revoked: devices.isRevoked(id),
+    })).sort((a, b) => a.ts - b.ts);
   }
 
   /** Returns this device, if it may sign. */
@@ -112,13 +134,27 @@ export class Account {
    * @returns {Promise<Identities>}
    */
   async identities() {
-    if (!this.device) return new Map();
-    const { root, id, identity } = this.device;
-    const devices = this.set.devices(root);
-    if (this.#unwrapped?.devices !== devices || this.#unwrapped.id !== id) {
-      this.#unwrapped = { devices, id, identities: unwrap(devices.generations, identity) };
+    const { records, roots } = this.set;
+    if (this.keychain.readers.length === 0) return new Map();
+    const readers = this.keychain.readers.map(({ recipient }) => recipient).join();
+    if (this.#unwrapped?.records !== records || this.#unwrapped.readers !== readers) {
+      const generations = roots.flatMap(({ root }) => this.set.devices(root).generations);
+      const identities = unwrap(generations, this.keychain.readers.map(({ identity }) => identity));
+      this.#unwrapped = { records, readers, identities };
     }
     return this.#unwrapped.identities;
+  }
+
+  /**
+   * Returns the identities that this device may pass on. Those of other roots only go to a confirmed one.
+   * @param {Devices} devices under the current root
+   * @param {string[]} more identities to start from, besides this device's
+   */
+  #held(devices, more = []) {
+    const { roots, saved } = this.set;
+    const others = saved.confirmed === devices.root ? roots.filter(({ root }) => root !== devices.root) : [];
+    const starts = [...this.keychain.readers.map(({ identity }) => identity), ...more];
+    return heldBy([devices, ...others.map(({ root }) => this.set.devices(root))], starts);
   }
 
   /**
@@ -149,42 +185,25 @@ export class Account {
    * @param {string} name
    */
   async #newDevice(root, name) {
-    const isText = !this.#store.holdsCryptoKeys;
-    const { id, key } = await newSigningKey(isText);
-    const device = { user: this.#user, root, id, key, ...await (isText ? newIdentity() : newNonExtractableIdentity()) };
+    const device = await this.keychain.renew(root);
     const fields = { t: 'request', ts: this.#now(), recipient: device.recipient, name: truncate(name, MAX_NAME_BYTES) };
-    const request = await signRecord(device, fields);
-    await this.#store.update(DEVICE, () => device);
-    // A browser that can't store these keys must fail here, and not after a reload.
-    if (!(await this.#store.get(DEVICE))?.identity) throw new EncryptionError('unsupported_browser');
-    this.device = device;
-    return { device, request };
-  }
-
-  /** @param {string[]} more */
-  #acceptOwnRoots(...more) {
-    const roots = [...this.set.roots.map(({ root }) => root), ...more];
-    return this.set.update(({ accepted }) => ({ accepted: [...new Set([...accepted, ...roots])] }));
+    return { device, request: await signRecord(device, fields) };
   }
 
   /**
-   * Publishes records together with the generation that they call for.
+   * Publishes records under the current root, together with the generations that they call for.
    * @param {Device} device
    * @param {SignedRecord[]} records
-   * @param {Identities} [held] the identities to wrap, if not those of the device
+   * @param {string[]} more identities whose history to pass on, besides this device's
    */
-  async #publish(device, records, held) {
-    const all = [...this.set.records, ...records];
-    const devices = new Devices(device.root, all);
-    const { recovery } = /** @type {SignedRecord} */ (
-      [...records, ...this.set.roots].find(({ t, root }) => t === 'root' && root === device.root));
-    held ??= await unwrap(rewrappable(devices), device.identity);
-    const generation = [];
-    if (devices.isActive(device.id) && await needsGeneration(devices, held)) {
-      const fields = await nextGeneration(devices, recovery, held);
-      generation.push(await signRecord(device, { t: 'generation', ts: this.#now(), ...fields }));
-    }
-    await this.#directory.publish(this.set.owner, [...records, ...generation]);
+  async #publish(device, records, more = []) {
+    const devices = new Devices(device.root, [...this.set.records, ...records]);
+    const { recovery } = /** @type {SignedRecord} */ (this.set.roots.find(({ root }) => root === device.root));
+    const held = await this.#held(devices, more);
+    const isDue = devices.isActive(device.id) && await needsGeneration(devices, held);
+    const next = isDue ? await nextGenerations(devices, recovery, held) : [];
+    const generations = next.map((fields) => signRecord(device, { t: 'generation', ts: this.#now(), ...fields }));
+    await this.#directory.publish(this.set.owner, [...records, ...await Promise.all(generations)]);
   }
 
   /**
@@ -195,22 +214,22 @@ export class Account {
   setUp(name, isReset) {
     return this.#exclusive(async () => {
       if (this.set.root && !isReset) throw new EncryptionError('already_set_up');
-      const held = await this.identities();
       const code = newRecoveryCode();
       const [{ id, key, seed }, { identity, recipient }] = await Promise.all([newSigningKey(true), newIdentity()]);
       const signer = { user: this.#user, root: id, id, key };
       const root = await signRecord(signer, {
         t: 'root',
         ts: this.#now(),
-        n: 1 + (this.set.roots.at(-1)?.n ?? 0),
+        ...nextRoot(this.set.roots),
         recovery: recipient,
         vault: base64url(await lock(JSON.stringify({ seed, identity }), passphraseOf(code))),
       });
       const { device, request } = await this.#newDevice(id, name);
       const approval = await signRecord(signer, { t: 'approve', ts: this.#now(), device: device.id });
-      await this.#acceptOwnRoots(id);
-      await this.#publish(device, [root, request, approval], held).catch((error) => {
+      await this.set.addOwn([root, request, approval]);
+      await this.#publish(device, []).catch((error) => {
         // The key is stored and will be uploaded, so its code must not be lost.
+        if (codeOf(error) === 'set_full') throw Object.assign(error, { recoveryCode: code });
         if (this.set.root !== id || !codeOf(error)) throw error;
       });
       return code;
@@ -222,14 +241,26 @@ export class Account {
     return this.#exclusive(async () => {
       if (this.status === 'none') throw new EncryptionError('not_set_up');
       if (this.status === 'ready') throw new EncryptionError('already_set_up');
-      if (this.status !== 'waiting') {
-        const { request } = await this.#newDevice(this.set.root, name);
-        await this.#acceptOwnRoots(); // the verification code confirms the current one
-        await this.#directory.publish(this.set.owner, [request]);
-      }
+      if (this.mustAsk) throw new EncryptionError('key_changed', [this.#user]);
+      const records = this.status === 'waiting' ? [] : [(await this.#newDevice(this.set.root, name)).request];
+      await this.#directory.publish(this.set.owner, records);
       const { root, id } = /** @type {Device} */ (this.device);
       return verificationCode(this.#user, root, id);
     });
+  }
+
+  /**
+   * Returns the root that a recovery code belongs to, and what is in its vault.
+   * @param {string} code
+   */
+  async #findVault(code) {
+    const { current, roots } = this.set;
+    if (roots.length === 0) throw new EncryptionError('not_set_up');
+    for (const record of new Set([current ?? roots[0], ...roots])) {
+      const vault = await openVault(record, code).catch(() => undefined);
+      if (vault) return { record, ...vault };
+    }
+    throw new EncryptionError('wrong_recovery_code');
   }
 
   /**
@@ -238,22 +269,30 @@ export class Account {
    */
   recover(code, name) {
     return this.#exclusive(async () => {
-      const record = this.set.roots.at(-1);
-      if (!record) throw new EncryptionError('not_set_up');
-      const { signer, identity } = await openVault(record, code);
-      const records = [];
-      let device = /** @type {Device} */ (this.device);
-      if (this.status !== 'waiting' && this.status !== 'ready') {
-        const made = await this.#newDevice(record.root, name);
-        device = made.device;
-        records.push(made.request);
-      }
+      const { record, signer, identity } = await this.#findVault(code);
+      if (record.root !== this.set.root) return this.#recoverHistory(record, identity);
+      await this.set.accept(record.root);
+      const isEnrolled = this.status === 'waiting' || this.status === 'ready';
+      const records = isEnrolled ? [] : [(await this.#newDevice(record.root, name)).request];
+      const device = /** @type {Device} */ (this.device);
       records.push(await signRecord(signer, { t: 'approve', ts: this.#now(), device: device.id }));
-      await this.#acceptOwnRoots();
-      const generations = rewrappable(this.set.devices());
-      const held = [...await unwrap(generations, identity), ...await unwrap(generations, device.identity)];
-      await this.#publish(device, records, new Map(held));
+      return this.#publish(device, records, [identity]);
     });
+  }
+
+  /**
+   * Keeps the recovery identity of a root that isn't current, and passes its history on if it may.
+   * @param {SignedRecord} record
+   * @param {string} identity
+   */
+  async #recoverHistory({ root, n, after }, identity) {
+    // If that root is the later one, the server may be withholding what leads to it, in favor of a stolen device.
+    if (n >= (this.set.current?.n ?? 0) || after.includes(this.set.root)) await this.set.accept(root);
+    else await this.set.acceptFormer(root);
+    await this.keychain.keep({ root, identity, recipient: await recipientOf(identity) });
+    this.#directory.announce(this.set.owner);
+    if (this.status !== 'ready') throw new EncryptionError('former_recovery_code');
+    await this.#publish(this.signer(), []);
   }
 
   /** @param {string} id */
@@ -261,28 +300,32 @@ export class Account {
     return this.#exclusive(async () => {
       const device = this.signer();
       const devices = this.set.devices();
-      if (devices.isActive(id)) return;
+      if (devices.isActive(id)) return this.#publish(device, []); // an earlier upload may have failed
       if (!devices.waiting.includes(id)) throw new EncryptionError('no_such_device');
-      await this.#publish(device, [await this.sign({ t: 'approve', device: id })]);
+      return this.#publish(device, [await this.sign({ t: 'approve', device: id })]);
     });
   }
 
-  /** @param {string} id */
+  /**
+   * Revokes a device, even one that is revoked already: it may have done that itself, to choose what is kept.
+   * @param {string} id
+   */
   revoke(id) {
+    const shown = this.#shown ?? new Set(this.set.devices().valid.keys());
     return this.#exclusive(async () => {
       const device = this.signer();
       const devices = this.set.devices();
-      if (id === device.id) throw new EncryptionError('no_such_device');
-      if (devices.isRevoked(id)) return;
-      if (!devices.known.has(id) && !devices.requests.has(id)) throw new EncryptionError('no_such_device');
-      await this.#publish(device, [await this.sign({ t: 'revoke', device: id, keeps: devices.keepsOf(id) })]);
+      const exists = devices.known.has(id) || devices.requests.has(id) || devices.isRevoked(id);
+      if (id === device.id || !exists) throw new EncryptionError('no_such_device');
+      const revokes = devices.revocations(id, shown).map((fields) => this.sign({ t: 'revoke', ...fields }));
+      await this.#publish(device, await Promise.all(revokes));
     });
   }
 
   async #needsHealing() {
     if (this.status !== 'ready') return false;
     const devices = this.set.devices();
-    return needsGeneration(devices, await unwrap(rewrappable(devices), this.signer().identity));
+    return needsGeneration(devices, await this.#held(devices));
   }
 
   /** Publishes a generation if the best one is incomplete, as after a partition. */

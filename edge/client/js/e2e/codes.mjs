@@ -25,12 +25,18 @@ async function digits(...lines) {
 export const verificationCode = (user, root, device) => digits('parley device', user, root, device);
 
 /**
+ * Returns a user's half of a safety number.
+ * @param {Member} member
+ */
+export const fingerprint = ({ user, root }) => digits('parley user', user, root);
+
+/**
  * @param {Member} a
  * @param {Member} b
  */
 export async function safetyNumber(a, b) {
   const both = a.user <= b.user ? [a, b] : [b, a];
-  return (await Promise.all(both.map(({ user, root }) => digits('parley user', user, root)))).join(' ');
+  return (await Promise.all(both.map(fingerprint))).join(' ');
 }
 
 /** Returns 160 random bits in eight groups of four characters. */

@@ -10,6 +10,7 @@ import { parseRecord } from './records.mjs';
 /** @import { Account } from './account.mjs' */
 /** @import { Directory } from './directory.mjs' */
 /** @import { MemberState, NewRoom, Request } from './index.js' */
+/** @import { Shown } from './membership.mjs' */
 /** @import { Retries } from './retries.mjs' */
 /** @import { Member, SignedRecord } from './records.mjs' */
 
@@ -30,6 +31,8 @@ export class Conversations {
   #lists = new Map();
   /** @type {Map<string, {version: number, membership: Membership}>} */
   #memberships = new Map();
+  /** @type {Map<string, Shown>} What the application was last given of each room. */
+  #shown = new Map();
 
   /**
    * @param {string} user
@@ -117,15 +120,45 @@ export class Conversations {
   }
 
   /**
-   * Returns everyone whom the server lists, and whether they can read new messages.
+   * Gets the records of a conversation and of its users, and returns those whom the server lists.
    * @param {string} conv
    */
-  async members(conv) {
+  async #survey(conv) {
     if (!isEncrypted(conv)) throw new EncryptionError('not_encrypted');
     await this.fetch(conv, []);
     const listed = await this.#listed(conv);
     await this.#directory.sync(setsOf(listed));
-    return listed.map((user) => ({ user, state: this.#stateOf(conv, user) }));
+    return listed;
+  }
+
+  /**
+   * Returns everyone whom the server lists, and whether they can read new messages. A later removal relies on it.
+   * @param {string} conv
+   */
+  async members(conv) {
+    const listed = await this.#survey(conv);
+    const members = isDirect(conv) ? undefined : this.membership(conv).members;
+    if (members) this.#shown.set(conv, this.#snapshot(conv, listed));
+    return listed.map((user) => (
+      { user, state: this.#stateOf(conv, user), addedBy: members?.get(this.#nameOf(user))?.via.user ?? '' }));
+  }
+
+  /**
+   * Names a user under their current root.
+   * @param {string} user
+   */
+  #nameOf(user) {
+    return nameOf({ user, root: this.#directory.get({ user }).root });
+  }
+
+  /**
+   * @param {string} conv a room
+   * @param {string[]} listed
+   * @returns {Shown}
+   */
+  #snapshot(conv, listed) {
+    const admitted = listed.filter((user) => this.#stateOf(conv, user) === 'member').map((user) => this.#nameOf(user));
+    return { additions: this.membership(conv).additions, admitted: new Set(admitted) };
   }
 
   /**
@@ -136,8 +169,8 @@ export class Conversations {
   #stateOf(conv, user) {
     const set = this.#directory.get({ user });
     if (!set.root) return 'no_keys';
-    if (set.hasKeyChanged && user !== this.#user) return 'key_changed';
-    if (!isDirect(conv) && !this.membership(conv).members.has(nameOf({ user, root: set.root }))) return 'pending';
+    if (user === this.#user ? this.#account.mustAsk : set.hasKeyChanged) return 'key_changed';
+    if (!isDirect(conv) && !this.membership(conv).members.has(this.#nameOf(user))) return 'pending';
     return set.devices().best ? 'member' : 'no_generation';
   }
 
@@ -147,7 +180,7 @@ export class Conversations {
    * @param {string} conv
    */
   async #enter(conv) {
-    let listed = (await this.members(conv)).map(({ user }) => user);
+    let listed = await this.#survey(conv);
     if (!this.#account.set.devices().best) await this.#account.heal();
     this.#account.signer();
     if (isDirect(conv)) return listed;
@@ -156,8 +189,9 @@ export class Conversations {
     if (suspects.length === 0) return listed;
     // A user is listed before their addition is signed, so only a list that is newer than the records proves anything.
     this.invalidate(conv);
-    listed = (await this.members(conv)).map(({ user }) => user);
-    await this.#signRemovals(conv, this.#departed(conv, listed).filter((member) => suspects.includes(nameOf(member))));
+    listed = await this.#survey(conv);
+    const departed = this.#departed(conv, listed).filter((member) => suspects.includes(nameOf(member)));
+    await this.#signRemovals(conv, departed, this.#snapshot(conv, listed));
     return listed;
   }
 
@@ -186,7 +220,7 @@ export class Conversations {
     return [...this.membership(conv).members.values()].filter(({ user, root, via }) => {
       if (!listed.includes(user)) return Math.abs(this.#now() - via.ts) > REPLICATION_GRACE_MS;
       const set = this.#directory.get({ user });
-      return root !== set.root && set.hasRoot(root) && set.saved.accepted.includes(set.root);
+      return root !== set.root && set.hasRoot(root) && set.isTrusted(set.root);
     });
   }
 
@@ -272,6 +306,9 @@ export class Conversations {
       // Whoever revokes this device later keeps the additions in its receipts.
       const receipt = await this.#account.sign({ t: 'receipt', ids: [record.id] });
       await this.#directory.publish({ user: this.#user }, [receipt]);
+      // The user has chosen these members, so leaving the room must not undo that.
+      this.#shown.get(conv)?.additions.add(record.id);
+      for (const member of members) this.#shown.get(conv)?.admitted.add(nameOf(member));
       await this.#directory.publish({ conv }, [record]);
     }
     const keyless = users.filter((user) => !all.some((member) => member.user === user));
@@ -281,11 +318,11 @@ export class Conversations {
   /**
    * @param {string} conv
    * @param {Member[]} members
+   * @param {Shown} shown
    */
-  async #signRemovals(conv, members) {
-    const membership = this.membership(conv);
-    const records = await Promise.all(members.map(({ user, root }) => this.#account.sign(
-      { t: 'remove', conv, member: { user, root }, keeps: membership.keepsOf({ user, root }) })));
+  async #signRemovals(conv, members, shown) {
+    const removals = this.membership(conv).removals(members, shown);
+    const records = await Promise.all(removals.map((fields) => this.#account.sign({ t: 'remove', conv, ...fields })));
     await this.#directory.publish({ conv }, records);
   }
 
@@ -295,23 +332,26 @@ export class Conversations {
    * @param {boolean} isBan
    */
   async remove(conv, user, isBan) {
+    // This comes before the frame, which tells the server when to slip in an addition.
+    const shown = isDirect(conv) ? undefined : this.#shown.get(conv) ?? this.#snapshot(conv, await this.#survey(conv));
     // Only a member can upload a record, and a removal that the server would refuse must not be signed.
-    if (user === this.#user) await this.#signRemoval(conv, user);
+    if (shown && user === this.#user) await this.#signRemoval(conv, user, shown);
     await this.#request(isBan ? { t: 'ban', conv, user } : { t: 'remove', conv, users: [user] });
     this.invalidate(conv);
-    if (user !== this.#user) await this.#signRemoval(conv, user);
+    if (shown && user !== this.#user) await this.#signRemoval(conv, user, shown);
   }
 
   /**
-   * Publishes the removal of a user. If this device can't sign it, the next member to send does.
+   * Publishes the removal of a user, even one who is removed already: they may have done that themselves, to choose
+   * what is kept. If this device can't sign it, the next member to send does.
    * @param {string} conv
    * @param {string} user
+   * @param {Shown} shown
    */
-  async #signRemoval(conv, user) {
-    if (isDirect(conv)) return;
-    this.#directory.invalidate({ conv }); // the removal keeps only the additions that it knows
+  async #signRemoval(conv, user, shown) {
+    this.#directory.invalidate({ conv });
     await this.fetch(conv, []);
     if (!this.#isMember(conv)) return;
-    await this.#signRemovals(conv, [...this.membership(conv).members.values()].filter((m) => m.user === user));
+    await this.#signRemovals(conv, [...this.membership(conv).ever.values()].filter((m) => m.user === user), shown);
   }
 }

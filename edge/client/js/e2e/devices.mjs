@@ -4,20 +4,13 @@ import { closure, compare, groupBy, MAX_KEEPS } from './records.mjs';
 
 /** @import { SignedRecord } from './records.mjs' */
 
-/**
- * Returns one record for each of a user's root keys. The last is current.
- * @param {SignedRecord[]} records
- */
-export function rootsOf(records) {
-  const all = records.filter(({ t }) => t === 'root').sort((a, b) => compare(a.id, b.id));
-  return [...groupBy(all, ({ root }) => root).values()].map(([first]) => first)
-    .sort((a, b) => a.n - b.n || compare(a.root, b.root));
-}
-
 /** The devices of one user under one root key. */
 export class Devices {
   #byType;
   #revokesByDevice;
+  #receipts;
+  /** @type {Devices | undefined} */
+  #undisputed;
 
   /**
    * @param {string} root
@@ -26,6 +19,7 @@ export class Devices {
   constructor(root, records) {
     this.root = root;
     this.#byType = groupBy(records.filter((r) => r.root === root).sort((a, b) => compare(a.id, b.id)), ({ t }) => t);
+    this.#receipts = new Set(this.#all('receipt').flatMap(({ by, ids }) => ids.map((id) => `${by} ${id}`)));
     const approvals = this.#all('approve');
 
     /** The devices that were ever approved, even by a revoked one. */
@@ -43,9 +37,18 @@ export class Devices {
     /** The highest first. */
     this.generations = this.#all('generation').filter(({ by }) => this.known.has(by))
       .sort((a, b) => b.n - a.n || compare(b.id, a.id));
-    /** The generation that senders use: no revoked device can open it. */
-    this.best = this.generations.find(
+    /** The generations that no revoked device can open. */
+    this.usable = this.generations.filter(
       ({ by, after }) => this.isActive(by) && this.revokes.every(({ id }) => after.includes(id)));
+    /** The generation that senders use. */
+    this.best = this.usable.at(0);
+  }
+
+  /** The same devices without the revocations by those that aren't active, which a thief may have signed. */
+  get undisputed() {
+    this.#undisputed ??= new Devices(
+      this.root, [...this.#byType.values()].flat().filter(({ t, by }) => t !== 'revoke' || this.isActive(by)));
+    return this.#undisputed;
   }
 
   /** @param {string} type */
@@ -78,21 +81,36 @@ export class Devices {
   }
 
   /**
-   * Reports whether a record outlives each revocation of the device that signed it.
+   * Reports whether a record outlives each revocation of the device that signed it. The device chose what its receipts
+   * name, so they never keep an approval.
    * @param {SignedRecord} record
    */
-  isKept({ by, id }) {
-    return this.revokesOf(by).every(({ keeps }) => keeps.includes(id));
+  isKept({ t, by, id }) {
+    return this.revokesOf(by).every(({ keeps, receipts }) => {
+      const index = keeps.indexOf(id);
+      return index >= 0 && (t !== 'approve' || (index < keeps.length - receipts && !this.#receipts.has(`${by} ${id}`)));
+    });
   }
 
   /**
-   * Returns what a revocation keeps: the device's approvals, and the additions to rooms that it announced.
-   * @param {string} device
+   * Returns the fields of the revocations that remove a device. Each keeps the approvals of the devices that the user
+   * was shown, and the additions to rooms that were announced. Such a device that is already revoked is revoked again,
+   * because a thief may have signed the first revocation, and kept an approval that nobody has seen.
+   * @param {string} first
+   * @param {Set<string>} shown
    */
-  keepsOf(device) {
-    /** @param {string} type */
-    const signed = (type) => this.#all(type).filter(({ by }) => by === device).sort((a, b) => a.ts - b.ts);
-    const ids = [...signed('approve').map(({ id }) => id), ...signed('receipt').flatMap((receipt) => receipt.ids)];
-    return ids.filter((id) => id.length === device.length).slice(0, MAX_KEEPS);
+  revocations(first, shown) {
+    const revocations = [];
+    const devices = new Set([first]);
+    for (const device of devices) { // also visits what the loop adds
+      /** @param {string} type */
+      const signed = (type) => this.#all(type).filter(({ by }) => by === device).sort((a, b) => a.ts - b.ts);
+      const approvals = signed('approve').filter((r) => shown.has(r.device) && this.isKept(r)).slice(0, MAX_KEEPS);
+      const announced = signed('receipt').flatMap(({ ids }) => ids).filter((id) => id.length === device.length);
+      const keeps = [...approvals.map(({ id }) => id), ...announced].slice(0, MAX_KEEPS);
+      revocations.push({ device, keeps, receipts: keeps.length - approvals.length });
+      for (const approval of approvals) if (this.isRevoked(approval.device)) devices.add(approval.device);
+    }
+    return revocations;
   }
 }

@@ -26,7 +26,7 @@ const MAX_PAGES = 1000;
 /** @typedef {{entry: Entry, resolve: () => void, reject: (error: unknown) => void}} Read */
 
 /** The refusals that a later attempt would get too. */
-const FINAL = ['not_found', 'forbidden', 'bad_request', 'unsupported', 'too_large'];
+const FINAL = ['not_found', 'forbidden', 'bad_request', 'unsupported', 'too_large', 'set_full'];
 
 /** What to upload first, in case not everything fits. */
 const PRIORITIES = ['approve', 'revoke', 'remove', 'root', 'create'];
@@ -106,6 +106,11 @@ export class Directory {
   /** @param {Owner[]} owners */
   async load(owners) {
     await Promise.all(owners.map((owner) => this.#entry(owner).loaded));
+  }
+
+  /** @param {Owner} owner whose records mean something else now, though they are the same */
+  announce(owner) {
+    this.#onChange(owner);
   }
 
   /** @param {string} key what another tab changed in the store */
@@ -229,42 +234,68 @@ export class Directory {
   async #merge(entry, signed, digest) {
     const { set } = entry;
     const records = await set.parse(signed);
-    await set.add(records, digest);
-    if (!set.owner.conv && set.owner.user !== this.#user) return;
+    const restores = Boolean(set.owner.conv) || set.owner.user === this.#user;
+    await set.add(records, digest, restores);
+    if (!restores) return;
     const onServer = new Set(records.map(({ id }) => id));
     const missing = set.records.filter(({ id }) => !onServer.has(id));
-    await this.#upload(set, missing).catch((error) => {
-      if (codeOf(error) !== 'too_large') this.#fail(entry, error);
-    });
+    const unsent = new Set(set.saved.unsent);
+    try {
+      await this.#uploadNew(set, missing.filter(({ id }) => unsent.has(id)));
+      await this.#upload(set, missing.filter(({ id }) => !unsent.has(id)));
+    } catch (error) {
+      if (!['too_large', 'set_full'].includes(codeOf(error) ?? '')) this.#fail(entry, error);
+    }
   }
 
   /**
-   * Stores records and uploads them. If that fails, a later read uploads them.
+   * Stores new records and uploads them, with any earlier ones of the user that failed. If that fails, a later read
+   * uploads them.
    * @param {Owner} owner
    * @param {SignedRecord[]} records
    */
   async publish(owner, records) {
-    if (records.length === 0) return;
     const entry = this.#entry(owner);
     const { set, loaded } = entry;
     await loaded;
-    await set.add(records);
+    if (records.length > 0) await (owner.conv ? set.add(records) : set.addOwn(records));
+    const unsent = new Set(set.saved.unsent);
     try {
-      await this.#upload(set, records);
+      if (owner.conv) await this.#upload(set, records);
+      else await this.#uploadNew(set, set.records.filter(({ id }) => unsent.has(id)));
     } catch (error) {
       this.#fail(entry, error);
-      if (owner.conv || codeOf(error) !== 'too_large') throw error;
-      // A stolen device can't prevent its revocation by filling the set. The read restores as much as fits.
-      await this.#request({ t: 'add_records', records: records.map(({ jws }) => jws), replace: true });
-      await this.sync([owner]);
+      throw error;
     }
+  }
+
+  /**
+   * Uploads records of the user that the server has never had. Only these may use the reserve beyond its quota, so that
+   * a thief can't prevent a revocation or a reset by filling the set.
+   * @param {RecordSet} set
+   * @param {SignedRecord[]} records
+   */
+  async #uploadNew(set, records) {
+    if (records.length === 0) return;
+    try {
+      await this.#upload(set, records).catch((error) => {
+        if (codeOf(error) !== 'too_large') throw error;
+        this.invalidate(set.owner); // an older server drops records instead, which the next read restores
+        return this.#upload(set, records, true);
+      });
+    } catch (error) {
+      throw codeOf(error) === 'too_large' ? new EncryptionError('set_full') : error;
+    }
+    const sent = new Set(records.map(({ id }) => id));
+    await set.update(({ unsent }) => ({ unsent: unsent?.filter((id) => !sent.has(id)) }));
   }
 
   /**
    * @param {RecordSet} set
    * @param {SignedRecord[]} records
+   * @param {true} [replace]
    */
-  async #upload({ owner: { conv } }, records) {
-    for (const batch of batchesOf(records)) await this.#request({ t: 'add_records', conv, records: batch });
+  async #upload({ owner: { conv } }, records, replace) {
+    for (const batch of batchesOf(records)) await this.#request({ t: 'add_records', conv, records: batch, replace });
   }
 }

@@ -1,11 +1,12 @@
 // The API of end-to-end encryption, which index.d.ts describes, and its work in the background.
 
-import { Account, DEVICE } from './account.mjs';
-import { safetyNumber } from './codes.mjs';
+import { Account } from './account.mjs';
+import { fingerprint, safetyNumber } from './codes.mjs';
 import { Conversations } from './conversations.mjs';
 import { Directory } from './directory.mjs';
 import { codeOf, EncryptionError } from './errors.mjs';
 import { isEncrypted } from './ids.mjs';
+import { isKeychain } from './keychain.mjs';
 import { Opener } from './opener.mjs';
 import { isSupported } from './primitives.mjs';
 import { Replays } from './replays.mjs';
@@ -81,11 +82,11 @@ export class Encryption {
       this.#checkOpen(); // nothing may be stored after `forget`
       return response;
     });
-    const replays = new Replays(store);
     this.#user = user;
     this.#store = store;
     this.#directory = new Directory(user, request, store, (owner) => this.#changed(owner), () => this.#pollLater());
     this.#account = new Account(user, this.#directory, store, now);
+    const replays = new Replays(store, this.#directory);
     this.#retries = new Retries(store, now);
     this.#conversations = new Conversations(user, request, this.#directory, this.#account, this.#retries, now);
     this.#sealer = new Sealer(this.#account, this.#conversations, this.#retries, replays, now);
@@ -106,7 +107,7 @@ export class Encryption {
 
   async forget() {
     this.#isClosed = true;
-    this.#account.device = undefined;
+    this.#account.keychain.forget();
     await this.#store.clear();
     this.close();
   }
@@ -130,7 +131,7 @@ export class Encryption {
 
   /** @param {string} key what another tab changed in the store, or '' if it signed out */
   async #reload(key) {
-    if (key !== DEVICE && key !== '') return this.#directory.reload(key);
+    if (!isKeychain(key) && key !== '') return this.#directory.reload(key);
     await this.#account.load();
     await this.#changed({ user: this.#user });
     if (key === '') this.close();
@@ -203,6 +204,10 @@ export class Encryption {
     return this.#account.status;
   }
 
+  get keyChanged() {
+    return this.#account.mustAsk;
+  }
+
   get verificationCode() {
     return this.requests().find(({ id }) => id === this.#account.device?.id)?.code ?? '';
   }
@@ -216,14 +221,7 @@ export class Encryption {
   }
 
   devices() {
-    const devices = this.#account.set.devices();
-    return [...devices.valid].map(([id, approval]) => ({
-      id,
-      name: devices.requests.get(id)?.name ?? '',
-      ts: approval.ts,
-      current: id === this.#account.device?.id,
-      revoked: devices.isRevoked(id),
-    })).sort((a, b) => a.ts - b.ts);
+    return this.#account.show();
   }
 
   setUp({ name = '' } = {}) {
@@ -259,14 +257,16 @@ export class Encryption {
   async person(user) {
     await this.#directory.sync([{ user }, { user: this.#user }]);
     const { root, hasKeyChanged, saved } = this.#directory.get({ user });
+    const keyChanged = user === this.#user ? this.keyChanged : hasKeyChanged;
     // Never a root that only the server says is this user's.
     const own = { user: this.#user, root: this.#account.device?.root ?? '' };
     return {
       user,
       key: root,
       hasKeys: root !== '',
-      keyChanged: hasKeyChanged,
-      verified: root !== '' && saved.verified === root && !hasKeyChanged,
+      keyChanged,
+      verified: root !== '' && saved.verified === root && !keyChanged,
+      fingerprint: root && await fingerprint({ user, root }),
       safetyNumber: root && own.root ? await safetyNumber(own, { user, root }) : '',
     };
   }
@@ -279,8 +279,7 @@ export class Encryption {
     await this.#directory.load([{ user }]);
     const set = this.#directory.get({ user });
     if (key !== set.root) throw new EncryptionError('key_changed', [user]);
-    const roots = set.roots.map(({ root }) => root);
-    await set.update(({ accepted }) => ({ accepted: [...new Set([...accepted, ...roots])] }));
+    if (key) await set.accept(key);
   }
 
   /**
@@ -311,8 +310,8 @@ export class Encryption {
   }
 
   /** @param {string} conv */
-  async members(conv) {
-    return (await this.#conversations.members(conv)).map(({ user, state }) => ({ user, state }));
+  members(conv) {
+    return this.#conversations.members(conv);
   }
 
   /**

@@ -9,6 +9,9 @@ const SENTENCES = {
   not_ready: "This device isn't approved for encrypted conversations. "
     + 'Set up encryption, approve it from another device, or enter your recovery code.',
   wrong_recovery_code: "That recovery code isn't correct. Check it and try again.",
+  former_recovery_code: 'That code belongs to your earlier keys. It has unlocked your older messages on this device. '
+    + 'Approve the device, or enter your new code, to send.',
+  set_full: 'Your key storage is full, so someone else may be using your account. Sign out everywhere, and try again.',
   no_such_device: "That isn't one of your other devices. To remove this device, use another one.",
   not_listed: 'Add NAMES to this room first.',
   conflict: 'A different message was already sent with this key. Send it as a new message.',

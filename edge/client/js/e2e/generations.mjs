@@ -10,15 +10,21 @@ import { wrappedContent } from './records.mjs';
 
 /** @typedef {Map<string, string>} Identities Identities by their recipient. */
 
+/** The most earlier identities in one generation, so that its record always fits. */
+const MAX_PASSED_ON = 200;
+
+/** Only a hostile device takes the count this high. After its revocation, the count continues below. */
+const HOSTILE_N = 2 ** 32;
+
 /**
- * Returns the identities in a generation, or none if the key doesn't open it.
+ * Returns the identities in a generation, or none if no key opens it.
  * @param {SignedRecord} generation
- * @param {Identity} key
+ * @param {Identity[]} keys
  * @returns {Promise<string[][]>} pairs of a recipient and its identity
  */
-async function open(generation, key) {
+async function open(generation, keys) {
   try {
-    const json = await decrypterWith([key]).decrypt(bytesOf(generation.wrapped), 'text');
+    const json = await decrypterWith(keys).decrypt(bytesOf(generation.wrapped), 'text');
     const { after, identities } = wrappedContent(JSON.parse(json));
     // Otherwise a revoked device could copy a ciphertext into a record of its own, and have it rewrapped.
     if (JSON.stringify(after) !== JSON.stringify(generation.after)) return [];
@@ -30,21 +36,21 @@ async function open(generation, key) {
 }
 
 /**
- * Returns all identities that one leads to.
+ * Returns all identities that some lead to.
  * @param {SignedRecord[]} generations
- * @param {Identity} start
+ * @param {Identity[]} starts
  * @returns {Promise<Identities>}
  */
-export async function unwrap(generations, start) {
+export async function unwrap(generations, starts) {
   /** @type {Identities} */
   const found = new Map();
   /** @param {string[][][]} lists */
   const add = (lists) => lists.flat().forEach(([recipient, identity]) => found.set(recipient, identity));
-  const opened = await Promise.all(generations.map((generation) => open(generation, start)));
+  const opened = await Promise.all(generations.map((generation) => open(generation, starts)));
   add(opened);
   const closed = generations.filter((_, i) => opened[i].length === 0);
   for (const [recipient, identity] of found) { // also visits what the loop adds
-    add(await Promise.all(closed.filter((g) => g.recipient === recipient).map((g) => open(g, identity))));
+    add(await Promise.all(closed.filter((g) => g.recipient === recipient).map((g) => open(g, [identity]))));
   }
   return found;
 }
@@ -60,6 +66,19 @@ export function rewrappable({ generations, revokes }) {
 }
 
 /**
+ * Returns the identities that a device may pass on. Those without a generation of their own are a hostile device's
+ * junk: nothing was sent to them.
+ * @param {Devices[]} roots the devices under each root whose generations may be used
+ * @param {Identity[]} starts
+ * @returns {Promise<Identities>}
+ */
+export async function heldBy(roots, starts) {
+  const recipients = new Set(roots.flatMap(({ generations }) => generations.map(({ recipient }) => recipient)));
+  const found = await unwrap(roots.flatMap(rewrappable), starts);
+  return new Map([...found].filter(([recipient]) => recipients.has(recipient)));
+}
+
+/**
  * Returns the identities that a generation leads to.
  * @param {Devices} devices
  * @param {Identities} held
@@ -69,46 +88,64 @@ export function rewrappable({ generations, revokes }) {
 async function reachable(devices, held, generation) {
   const identity = generation && held.get(generation.recipient);
   if (!identity) return new Map();
-  return (await unwrap(rewrappable(devices), identity)).set(generation.recipient, identity);
+  return (await unwrap(rewrappable(devices), [identity])).set(generation.recipient, identity);
 }
 
 /** @param {Devices} devices */
 const readersOf = ({ active, requests }) => active.flatMap((device) => requests.get(device) ?? []);
 
 /**
- * Reports whether the best generation misses a revocation, a device or an identity.
+ * Reports whether a generation is for all active devices, and leads to all that this one holds.
  * @param {Devices} devices
- * @param {Identities} held what this device unwraps from the rewrappable generations
+ * @param {Identities} held
+ * @param {SignedRecord} generation
  */
-export async function needsGeneration(devices, held) {
-  const { best } = devices;
-  if (!best) return true;
-  if (!rewrappable(devices).includes(best)) return false;
-  if (readersOf(devices).some(({ by }) => !best.for.includes(by))) return true;
-  const covered = await reachable(devices, held, best);
-  return covered.size === 0 || [...held.keys()].some((recipient) => !covered.has(recipient));
+async function isComplete(devices, held, generation) {
+  if (readersOf(devices).some(({ by }) => !generation.for.includes(by))) return false;
+  const covered = await reachable(devices, held, generation);
+  return covered.size > 0 && [...held.keys()].every((recipient) => covered.has(recipient));
 }
 
 /**
- * Returns the fields of the next generation.
+ * Reports whether the best generation misses a revocation, a device or an identity.
+ * @param {Devices} devices
+ * @param {Identities} held from `heldBy`
+ */
+export async function needsGeneration(devices, held) {
+  const { best, usable } = devices;
+  if (!best) return true;
+  if (!rewrappable(devices).includes(best)) return false;
+  // Nothing can outrank the highest number, so trying would never end.
+  for (const generation of best.n === Number.MAX_SAFE_INTEGER ? usable.filter(({ n }) => n === best.n) : [best]) {
+    if (await isComplete(devices, held, generation)) return false;
+  }
+  return true;
+}
+
+/**
+ * Returns the fields of the next generation, or of several if the identities to pass on don't fit in one.
  * @param {Devices} devices
  * @param {string} recovery the recipient of the recovery code
  * @param {Identities} held
  */
-export async function nextGeneration(devices, recovery, held) {
-  const { identity, recipient } = await newIdentity();
+export async function nextGenerations(devices, recovery, held) {
   const previous = [devices.best, ...rewrappable(devices)].find((g) => g && held.has(g.recipient));
   const covered = await reachable(devices, held, previous);
-  const earlier = [...held].filter(([other]) => other === previous?.recipient || !covered.has(other));
+  const missing = [...held].filter(([recipient]) => !covered.has(recipient)).map(([, identity]) => identity);
   const after = devices.revokes.map(({ id }) => id);
   const readers = readersOf(devices);
-  const content = JSON.stringify({ after, identities: [identity, ...earlier.map(([, secret]) => secret)] });
-  const wrapped = await encrypterTo([...readers.map((r) => r.recipient), recovery, recipient]).encrypt(content);
-  return {
-    n: 1 + (devices.generations.find(({ by }) => devices.isActive(by))?.n ?? 0),
-    recipient,
-    after,
-    for: readers.map(({ by }) => by),
-    wrapped: base64url(wrapped),
-  };
+  const highest = devices.generations.find((g) => devices.isActive(g.by) && g.n < HOSTILE_N);
+  let n = Math.max(devices.best?.n ?? 0, highest?.n ?? 0);
+  let link = previous && held.get(previous.recipient);
+  const generations = [];
+  do {
+    const { identity, recipient } = await newIdentity();
+    const earlier = link ? [link, ...missing.splice(0, MAX_PASSED_ON - 1)] : missing.splice(0, MAX_PASSED_ON);
+    const content = JSON.stringify({ after, identities: [identity, ...earlier] });
+    const wrapped = await encrypterTo([...readers.map((r) => r.recipient), recovery, recipient]).encrypt(content);
+    n = Math.min(n + 1, Number.MAX_SAFE_INTEGER);
+    generations.push({ n, recipient, after, for: readers.map(({ by }) => by), wrapped: base64url(wrapped) });
+    link = identity;
+  } while (missing.length > 0);
+  return generations;
 }

@@ -40,7 +40,8 @@ export interface Options {
  * - `unapproved`: the user has keys, but not on this device. Call `requestApproval`, `recover` or `reset`.
  * - `waiting`: another device has yet to `approve` this one.
  * - `ready`
- * - `revoked`: this device was removed, or the user's key was reset elsewhere. Continue as for `unapproved`.
+ * - `revoked`: this device was removed, or the user's key was reset elsewhere. Check `keyChanged`, and then continue as
+ *   for `unapproved`.
  */
 export type Status = 'none' | 'unapproved' | 'waiting' | 'ready' | 'revoked';
 
@@ -55,6 +56,8 @@ export interface Device {
   name: string;
   /** When it was approved. */
   ts: number;
+  /** The ID of the device that approved it. Empty for the first device, and for one that used the recovery code. */
+  approvedBy: string;
   /** It is this device. */
   current: boolean;
   revoked: boolean;
@@ -73,8 +76,13 @@ export interface Person {
   hasKeys: boolean;
   /** The current root key. */
   key: string;
-  /** The user has a key that this device hasn't accepted. Sending to them fails until `acceptKey`. */
+  /**
+   * This device hasn't accepted the current key. Sending to the user fails until `acceptKey`. For this device's own
+   * user, it is `Encryption.keyChanged`.
+   */
   keyChanged: boolean;
+  /** 30 digits that identify the current key: the user's half of the safety number. Empty without keys. */
+  fingerprint: string;
   /** 60 digits that are the same for both users. Empty unless both have keys. */
   safetyNumber: string;
   verified: boolean;
@@ -88,6 +96,13 @@ export interface Person {
  * - `no_generation`: has no usable key until one of their devices is online.
  */
 export type MemberState = 'member' | 'pending' | 'no_keys' | 'key_changed' | 'no_generation';
+
+export interface Member {
+  user: string;
+  state: MemberState;
+  /** Who admitted them: the creator, for the first members. Empty if nobody has, and in a direct conversation. */
+  addedBy: string;
+}
 
 export interface NewRoom {
   name?: string;
@@ -148,6 +163,18 @@ export interface OpenOptions {
   target?: Pick<Event, 'from' | 'key'>;
 }
 
+/**
+ * Why a message may not be from its sender.
+ * - `former_key`: it was signed with a key that this device accepted, and that has been replaced.
+ * - `unverified_key`: it was signed with a key that isn't current, and that this device never accepted. A server can
+ *   make up such a key.
+ * - `revoked_device`: its device was removed before the message's time, or was approved by a removed device.
+ */
+export type Warning = '' | 'former_key' | 'unverified_key' | 'revoked_device';
+
+/** Returns the sentence to show for a warning. */
+export function warningText(code: Warning): string;
+
 /** What the sender signed. Use these values instead of the event's. */
 export interface Opened {
   ok: true;
@@ -163,13 +190,17 @@ export interface Opened {
   mentions: string[];
   files: EncryptedFile[];
   forwarded?: string;
-  /** The sender's time. Of several edits, the latest counts. */
+  /** The sender's time. Of several edits, the latest counts, but one with a warning never replaces one without. */
   ts: number;
   device: string;
   /** A summary carried an edit. */
   edited: boolean;
-  /** The sender has reset their key since. */
+  /** It wasn't signed under the sender's current, accepted key. */
   formerKey: boolean;
+  /** Show it with the message. A bot shouldn't act on a message that has one. */
+  warning: Warning;
+  /** The warning as a sentence, or ''. */
+  warningMessage: string;
   /** The ID of a copy of this message that sorts later but was opened first. Don't act on the message twice. */
   replaces?: string;
 }
@@ -182,6 +213,8 @@ export interface Unreadable {
   message: string;
   /** Open it again after the next change. */
   retry: boolean;
+  /** What a removed device wrote, with the warning `revoked_device`. Show it only together with that warning. */
+  opened?: Opened;
 }
 
 /** End-to-end encryption for one device of one user. Errors of the server are passed on. */
@@ -200,13 +233,24 @@ export class Encryption {
   forget(): Promise<void>;
 
   readonly status: Status;
+  /**
+   * The user's keys were reset elsewhere, perhaps by someone who stole their token. `status` is `revoked`, and
+   * `requestApproval` fails with `key_changed`. Ask whether they did it:
+   * - Yes: have them compare their `fingerprint` with the device where they did, and call `acceptKey` for the user. Or
+   *   call `recover` with the new code.
+   * - No: sign them out everywhere, and call `reset`, which keeps the history.
+   */
+  readonly keyChanged: boolean;
   /** What this device shows while it is `waiting`. */
   readonly verificationCode: string;
   /** Creates the user's keys, and resolves with the recovery code. Nothing can show that again. */
   setUp(device?: { name?: string }): Promise<string>;
   /** Asks the user's other devices for approval, and resolves with the verification code. */
   requestApproval(device?: { name?: string }): Promise<string>;
-  /** Approves this device with the recovery code. */
+  /**
+   * Approves this device with the recovery code. The code of earlier keys only unlocks the messages of that time, and
+   * then rejects with `former_recovery_code` unless the device is `ready`.
+   */
   recover(code: string, device?: { name?: string }): Promise<void>;
   /**
    * Replaces the user's keys, and resolves with the new recovery code. Only the history that this device can read
@@ -214,10 +258,11 @@ export class Encryption {
    */
   reset(device?: { name?: string }): Promise<string>;
   requests(): DeviceRequest[];
+  /** Call it to show the list: `revoke` relies on the latest result. */
   devices(): Device[];
   /** Lets a device read the whole history, and send. */
   approve(id: string): Promise<void>;
-  /** Removes another device, or rejects its request. */
+  /** Removes another device, or rejects its request. Of the devices that it approved, those in `devices` remain. */
   revoke(id: string): Promise<void>;
 
   person(user: string): Promise<Person>;
@@ -229,11 +274,13 @@ export class Encryption {
   isEncrypted(conv: string): boolean;
   createRoom(room: NewRoom): Promise<Conversation>;
   createDirect(user: string): Promise<Conversation>;
-  members(conv: string): Promise<{ user: string; state: MemberState }[]>;
+  /** Call it to show the list: `remove` and `leave` rely on the latest result. */
+  members(conv: string): Promise<Member[]>;
   /** Adds users to a room, and admits those who have keys. They read from now on. */
   add(conv: string, users: string[]): Promise<void>;
   /** Lets `pending` members read from now on. Call it only when a person has chosen to. */
   admit(conv: string, users: string[]): Promise<void>;
+  /** Of those whom the user admitted, the ones that `members` returned as `member` remain. Others become `pending`. */
   remove(conv: string, user: string, options?: { ban?: boolean }): Promise<void>;
   leave(conv: string): Promise<void>;
 
@@ -272,4 +319,6 @@ export class EncryptionError extends Error {
   code: string;
   /** Whom it is about, for `key_changed` and `no_keys`. */
   users: string[];
+  /** For `set_full` from `setUp` or `reset`. Show it: the new keys are stored, and are uploaded once there is room. */
+  recoveryCode?: string;
 }

@@ -15,6 +15,7 @@ export { decryptFile, encryptedSize, encryptFile } from './files.mjs';
 export { isEncrypted } from './ids.mjs';
 export { indexedDBStore } from './indexeddb_store.mjs';
 export { memoryStore } from './memory_store.mjs';
+export { warningText } from './warnings.mjs';
 
 /**
  * Returns encryption that uses a client's connection, and ends with it.

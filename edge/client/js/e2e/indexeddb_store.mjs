@@ -1,3 +1,5 @@
+import { isKeychain } from './keychain.mjs';
+
 /** @import { Store } from './index.js' */
 
 const VALUES = 'values';
@@ -58,7 +60,7 @@ export function indexedDBStore(user) {
         const request = values.get(key);
         request.onsuccess = () => values.put(value = change(request.result), key);
         return request;
-      }, key === 'device' ? 'strict' : 'default');
+      }, isKeychain(key) ? 'strict' : 'default');
       channel?.postMessage(key);
       return value;
     },

@@ -6,6 +6,12 @@ import { closure, compare, groupBy, MAX_KEEPS } from './records.mjs';
 /** @import { Member, SignedRecord } from './records.mjs' */
 
 /**
+ * @typedef {object} Shown What the user has seen of a room. A removal vouches for nothing else.
+ * @property {Set<string>} additions the IDs of those that counted
+ * @property {Set<string>} admitted the names of the members who were listed, and could read
+ */
+
+/**
  * Names a member, or the signer of a record.
  * @param {Member} member
  */
@@ -43,8 +49,8 @@ export class Membership {
     const create = signed.get('create')?.[0];
     const all = follow(create, signed.get('add') ?? []);
 
-    /** The names of all who were ever let in, even by a removed member. */
-    this.ever = new Set(all.flatMap(namedBy).map(nameOf));
+    /** All who were ever let in, even by a removed member, by name. */
+    this.ever = new Map(all.flatMap(namedBy).map(({ user, root }) => [nameOf({ user, root }), { user, root }]));
     const removals = (signed.get('remove') ?? []).filter((record) => this.ever.has(nameOf(record)));
     this.#removals = groupBy(removals, ({ member }) => nameOf(member));
 
@@ -80,12 +86,33 @@ export class Membership {
     return this.#removals.get(nameOf(member)) ?? [];
   }
 
+  /** The IDs of the records that count. */
+  get additions() {
+    return new Set(this.#counting.map(({ id }) => id));
+  }
+
   /**
-   * Returns what a removal keeps: the member's additions that count.
-   * @param {Member} member
+   * Returns the fields of the removals that take members out. Each keeps the additions that the user was shown. A
+   * former member in one of those is removed again, because an accomplice may have signed the first removal, and kept
+   * an addition that nobody has seen.
+   * @param {Member[]} first
+   * @param {Shown} shown
    */
-  keepsOf(member) {
-    return this.#counting.filter((record) => record.t === 'add' && nameOf(record) === nameOf(member))
-      .sort((a, b) => a.ts - b.ts).slice(0, MAX_KEEPS).map(({ id }) => id);
+  removals(first, { additions, admitted }) {
+    /** @param {Member} member */
+    const isAcceptable = (member) => admitted.has(nameOf(member)) || !this.members.has(nameOf(member));
+    const keepable = this.#counting.filter(
+      ({ t, id, members }) => t === 'add' && additions.has(id) && members.every(isAcceptable));
+    const bySigner = groupBy(keepable.sort((a, b) => a.ts - b.ts), nameOf);
+    const removals = [];
+    const leaving = new Map(first.map((member) => [nameOf(member), member]));
+    for (const [name, { user, root }] of leaving) { // also visits what the loop adds
+      const kept = bySigner.get(name)?.slice(0, MAX_KEEPS) ?? [];
+      removals.push({ member: { user, root }, keeps: kept.map(({ id }) => id) });
+      for (const member of kept.flatMap(namedBy)) {
+        if (!this.members.has(nameOf(member))) leaving.set(nameOf(member), member);
+      }
+    }
+    return removals;
   }
 }

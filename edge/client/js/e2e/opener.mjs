@@ -7,6 +7,7 @@ import { directID, isDirect } from './ids.mjs';
 import { nameOf } from './membership.mjs';
 import { base64, bytesOf, decrypterWith, isForOthers } from './primitives.mjs';
 import { parseMessage } from './records.mjs';
+import { objectionTo, warningOf, warningText } from './warnings.mjs';
 
 /** @import { Event } from '../index.js' */
 /** @import { Account } from './account.mjs' */
@@ -14,6 +15,7 @@ import { parseMessage } from './records.mjs';
 /** @import { Directory } from './directory.mjs' */
 /** @import { Identities } from './generations.mjs' */
 /** @import { Opened, OpenOptions, Unreadable } from './index.js' */
+/** @import { RecordSet } from './record_set.mjs' */
 /** @import { SignedMessage } from './records.mjs' */
 /** @import { Replays } from './replays.mjs' */
 
@@ -22,6 +24,15 @@ const AWAITING_RECORDS = new Set(['no_device', 'not_recipient', 'unknown_device'
 
 /** @param {unknown} error */
 const awaitsRecords = (error) => error instanceof EncryptionError && AWAITING_RECORDS.has(error.code);
+
+/**
+ * @param {EncryptionError} error
+ * @returns {Unreadable}
+ */
+function unreadable({ code, message }) {
+  const retry = AWAITING_RECORDS.has(code) || code === 'key_changed' || code === 'unavailable';
+  return { ok: false, code, message, retry };
+}
 
 /**
  * Checks that an event is what its sender signed.
@@ -89,9 +100,7 @@ export class Opener {
       const target = options.target ?? this.#replays.opened(conv, event.ref);
       return await this.#withRecords(conv, event.from, event.ts, () => this.#open(event, { ...options, conv, target }));
     } catch (error) {
-      const { code, message } = error instanceof EncryptionError ? error : new EncryptionError('unavailable');
-      const retry = AWAITING_RECORDS.has(code) || code === 'key_changed' || code === 'unavailable';
-      return { ok: false, code, message, retry };
+      return unreadable(error instanceof EncryptionError ? error : new EncryptionError('unavailable'));
     }
   }
 
@@ -109,7 +118,7 @@ export class Opener {
     try {
       return await check();
     } catch (error) {
-      if (!awaitsRecords(error) || !this.#account.device) throw error;
+      if (!awaitsRecords(error) || this.#account.keychain.readers.length === 0) throw error;
       if (failure && failure !== 'not_found') throw new EncryptionError('unavailable');
       if (failure || this.#now() - ts > REPLICATION_GRACE_MS) throw error;
     }
@@ -121,16 +130,19 @@ export class Opener {
   /**
    * @param {Event} event
    * @param {OpenOptions} options
-   * @returns {Promise<Opened>}
+   * @returns {Promise<Opened | Unreadable>}
    */
   async #open(event, options) {
     const message = await this.#decrypt(event.data ?? '');
     const { ref, edited } = match(event, message, options);
-    const isCurrent = this.#checkSigner(message, Math.max(event.ts, message.ts));
+    const set = this.#checkSigner(message);
     // A former member's messages stay readable, or any member could erase history with a removal.
     await this.#checkMember(message, 'ever');
-    const replaces = options.summary ? undefined : await this.#replays.check(event, message);
-    return {
+    const signing = { root: message.root, by: message.by, at: Math.max(event.ts, message.ts) };
+    const replaces = options.summary ? undefined : await this.#replays.check(event, message, signing);
+    const warning = warningOf(set, signing);
+    /** @type {Opened} */
+    const opened = {
       ok: true,
       kind: event.kind,
       text: message.text,
@@ -145,9 +157,13 @@ export class Opener {
       ts: message.ts,
       device: message.by,
       edited,
-      formerKey: !isCurrent,
+      formerKey: !set.isTrusted(message.root),
+      warning,
+      warningMessage: warningText(warning),
       replaces,
     };
+    const objection = warning === 'revoked_device' && objectionTo(set.devices(message.root).undisputed, signing);
+    return objection ? { ...unreadable(new EncryptionError(objection)), opened } : opened;
   }
 
   /** @param {string} data */
@@ -168,21 +184,16 @@ export class Opener {
   }
 
   /**
-   * Checks that an accepted root key of the user vouched for the signing device at a time.
+   * Checks that the signing device was ever approved, and not under a new key that has yet to be accepted.
    * @param {SignedMessage} message
-   * @param {number} at
-   * @returns {boolean} whether that root key is the current one
+   * @returns {RecordSet} the signer's
    */
-  #checkSigner({ user, root, by }, at) {
+  #checkSigner({ user, root, by }) {
     const set = this.#directory.get({ user });
     if (!set.hasRoot(root)) throw new EncryptionError('unknown_device');
-    if (!set.saved.accepted.includes(root)) throw new EncryptionError('key_changed', [user]);
-    const devices = set.devices(root);
-    if (!devices.valid.has(by)) throw new EncryptionError('unknown_device');
-    const later = set.roots.slice(set.roots.findIndex((record) => record.root === root) + 1);
-    const ends = [...devices.revokesOf(by), ...later.filter((record) => set.saved.accepted.includes(record.root))];
-    if (ends.some(({ ts }) => ts < at)) throw new EncryptionError('revoked_device');
-    return later.length === 0;
+    if (root === set.root && !set.saved.accepted.includes(root)) throw new EncryptionError('key_changed', [user]);
+    if (!set.devices(root).known.has(by)) throw new EncryptionError('unknown_device');
+    return set;
   }
 
   /**
@@ -203,7 +214,10 @@ export class Opener {
     if (!signal) throw new EncryptionError('malformed');
     if (signal.conv !== conv || signal.user !== from) throw new EncryptionError('mismatch');
     await this.#withRecords(conv, from, this.#now(), async () => {
-      if (!this.#checkSigner(signal, Infinity)) throw new EncryptionError('key_changed', [from]);
+      const set = this.#checkSigner(signal);
+      if (!set.isTrusted(signal.root)) throw new EncryptionError('key_changed', [from]);
+      const objection = objectionTo(set.devices(), { ...signal, at: Infinity });
+      if (objection) throw new EncryptionError(objection);
       await this.#checkMember(signal, 'members');
     });
     return signal.payload;

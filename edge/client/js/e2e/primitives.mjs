@@ -3,6 +3,7 @@
 /** @typedef {CryptoKey | JsonWebKey} SigningKey */
 /** @typedef {CryptoKey | string} Identity An age X25519 identity. */
 /** @typedef {Uint8Array<ArrayBuffer>} Bytes */
+/** @typedef {{key: CryptoKey, iv: Bytes, data: ArrayBuffer}} Wrapped A text under a non-extractable AES key. */
 
 /** The encoded header of every signature: {"alg":"EdDSA"}. */
 const HEADER = 'eyJhbGciOiJFZERTQSJ9';
@@ -93,6 +94,21 @@ export async function newIdentity() {
 export async function newNonExtractableIdentity() {
   const { privateKey: identity } = await newPair('X25519', false);
   return { identity, recipient: await recipientOf(identity) };
+}
+
+/**
+ * @param {string} text
+ * @returns {Promise<Wrapped>}
+ */
+export async function wrapText(text) {
+  const key = await crypto.subtle.generateKey({ name: 'AES-GCM', length: 256 }, false, ['encrypt', 'decrypt']);
+  const iv = randomBytes(12);
+  return { key, iv, data: await crypto.subtle.encrypt({ name: 'AES-GCM', iv }, key, utf8(text)) };
+}
+
+/** @param {Wrapped} wrapped */
+export async function unwrapText({ key, iv, data }) {
+  return textOf(new Uint8Array(await crypto.subtle.decrypt({ name: 'AES-GCM', iv }, key, data)));
 }
 
 /** @param {Identity} identity */

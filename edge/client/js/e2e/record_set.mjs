@@ -1,8 +1,9 @@
 // The records of one user or room that this device has seen. They are never dropped, so the server can't take one back.
 
-import { Devices, rootsOf } from './devices.mjs';
+import { Devices } from './devices.mjs';
 import { roomID } from './ids.mjs';
 import { parseRecord } from './records.mjs';
+import { countedOf, rootsOf } from './roots.mjs';
 
 /** @import { Store } from './index.js' */
 /** @import { SignedRecord } from './records.mjs' */
@@ -12,7 +13,9 @@ import { parseRecord } from './records.mjs';
 /**
  * @typedef {object} Saved
  * @property {string[]} records
- * @property {string[]} accepted the user's root keys that this device trusts
+ * @property {string[]} accepted the user's root keys that this device has trusted. Only the last is trusted now
+ * @property {string} [confirmed] the root key that this device's user has made, recovered or accepted here
+ * @property {string[]} [unsent] the IDs of the user's records that this device signed and has yet to upload
  * @property {string} verified the root key whose safety number was compared
  * @property {string} digest the server's, when it last had all of `records`
  */
@@ -22,11 +25,29 @@ const USER_TYPES = new Set(['root', 'request', 'approve', 'revoke', 'generation'
 /** @param {Owner} owner */
 export const storeKeyOf = ({ user, conv }) => (conv ? `room/${conv}` : `user/${user}`);
 
+/**
+ * @param {string[]} a
+ * @param {Iterable<string>} b
+ */
+const union = (a, b) => [...new Set([...a, ...b])];
+
+/**
+ * @param {Saved} saved
+ * @param {string} root
+ */
+const accepting = ({ accepted }, root) => (
+  { accepted: [...accepted.filter((key) => key !== root), root], confirmed: root });
+
+/** @param {Saved} saved */
+const trustOf = ({ accepted, confirmed, verified }) => JSON.stringify([accepted, confirmed, verified]);
+
 export class RecordSet {
   /** @type {SignedRecord[]} */
   records = [];
-  /** @type {SignedRecord[]} The last is current. */
+  /** @type {SignedRecord[]} Also those that don't count. */
   roots = [];
+  /** @type {SignedRecord | undefined} */
+  current;
   /** @type {Saved} */
   saved = { records: [], accepted: [], verified: '', digest: '' };
 
@@ -52,11 +73,20 @@ export class RecordSet {
 
   /** The user's current root key, or ''. */
   get root() {
-    return this.roots.at(-1)?.root ?? '';
+    return this.current?.root ?? '';
   }
 
+  /** Also if a former root is current again: whoever has its key can sign it with another number. */
   get hasKeyChanged() {
-    return this.roots.some(({ root }) => !this.saved.accepted.includes(root));
+    return this.root !== '' && this.saved.accepted.at(-1) !== this.root;
+  }
+
+  /**
+   * Reports whether a root key is current and accepted.
+   * @param {string} key
+   */
+  isTrusted(key) {
+    return key === this.root && !this.hasKeyChanged;
   }
 
   /** @param {string} key */
@@ -100,17 +130,49 @@ export class RecordSet {
   }
 
   /**
-   * Stores more records. The first root keys that a user is seen with are accepted.
+   * Stores more records. The root key that is current when a user is first seen is accepted.
    * @param {SignedRecord[]} records
    * @param {string} digest the server's, if these are all of its records
+   * @param {boolean} restores whether this device uploads what the server lacks, and so must read the set again
    */
-  add(records, digest = '') {
+  add(records, digest = '', restores = true) {
     const added = new Set(records.map(({ jws }) => jws));
+    const current = countedOf(rootsOf(records)).slice(-1).map(({ root }) => root);
     return this.update((saved) => ({
-      records: [...new Set([...saved.records, ...added])],
-      accepted: saved.accepted.length > 0 ? saved.accepted : rootsOf(records).map(({ root }) => root),
-      digest: saved.records.some((jws) => !added.has(jws)) ? '' : digest,
+      records: union(saved.records, added),
+      accepted: saved.accepted.length > 0 ? saved.accepted : current,
+      digest: restores && saved.records.some((jws) => !added.has(jws)) ? '' : digest,
     }));
+  }
+
+  /**
+   * Stores records of the user that this device has just signed. It trusts a root among them.
+   * @param {SignedRecord[]} records
+   */
+  addOwn(records) {
+    const root = records.find(({ t }) => t === 'root')?.root;
+    return this.update((saved) => ({
+      records: union(saved.records, records.map(({ jws }) => jws)),
+      unsent: union(saved.unsent ?? [], records.map(({ id }) => id)),
+      digest: '',
+      ...root && accepting(saved, root),
+    }));
+  }
+
+  /**
+   * Trusts a root key from now on, because a person has said so.
+   * @param {string} root
+   */
+  accept(root) {
+    return this.update((saved) => accepting(saved, root));
+  }
+
+  /**
+   * Notes that a root key was the user's, without trusting it now.
+   * @param {string} root
+   */
+  acceptFormer(root) {
+    return this.update(({ accepted }) => ({ accepted: accepted.includes(root) ? accepted : [root, ...accepted] }));
   }
 
   /** @param {(saved: Saved) => Partial<Saved>} change */
@@ -130,12 +192,12 @@ export class RecordSet {
       if (!saved) return;
       const records = [...new Map((await this.parse(saved.records)).map((record) => [record.id, record])).values()];
       const hasGrown = records.length !== this.records.length;
-      const hasChanged = hasGrown || saved.accepted.length !== this.saved.accepted.length
-        || saved.verified !== this.saved.verified;
+      const hasChanged = hasGrown || trustOf(saved) !== trustOf(this.saved);
       this.saved = saved;
       if (hasGrown) {
         this.records = records;
         this.roots = rootsOf(records);
+        this.current = countedOf(this.roots).at(-1);
         this.#devices.clear();
       }
       if (hasChanged && !isQuiet) this.#onChange(this.owner);

@@ -1,11 +1,17 @@
-// Notices when the server delivers a signed message a second time, also after a restart.
+// Notices when the server delivers a signed message a second time, also after a restart. A message with a warning may
+// be an attacker's, so it never displaces one without.
 
 import { compare, idOf } from '../order.mjs';
 import { EncryptionError } from './errors.mjs';
+import { warningOf } from './warnings.mjs';
 
 /** @import { Event } from '../index.js' */
+/** @import { Directory } from './directory.mjs' */
 /** @import { Store } from './index.js' */
 /** @import { SignedMessage } from './records.mjs' */
+/** @import { Signing } from './warnings.mjs' */
+
+/** @typedef {Event & {signing?: Signing}} Seen The position of a message. Older stores don't say who signed it. */
 
 const HOUR = 3_600_000;
 
@@ -27,14 +33,19 @@ function remember(map, name, value) {
 
 export class Replays {
   #store;
-  /** @type {Map<string, number>} The signed time of each message's latest edit. */
+  #directory;
+  /** @type {Map<string, (Signing & {ts: number})[]>} For each message, the latest edit by each device. */
   #edits = new Map();
   /** @type {Map<string, {from: string, key: string}>} The messages that were opened, by event ID. */
   #opened = new Map();
 
-  /** @param {Store} store */
-  constructor(store) {
+  /**
+   * @param {Store} store
+   * @param {Directory} directory
+   */
+  constructor(store, directory) {
     this.#store = store;
+    this.#directory = directory;
   }
 
   /**
@@ -47,16 +58,35 @@ export class Replays {
   }
 
   /**
-   * Notes an edit, and returns the time of the latest edit of its message.
+   * Reports whether a message would get a warning now. Its device may have been revoked since it was opened.
+   * @param {string} user
+   * @param {Signing} signing
+   */
+  #isSuspect(user, signing) {
+    return warningOf(this.#directory.get({ user }), signing) !== '';
+  }
+
+  /**
+   * Returns the signed time of a message's latest edit, or 0.
    * @param {string} conv
    * @param {{user: string, key: string}} target
-   * @param {number} ts
+   * @param {boolean} withSuspects whether edits with a warning count
    */
-  noteEdit(conv, { user, key }, ts) {
+  latestEdit(conv, { user, key }, withSuspects = false) {
+    const edits = this.#edits.get(`${conv} ${user} ${key}`) ?? [];
+    return Math.max(0, ...edits.filter((edit) => withSuspects || !this.#isSuspect(user, edit)).map(({ ts }) => ts));
+  }
+
+  /**
+   * @param {string} conv
+   * @param {{user: string, key: string}} target
+   * @param {Signing & {ts: number}} edit
+   */
+  noteEdit(conv, { user, key }, edit) {
     const name = `${conv} ${user} ${key}`;
-    const latest = Math.max(ts, this.#edits.get(name) ?? 0);
-    remember(this.#edits, name, latest);
-    return latest;
+    const edits = this.#edits.get(name) ?? [];
+    const own = edits.find(({ root, by }) => root === edit.root && by === edit.by);
+    remember(this.#edits, name, own && own.ts > edit.ts ? edits : [...edits.filter((other) => other !== own), edit]);
   }
 
   /**
@@ -64,27 +94,36 @@ export class Replays {
    * one stands, as on the server.
    * @param {Event} event
    * @param {SignedMessage} message
+   * @param {Signing} signing
    * @returns {Promise<string | undefined>} the ID of a later copy that was opened first
    */
-  async check({ origin, seq, ts, n, epoch }, message) {
-    const position = /** @type {Event} */ ({ origin, seq, ts, n, epoch });
-    remember(this.#opened, `${message.conv} ${idOf(position)}`, { from: message.user, key: message.key });
+  async check({ origin, seq, ts, n, epoch }, message, signing) {
+    const { conv, user, key, target } = message;
+    const position = /** @type {Seen} */ ({ origin, seq, ts, n, epoch, signing });
+    remember(this.#opened, `${conv} ${idOf(position)}`, { from: user, key });
+    const isSuspect = this.#isSuspect(user, signing);
     // A replay has the signed time of its original, so one small entry of the store is enough to look at.
-    const bucket = `seen/${message.conv}/${Math.floor(message.ts / HOUR)}`;
-    const name = `${message.user} ${message.key}`;
-    /** @param {Record<string, Event>} [seen] */
-    const isFirst = (seen) => !seen?.[name] || compare(position, seen[name]) < 0;
+    const bucket = `seen/${conv}/${Math.floor(message.ts / HOUR)}`;
+    const name = `${user} ${key}`;
+    /** @param {Seen} [other] */
+    const prevails = (other) => {
+      if (!other) return true;
+      const isEqual = !other.signing || this.#isSuspect(user, other.signing) === isSuspect;
+      return isEqual ? compare(position, other) < 0 : !isSuspect;
+    };
     let seen = await this.#store.get(bucket);
     let replaces;
-    if (isFirst(seen)) {
+    if (prevails(seen?.[name])) {
       seen = await this.#store.update(bucket, (old) => {
-        if (!isFirst(old)) return old;
-        replaces = old?.[name] && idOf(old[name]);
+        if (!prevails(old?.[name])) return old;
+        replaces = old?.[name] && compare(position, old[name]) < 0 ? idOf(old[name]) : undefined;
         return { ...old, [name]: position };
       });
     }
-    const isOutdated = message.kind === 'edit' && this.noteEdit(message.conv, message.target, message.ts) > message.ts;
-    if (idOf(seen[name]) !== idOf(position) || isOutdated) throw new EncryptionError('replay');
+    if (message.kind === 'edit') this.noteEdit(conv, target, { ...signing, ts: message.ts });
+    const isOutdated = message.kind === 'edit' && this.latestEdit(conv, target, isSuspect) > message.ts;
+    const isCopy = idOf(seen[name]) !== idOf(position) && compare(position, seen[name]) >= 0;
+    if (isCopy || isOutdated) throw new EncryptionError('replay');
     return replaces;
   }
 }

@@ -66,12 +66,14 @@ export class Sealer {
   async #seal({ conv, key, kind, text, data, ref, thread, in_thread, mentions, files, forwarded, target: event }) {
     const { recipients, skipped } = await this.#conversations.recipients(conv);
     const target = event && { user: event.from, key: event.key };
+    const signer = this.#account.signer();
     let ts = this.#now();
     if (target && kind === 'edit') {
-      ts = Math.max(ts, this.#replays.noteEdit(conv, target, 0) + 1); // even if this device's clock is behind
-      this.#replays.noteEdit(conv, target, ts);
+      // It follows the latest edit even if this device's clock is behind.
+      ts = Math.min(Math.max(ts, this.#replays.latestEdit(conv, target) + 1), Number.MAX_SAFE_INTEGER);
+      this.#replays.noteEdit(conv, target, { root: signer.root, by: signer.id, at: ts, ts });
     }
-    const jws = await signPayload(this.#account.signer(), {
+    const jws = await signPayload(signer, {
       t: 'message',
       ts,
       conv,
