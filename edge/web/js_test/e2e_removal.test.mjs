@@ -4,18 +4,18 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { Devices } from '../../client/js/e2e/devices.mjs';
-import { heldBy, nextGenerations, unwrap } from '../../client/js/e2e/generations.mjs';
-import { base64url, encrypterTo, newIdentity } from '../../client/js/e2e/primitives.mjs';
+import { nextGenerations, recorded } from '../../client/js/e2e/generations.mjs';
+import { base64url, bytesOf, decrypterWith, encrypterTo, newIdentity } from '../../client/js/e2e/primitives.mjs';
 import { parseRecord } from '../../client/js/e2e/records.mjs';
 import { idOf } from '../../client/js/order.mjs';
 import { addition, forge, keysOf, newKeys, plant, recordsOf, upload, withheld } from './e2e_forgery.mjs';
-import { read, serve, states } from './e2e_server.mjs';
+import { read, serveWithoutTimers, states } from './e2e_server.mjs';
 
 const MAX = Number.MAX_SAFE_INTEGER;
 
 /** Returns alice, bob, their direct conversation, and a device of alice whose `keys` a thief has. */
 async function theft(t) {
-  const server = serve(t);
+  const server = serveWithoutTimers(t);
   const [alice, bob] = await server.users('alice', 'bob');
   const stolen = await server.approved(alice);
   const { id: conv } = await bob.createDirect('alice');
@@ -28,17 +28,17 @@ async function active(device) {
   return device.devices().filter(({ revoked }) => !revoked).map(({ id }) => id);
 }
 
-/** Uploads a generation that some recipients can open, and that carries more identities. */
-async function plantGeneration(server, keys, n, more = []) {
+/** Uploads a generation that all devices of its user can open. */
+async function plantGeneration(server, keys, n) {
   const { identity, recipient } = await newIdentity();
   const readers = await recordsOf(server, keys.user, 'request');
-  const content = JSON.stringify({ identities: [identity, ...more] });
+  const content = JSON.stringify({ identities: [identity] });
   const wrapped = base64url(await encrypterTo([recipient, ...readers.map((r) => r.recipient)]).encrypt(content));
   return plant(server, keys, { t: 'generation', n, recipient, wrapped });
 }
 
-test('a receipt keeps no approval, even in the revocation of an older client', async (t) => {
-  for (const isOlder of [false, true]) {
+for (const isOlder of [false, true]) {
+  test(`a receipt keeps no approval in the revocation of ${isOlder ? 'an older' : 'this'} client`, async (t) => {
     const { server, alice, stolen, keys } = await theft(t);
     const approval = await withheld(server, keys, { t: 'approve', device: (await newKeys('alice', keys.root)).id });
     const receipt = await plant(server, keys, { t: 'receipt', ids: [approval.id] });
@@ -48,8 +48,8 @@ test('a receipt keeps no approval, even in the revocation of an older client', a
     upload(server, approval);
     const newcomer = await server.device('alice');
     assert.deepEqual(await active(newcomer), [(await keysOf(alice)).id]);
-  }
-});
+  });
+}
 
 test('a revocation keeps only the devices that were shown', async (t) => {
   const { server, alice, stolen, keys } = await theft(t);
@@ -91,8 +91,8 @@ test('a revocation that found the set full is uploaded when it is repeated', asy
   assert.equal(server.set('alice').size, 0, 'restoring old records never uses the reserve');
 });
 
-test("a generation's number stops nobody", async (t) => {
-  for (const n of [MAX - 2, MAX]) {
+for (const n of [MAX - 2, MAX]) {
+  test(`a generation with the number ${n} stops nobody`, async (t) => {
     const { server, alice, bob, stolen, conv, keys } = await theft(t);
     await plantGeneration(server, keys, n);
     const tablet = await server.approved(alice);
@@ -106,25 +106,26 @@ test("a generation's number stops nobody", async (t) => {
     assert.deepEqual([await read(laptop, before), await read(laptop, after)], ['before', 'after']);
     assert.equal(await read(stolen, after), '(not_recipient)');
     assert.ok((await recordsOf(server, 'alice', 'generation')).at(-1).n < 10);
-  }
-});
+  });
+}
 
 test('identities without a generation are not passed on, and many others take several generations', async (t) => {
-  const server = serve(t);
+  const server = serveWithoutTimers(t);
   const [alice] = await server.users('alice');
   const keys = await keysOf(alice);
-  const identities = await Promise.all(Array.from({ length: 202 }, newIdentity));
-  const carrier = await plantGeneration(server, keys, 0, identities.map(({ identity }) => identity));
-  const stubs = identities.slice(2).map(({ recipient }) => ({ ...carrier, id: recipient, recipient, wrapped: '' }));
   const records = await Promise.all([...server.set('alice')].map(parseRecord));
-  const held = await heldBy([new Devices(keys.root, [...records, ...stubs])], [keys.identity]);
-  assert.equal(held.size, 2 + stubs.length);
+  const { identity } = await newIdentity();
+  const names = Array.from({ length: 202 }, (_, i) => `recipient ${i}`);
+  const generations = names.slice(1).map((recipient) => ({ recipient }));
+  const held = recorded(new Map(names.map((recipient) => [recipient, identity])), generations);
+  assert.equal(held.size, 201);
 
   const next = await nextGenerations(new Devices(keys.root, records), keys.recipient, held);
   assert.deepEqual(next.map(({ n }) => n), [2, 3]);
-  assert.equal((await unwrap(next.slice(0, 1), [keys.identity])).size, 1 + 200);
-  const [newest] = (await unwrap(next.slice(1), [keys.identity])).values();
-  assert.equal((await unwrap(next, [newest])).size, 2 + held.size);
+  const decrypter = decrypterWith([keys.identity]);
+  const [first, second] = await Promise.all(
+    next.map(async ({ wrapped }) => JSON.parse(await decrypter.decrypt(bytesOf(wrapped), 'text')).identities));
+  assert.deepEqual([first.length, second.slice(1)], [1 + 200, [first[0], identity]]);
 });
 
 test("a revocation's time never hides a message", async (t) => {
@@ -167,14 +168,14 @@ test('a message with a warning displaces none without', async (t) => {
 
 /** Returns a room of alice and mallory, whose `keys` it has, and others who aren't in it. */
 async function room(t) {
-  const server = serve(t);
+  const server = serveWithoutTimers(t);
   const [alice, mallory, carol, eve] = await server.users('alice', 'mallory', 'carol', 'eve');
   const { id: conv } = await alice.createRoom({ members: ['mallory'] });
   return { server, alice, mallory, carol, eve, conv, keys: await keysOf(mallory) };
 }
 
-test('a removal keeps only the additions that were shown', async (t) => {
-  for (const hasLooked of [true, false]) {
+for (const hasLooked of [true, false]) {
+  test(`a removal keeps only the additions that ${hasLooked ? 'were shown' : 'preceded its request'}`, async (t) => {
     const { server, alice, mallory, eve, conv, keys } = await room(t);
     await mallory.add(conv, ['carol']);
     if (hasLooked) assert.deepEqual((await alice.members(conv)).map((m) => m.addedBy), ['alice', 'mallory', 'alice']);
@@ -187,8 +188,8 @@ test('a removal keeps only the additions that were shown', async (t) => {
     else server.intercept = ({ t: type }) => { if (type === 'remove') slipIn(); };
     await alice.remove(conv, 'mallory');
     assert.deepEqual(await states(alice, conv), { alice: 'member', carol: 'member', eve: 'pending' });
-  }
-});
+  });
+}
 
 test('the removal before a send keeps no member whom the server hides', async (t) => {
   const { server, alice, eve, conv, keys } = await room(t);
@@ -215,6 +216,15 @@ test('a member who signs a removal first does not choose what is kept', async (t
   upload(server, direct, indirect);
   server.join(conv, 'eve');
   assert.equal((await states(alice, conv)).eve, 'pending');
+});
+
+test('a member cannot forestall their removal, by removing the remover or by predicting its ID', async (t) => {
+  const { server, alice, conv, keys } = await room(t);
+  const { user, root } = await keysOf(alice);
+  await plant(server, keys, { t: 'remove', conv, member: { user, root } });
+  await alice.remove(conv, 'mallory');
+  const { member, nonce } = (await recordsOf(server, conv, 'remove')).at(-1);
+  assert.deepEqual([member.user, nonce.length], ['mallory', 22]);
 });
 
 test('those whom a member admitted stay when that member leaves', async (t) => {

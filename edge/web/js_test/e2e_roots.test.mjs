@@ -5,8 +5,9 @@ import { test } from 'node:test';
 
 import { openVault } from '../../client/js/e2e/account.mjs';
 import { unwrap } from '../../client/js/e2e/generations.mjs';
-import { forge, keysOf, plant, plantRoot, recordsOf, upload, withheld } from './e2e_forgery.mjs';
-import { payloadOf, read, serve } from './e2e_server.mjs';
+import { base64url, encrypterTo } from '../../client/js/e2e/primitives.mjs';
+import { forge, keysOf, newKeys, plant, plantRoot, recordsOf, upload, withheld } from './e2e_forgery.mjs';
+import { payloadOf, read, serveWithoutTimers } from './e2e_server.mjs';
 
 /** Accepts a user's current key on a device. */
 const accept = async (device, user) => device.acceptKey(user, (await device.person(user)).key);
@@ -27,7 +28,7 @@ async function approve(approver, device) {
 }
 
 test('a device asks before it joins a new root, and a reset takes the account back with its history', async (t) => {
-  const server = serve(t);
+  const server = serveWithoutTimers(t);
   const { alice, bob, conv, old } = await couple(server);
   const thief = await server.device('alice');
   await thief.reset();
@@ -39,9 +40,7 @@ test('a device asks before it joins a new root, and a reset takes the account ba
   await assert.rejects(alice.requestApproval(), { code: 'key_changed' });
   await assert.rejects(alice.send(conv, 'secret'), { code: 'not_ready' });
 
-  const changes = [];
   const code = await alice.reset();
-  alice.onChange(() => changes.push(alice.keyChanged));
   await accept(bob, 'alice');
   const fresh = await bob.send(conv, 'fresh');
   const laptop = await server.device('alice');
@@ -49,11 +48,10 @@ test('a device asks before it joins a new root, and a reset takes the account ba
   const texts = async (device) => [await read(device, old), await read(device, fresh)];
   for (const device of [alice, laptop]) assert.deepEqual(await texts(device), ['old', 'fresh']);
   assert.deepEqual(await texts(thief), ['(not_recipient)', '(not_recipient)']);
-  assert.ok(!changes.includes(true));
 });
 
 test('a device that is approved again after a reset elsewhere passes the history on', async (t) => {
-  const server = serve(t);
+  const server = serveWithoutTimers(t);
   const { alice, old } = await couple(server);
   const phone = await server.device('alice');
   await phone.reset();
@@ -66,7 +64,7 @@ test('a device that is approved again after a reset elsewhere passes the history
 });
 
 test('an earlier recovery code unlocks the history, which only a confirmed root gets', async (t) => {
-  const server = serve(t);
+  const server = serveWithoutTimers(t);
   const { alice, old } = await couple(server);
   alice.close();
   const phone = await server.device('alice');
@@ -85,14 +83,17 @@ test('an earlier recovery code unlocks the history, which only a confirmed root 
 });
 
 test('roots beyond a gap neither count nor come alive', async (t) => {
-  const server = serve(t);
+  const server = serveWithoutTimers(t);
   const { alice, bob, conv } = await couple(server);
   for (const n of [3, 4, Number.MAX_SAFE_INTEGER]) await plantRoot(server, 'alice', { n });
   assert.equal(await read(alice, await bob.send(conv, 'unmoved')), 'unmoved');
+  const changes = [];
+  alice.onChange(() => changes.push(alice.keyChanged));
   for (let i = 0; i < 2; i++) {
     await alice.reset();
     assert.deepEqual([alice.status, (await bob.person('alice')).key], ['ready', (await keysOf(alice)).root]);
   }
+  assert.ok(!changes.includes(true), "a device's own reset never makes it ask");
 
   await plantRoot(server, 'carol', { n: 1001 });
   const [carol] = await server.users('carol');
@@ -100,7 +101,7 @@ test('roots beyond a gap neither count nor come alive', async (t) => {
 });
 
 test('a former root that is signed again with a higher number is a changed key', async (t) => {
-  const server = serve(t);
+  const server = serveWithoutTimers(t);
   const { alice, bob, conv } = await couple(server);
   const old = await alice.send(conv, 'old');
   const [first] = await recordsOf(server, 'alice', 'root');
@@ -118,7 +119,7 @@ test('a former root that is signed again with a higher number is a changed key',
 });
 
 test("a later root's code is not passed to the devices of an earlier one", async (t) => {
-  const server = serve(t);
+  const server = serveWithoutTimers(t);
   server.announces = false;
   const { alice, bob, conv } = await couple(server);
   const [tablet, stolen] = [await server.approved(alice), await server.approved(alice)];
@@ -132,23 +133,43 @@ test("a later root's code is not passed to the devices of an earlier one", async
   assert.deepEqual([await read(tablet, secret), await read(stolen, secret)], ['secret', '(not_recipient)']);
 });
 
-test('a generation that follows a withheld revocation is not passed on through a root that was made up', async (t) => {
-  const server = serve(t);
+test('a root that the device was never under adds nothing to what it passes on', async (t) => {
+  const server = serveWithoutTimers(t);
+  const [alice] = await server.users('alice');
+  const thief = await plantRoot(server, 'alice', { n: 2 });
+  const content = JSON.stringify({ identities: [thief.identity] });
+  const wrapped = base64url(await encrypterTo([(await keysOf(alice)).recipient]).encrypt(content));
+  await plant(server, thief, { t: 'generation', n: 1, recipient: thief.recipient, wrapped });
+  await alice.reset();
+  await alice.refresh();
+  const passed = await unwrap(await recordsOf(server, 'alice', 'generation'), [(await keysOf(alice)).identity]);
+  assert.deepEqual([passed.size, passed.has(thief.recipient)], [2, false]);
+});
+
+test('a generation that follows a withheld revocation is not passed on through a former root', async (t) => {
+  const server = serveWithoutTimers(t);
   server.announces = false;
   const { alice, bob, conv } = await couple(server);
-  const [phone, stolen] = [await server.approved(alice), await server.approved(alice)];
-  await accept(phone, 'alice');
+  const { root } = await keysOf(alice);
+  const { signer } = await openVault((await recordsOf(server, 'alice', 'root'))[0], alice.recoveryCode);
+  const phone = await server.approved(alice);
+  await phone.recover(await alice.reset());
+  const stolen = await server.approved(alice);
+  await phone.refresh();
+  await accept(bob, 'alice');
   await alice.revoke(stolen.id);
   const secret = await bob.send(conv, 'secret');
   const { recipient, after, wrapped, jws: original } = (await recordsOf(server, 'alice', 'generation')).at(-1);
   for (const jws of [original, (await recordsOf(server, 'alice', 'revoke'))[0].jws]) server.set('alice').delete(jws);
-  await plant(server, await plantRoot(server, 'alice', { n: 9 }), { t: 'generation', recipient, after, wrapped });
+  const copier = await newKeys('alice', root);
+  await plant(server, signer, { t: 'approve', device: copier.id });
+  await plant(server, copier, { t: 'generation', recipient, after, wrapped });
   await phone.refresh();
   assert.deepEqual([await read(phone, secret), await read(stolen, secret)], ['secret', '(not_recipient)']);
 });
 
 test('only the current root is accepted, and messages under others carry a warning', async (t) => {
-  const server = serve(t);
+  const server = serveWithoutTimers(t);
   const { alice, bob, conv } = await couple(server);
   const old = await alice.send(conv, 'old');
   await bob.setVerified('alice', (await bob.person('alice')).key, true);
@@ -167,7 +188,7 @@ test('only the current root is accepted, and messages under others carry a warni
 });
 
 test('a full set loses nothing, and takes a reset once the user has signed out everywhere', async (t) => {
-  const server = serve(t);
+  const server = serveWithoutTimers(t);
   const { alice, bob, old } = await couple(server);
   Object.assign(server, { maxRecords: 0, reserve: 4 });
   await plantRoot(server, 'alice', { n: 2 });

@@ -164,6 +164,12 @@ export function serve(t) {
   return server;
 }
 
+/** Returns a server whose devices heal only when the test has them refresh, and never in the background. */
+export function serveWithoutTimers(t) {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  return serve(t);
+}
+
 /** Returns the text of an event as a device reads it, or the reason why it can't. */
 export async function read(device, event, options) {
   const opened = await device.open(event, options);

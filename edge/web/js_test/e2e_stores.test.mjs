@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
 import { memoryStore } from '../static/js/e2e/protocol.mjs';
-import { read, serve, states } from './e2e_server.mjs';
+import { read, serveWithoutTimers, states } from './e2e_server.mjs';
 
 /** @param {unknown} value */
 const hasX25519 = (value) => value?.algorithm?.name === 'X25519'
@@ -29,7 +29,7 @@ function lossyStore(lose, store = memoryStore()) {
 
 for (const [name, lose] of Object.entries(LOSSES)) {
   test(`a store that loses ${name} gets identities under a non-extractable AES key`, async (t) => {
-    const server = serve(t);
+    const server = serveWithoutTimers(t);
     const [bob] = await server.users('bob');
     const store = lossyStore(lose);
     const first = await server.device('alice', store);
@@ -49,7 +49,7 @@ for (const [name, lose] of Object.entries(LOSSES)) {
   });
 
   test(`a device whose store has already lost ${name} can be approved again`, async (t) => {
-    const server = serve(t);
+    const server = serveWithoutTimers(t);
     const [alice, bob] = await server.users('alice', 'bob');
     const old = await bob.send((await bob.createDirect('alice')).id, 'old');
     alice.close();
@@ -66,7 +66,7 @@ const released = JSON.parse(readFileSync(new URL('testdata/e2e_released.json', i
 
 /** Returns a server with the released records, and a device for each released store. */
 async function restore(t) {
-  const server = serve(t);
+  const server = serveWithoutTimers(t);
   server.time = released.time;
   for (const [name, records] of Object.entries(released.sets)) server.sets.set(name, new Set(records));
   server.members.set(released.conv, new Set(['bob', 'alice', 'carol']));

@@ -72,8 +72,10 @@ for (const { name, conv, users, records, want } of vectors.rooms) {
   });
 }
 
-test('messages and signals', async (t) => {
-  const { conv, users, records, accepted, reader, cases, signals } = vectors.messages;
+test('messages and signals', (t) => checkMessages(t, vectors.messages));
+test('warnings', (t) => checkMessages(t, vectors.warnings));
+
+async function checkMessages(t, { conv, users, records, accepted, reader, cases, signals }) {
   const server = serve(t);
   server.members.set(conv, new Set(Object.keys(users)));
   for (const [name, set] of Object.entries({ ...users, [conv]: records })) server.sets.set(name, new Set(set));
@@ -87,15 +89,17 @@ test('messages and signals', async (t) => {
   for (const { name, event, referenced, summary, want, reason } of cases) {
     for (const key of await store.keys('seen/')) await store.delete(key); // each case stands alone
     const target = referenced && { from: referenced.user, key: referenced.key };
-    const opened = await device.open(event, { target, summary });
-    assert.equal(opened.code, reason, name);
+    const result = await device.open(event, { target, summary });
+    const opened = result.ok ? result : result.opened;
+    assert.deepEqual([result.code, Boolean(opened)], [reason, Boolean(want)], name);
     if (!want) continue;
     const kind = opened.edited ? 'edit' : opened.kind;
-    assert.deepEqual([opened.text, kind, opened.formerKey], [want.text, want.kind, want.former_key ?? false], name);
+    assert.deepEqual([opened.text, kind], [want.text, want.kind], name);
+    assert.deepEqual([opened.formerKey, opened.warning], [want.former_key ?? false, want.warning ?? ''], name);
     if (!opened.edited) assert.equal(opened.ref, want.ref, name);
   }
-  for (const { name, from, signal, payload, reason } of signals) {
+  for (const { name, from, signal, payload, reason } of signals ?? []) {
     const result = await device.verifySignal({ conv, from, payload: signal }).catch((error) => error.code);
     assert.equal(result, reason ?? payload, name);
   }
-});
+}

@@ -4,7 +4,7 @@ import { newRecoveryCode, passphraseOf, verificationCode } from './codes.mjs';
 import { truncate } from './content.mjs';
 import { Devices } from './devices.mjs';
 import { codeOf, EncryptionError } from './errors.mjs';
-import { heldBy, needsGeneration, nextGenerations, unwrap } from './generations.mjs';
+import { needsGeneration, nextGenerations, recorded, rewrappable, unwrap } from './generations.mjs';
 import { Keychain } from './keychain.mjs';
 import { base64url, bytesOf, jwkOf, lock, newIdentity, newSigningKey, recipientOf, unlock } from './primitives.mjs';
 import { MAX_NAME_BYTES, signRecord } from './records.mjs';
@@ -134,27 +134,29 @@ export class Account {
    * @returns {Promise<Identities>}
    */
   async identities() {
-    const { records, roots } = this.set;
+    const { records } = this.set;
     if (this.keychain.readers.length === 0) return new Map();
     const readers = this.keychain.readers.map(({ recipient }) => recipient).join();
     if (this.#unwrapped?.records !== records || this.#unwrapped.readers !== readers) {
-      const generations = roots.flatMap(({ root }) => this.set.devices(root).generations);
-      const identities = unwrap(generations, this.keychain.readers.map(({ identity }) => identity));
+      const identities = unwrap(this.set.generations, this.keychain.readers.map(({ identity }) => identity));
       this.#unwrapped = { records, readers, identities };
     }
     return this.#unwrapped.identities;
   }
 
   /**
-   * Returns the identities that this device may pass on. Those of other roots only go to a confirmed one.
+   * Returns the identities that this device may pass on. Those of other roots only go to a confirmed one, and only if
+   * the device has been under them: anyone can add a root with more generations than would ever fit in the set.
    * @param {Devices} devices under the current root
    * @param {string[]} more identities to start from, besides this device's
+   * @param {(devices: Devices) => SignedRecord[]} pick the generations to use under each root
    */
-  #held(devices, more = []) {
-    const { roots, saved } = this.set;
-    const others = saved.confirmed === devices.root ? roots.filter(({ root }) => root !== devices.root) : [];
-    const starts = [...this.keychain.readers.map(({ identity }) => identity), ...more];
-    return heldBy([devices, ...others.map(({ root }) => this.set.devices(root))], starts);
+  async #held(devices, more = [], pick = rewrappable) {
+    const { set, keychain: { readers } } = this;
+    const entered = new Set(set.saved.confirmed === devices.root ? readers.map(({ root }) => root) : []);
+    const others = set.roots.filter(({ root }) => root !== devices.root && entered.has(root)).reverse();
+    const generations = [devices, ...others.map(({ root }) => set.devices(root))].flatMap(pick);
+    return recorded(await unwrap(generations, [...readers.map(({ identity }) => identity), ...more]), set.generations);
   }
 
   /**
@@ -198,12 +200,21 @@ export class Account {
    */
   async #publish(device, records, more = []) {
     const devices = new Devices(device.root, [...this.set.records, ...records]);
-    const { recovery } = /** @type {SignedRecord} */ (this.set.roots.find(({ root }) => root === device.root));
     const held = await this.#held(devices, more);
     const isDue = devices.isActive(device.id) && await needsGeneration(devices, held);
-    const next = isDue ? await nextGenerations(devices, recovery, held) : [];
-    const generations = next.map((fields) => signRecord(device, { t: 'generation', ts: this.#now(), ...fields }));
-    await this.#directory.publish(this.set.owner, [...records, ...await Promise.all(generations)]);
+    const generations = isDue ? await this.#signGenerations(device, devices, held) : [];
+    await this.#directory.publish(this.set.owner, [...records, ...generations]);
+  }
+
+  /**
+   * @param {Device} device
+   * @param {Devices} devices
+   * @param {Identities} held
+   */
+  async #signGenerations(device, devices, held) {
+    const { recovery } = /** @type {SignedRecord} */ (this.set.roots.find(({ root }) => root === device.root));
+    const next = await nextGenerations(devices, recovery, held);
+    return Promise.all(next.map((fields) => signRecord(device, { t: 'generation', ts: this.#now(), ...fields })));
   }
 
   /**
@@ -227,7 +238,11 @@ export class Account {
       const { device, request } = await this.#newDevice(id, name);
       const approval = await signRecord(signer, { t: 'approve', ts: this.#now(), device: device.id });
       await this.set.addOwn([root, request, approval]);
-      await this.#publish(device, []).catch((error) => {
+      // The new root has no revoked device to hide anything from. One generation always fits; healing adds others.
+      const devices = this.set.devices(id);
+      const history = await this.#held(devices, [], ({ generations }) => generations);
+      const [first] = await this.#signGenerations(device, devices, history);
+      await this.#directory.publish(this.set.owner, [first]).catch((error) => {
         // The key is stored and will be uploaded, so its code must not be lost.
         if (codeOf(error) === 'set_full') throw Object.assign(error, { recoveryCode: code });
         if (this.set.root !== id || !codeOf(error)) throw error;
@@ -250,15 +265,17 @@ export class Account {
   }
 
   /**
-   * Returns the root that a recovery code belongs to, and what is in its vault.
+   * Returns what is in the vault that a recovery code opens.
    * @param {string} code
    */
   async #findVault(code) {
-    const { current, roots } = this.set;
+    const { roots, records } = this.set;
     if (roots.length === 0) throw new EncryptionError('not_set_up');
-    for (const record of new Set([current ?? roots[0], ...roots])) {
+    // Each attempt takes time, so the likeliest come first. A root that was signed again may have a useless vault.
+    const all = records.filter(({ t }) => t === 'root');
+    for (const record of new Set([...all.filter(({ root }) => root === this.set.root), ...all])) {
       const vault = await openVault(record, code).catch(() => undefined);
-      if (vault) return { record, ...vault };
+      if (vault) return vault;
     }
     throw new EncryptionError('wrong_recovery_code');
   }
@@ -269,11 +286,11 @@ export class Account {
    */
   recover(code, name) {
     return this.#exclusive(async () => {
-      const { record, signer, identity } = await this.#findVault(code);
-      if (record.root !== this.set.root) return this.#recoverHistory(record, identity);
-      await this.set.accept(record.root);
+      const { signer, identity } = await this.#findVault(code);
+      if (signer.root !== this.set.root) return this.#recoverHistory(signer.root, identity);
+      await this.set.accept(signer.root);
       const isEnrolled = this.status === 'waiting' || this.status === 'ready';
-      const records = isEnrolled ? [] : [(await this.#newDevice(record.root, name)).request];
+      const records = isEnrolled ? [] : [(await this.#newDevice(signer.root, name)).request];
       const device = /** @type {Device} */ (this.device);
       records.push(await signRecord(signer, { t: 'approve', ts: this.#now(), device: device.id }));
       return this.#publish(device, records, [identity]);
@@ -282,13 +299,14 @@ export class Account {
 
   /**
    * Keeps the recovery identity of a root that isn't current, and passes its history on if it may.
-   * @param {SignedRecord} record
+   * @param {string} root
    * @param {string} identity
    */
-  async #recoverHistory({ root, n, after }, identity) {
+  async #recoverHistory(root, identity) {
+    const { current, roots } = this.set;
+    const { n, after } = /** @type {SignedRecord} */ (roots.find((record) => record.root === root));
     // If that root is the later one, the server may be withholding what leads to it, in favor of a stolen device.
-    if (n >= (this.set.current?.n ?? 0) || after.includes(this.set.root)) await this.set.accept(root);
-    else await this.set.acceptFormer(root);
+    if (current && (n >= current.n || after.includes(current.root))) await this.set.accept(root);
     await this.keychain.keep({ root, identity, recipient: await recipientOf(identity) });
     this.#directory.announce(this.set.owner);
     if (this.status !== 'ready') throw new EncryptionError('former_recovery_code');
@@ -317,7 +335,9 @@ export class Account {
       const devices = this.set.devices();
       const exists = devices.known.has(id) || devices.requests.has(id) || devices.isRevoked(id);
       if (id === device.id || !exists) throw new EncryptionError('no_such_device');
-      const revokes = devices.revocations(id, shown).map((fields) => this.sign({ t: 'revoke', ...fields }));
+      // This device may have been approved since the list was shown.
+      const revocations = devices.revocations(id, new Set([...shown, device.id]));
+      const revokes = revocations.map((fields) => this.sign({ t: 'revoke', ...fields }));
       await this.#publish(device, await Promise.all(revokes));
     });
   }

@@ -20,6 +20,8 @@ export const REPLICATION_GRACE_MS = 60_000;
 /** @param {string[]} users */
 const setsOf = (users) => [...new Set(users)].map((user) => ({ user }));
 
+const newNonce = () => base64url(randomBytes(16));
+
 export class Conversations {
   #user;
   #request;
@@ -169,7 +171,7 @@ export class Conversations {
   #stateOf(conv, user) {
     const set = this.#directory.get({ user });
     if (!set.root) return 'no_keys';
-    if (user === this.#user ? this.#account.mustAsk : set.hasKeyChanged) return 'key_changed';
+    if (set.hasKeyChanged && user !== this.#user) return 'key_changed';
     if (!isDirect(conv) && !this.membership(conv).members.has(this.#nameOf(user))) return 'pending';
     return set.devices().best ? 'member' : 'no_generation';
   }
@@ -182,9 +184,9 @@ export class Conversations {
   async #enter(conv) {
     let listed = await this.#survey(conv);
     if (!this.#account.set.devices().best) await this.#account.heal();
-    this.#account.signer();
+    const signer = this.#account.signer();
     if (isDirect(conv)) return listed;
-    if (!this.#isMember(conv)) throw new EncryptionError('not_admitted');
+    if (!this.membership(conv).members.has(nameOf(signer))) throw new EncryptionError('not_admitted');
     const suspects = this.#departed(conv, listed).map(nameOf);
     if (suspects.length === 0) return listed;
     // A user is listed before their addition is signed, so only a list that is newer than the records proves anything.
@@ -224,11 +226,6 @@ export class Conversations {
     });
   }
 
-  /** @param {string} conv */
-  #isMember(conv) {
-    return this.#account.status === 'ready' && this.membership(conv).members.has(nameOf(this.#account.signer()));
-  }
-
   /**
    * Returns those of some users who have keys, under their current root.
    * @param {string[]} users
@@ -265,7 +262,7 @@ export class Conversations {
     const signed = await this.#withKeys([this.#user, ...members]);
     const { zone } = fields;
     const sign = async () => {
-      return (await this.#account.sign({ t: 'create', nonce: base64url(randomBytes(16)), zone, members: signed })).jws;
+      return (await this.#account.sign({ t: 'create', nonce: newNonce(), zone, members: signed })).jws;
     };
     const jws = key ? await this.#retries.once('create', key, [this.#account.signer().root, zone], sign) : await sign();
     const record = /** @type {SignedRecord} */ (await parseRecord(jws));
@@ -322,7 +319,9 @@ export class Conversations {
    */
   async #signRemovals(conv, members, shown) {
     const removals = this.membership(conv).removals(members, shown);
-    const records = await Promise.all(removals.map((fields) => this.#account.sign({ t: 'remove', conv, ...fields })));
+    // Without the nonce, an addition could predict a removal's ID, and survive it by naming it in `after`.
+    const records = await Promise.all(removals.map(
+      (fields) => this.#account.sign({ t: 'remove', conv, nonce: newNonce(), ...fields })));
     await this.#directory.publish({ conv }, records);
   }
 
@@ -351,7 +350,9 @@ export class Conversations {
   async #signRemoval(conv, user, shown) {
     this.#directory.invalidate({ conv });
     await this.fetch(conv, []);
-    if (!this.#isMember(conv)) return;
-    await this.#signRemovals(conv, [...this.membership(conv).ever.values()].filter((m) => m.user === user), shown);
+    const { ever } = this.membership(conv);
+    // A former member's removal counts too, and the user to remove may have removed this one first.
+    if (this.#account.status !== 'ready' || !ever.has(nameOf(this.#account.signer()))) return;
+    await this.#signRemovals(conv, [...ever.values()].filter((member) => member.user === user), shown);
   }
 }

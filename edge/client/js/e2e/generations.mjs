@@ -66,16 +66,14 @@ export function rewrappable({ generations, revokes }) {
 }
 
 /**
- * Returns the identities that a device may pass on. Those without a generation of their own are a hostile device's
- * junk: nothing was sent to them.
- * @param {Devices[]} roots the devices under each root whose generations may be used
- * @param {Identity[]} starts
- * @returns {Promise<Identities>}
+ * Returns the identities that belong to a generation. A hostile device can wrap any number of others.
+ * @param {Identities} identities
+ * @param {SignedRecord[]} generations
+ * @returns {Identities}
  */
-export async function heldBy(roots, starts) {
-  const recipients = new Set(roots.flatMap(({ generations }) => generations.map(({ recipient }) => recipient)));
-  const found = await unwrap(roots.flatMap(rewrappable), starts);
-  return new Map([...found].filter(([recipient]) => recipients.has(recipient)));
+export function recorded(identities, generations) {
+  const recipients = new Set(generations.map(({ recipient }) => recipient));
+  return new Map([...identities].filter(([recipient]) => recipients.has(recipient)));
 }
 
 /**
@@ -109,7 +107,7 @@ async function isComplete(devices, held, generation) {
 /**
  * Reports whether the best generation misses a revocation, a device or an identity.
  * @param {Devices} devices
- * @param {Identities} held from `heldBy`
+ * @param {Identities} held what this device may pass on
  */
 export async function needsGeneration(devices, held) {
   const { best, usable } = devices;

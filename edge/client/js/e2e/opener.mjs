@@ -136,11 +136,12 @@ export class Opener {
     const message = await this.#decrypt(event.data ?? '');
     const { ref, edited } = match(event, message, options);
     const set = this.#checkSigner(message);
-    // A former member's messages stay readable, or any member could erase history with a removal.
-    await this.#checkMember(message, 'ever');
     const signing = { root: message.root, by: message.by, at: Math.max(event.ts, message.ts) };
-    const replaces = options.summary ? undefined : await this.#replays.check(event, message, signing);
     const warning = warningOf(set, signing);
+    const objection = warning === 'revoked_device' && objectionTo(set.devices(message.root).undisputed, signing);
+    // A former member's messages stay readable, or any member could erase history with a removal.
+    if (!await this.#isMember(message, 'ever')) throw new EncryptionError(objection || 'not_member');
+    const replaces = options.summary ? undefined : await this.#replays.check(event, message, signing);
     /** @type {Opened} */
     const opened = {
       ok: true,
@@ -162,7 +163,6 @@ export class Opener {
       warningMessage: warningText(warning),
       replaces,
     };
-    const objection = warning === 'revoked_device' && objectionTo(set.devices(message.root).undisputed, signing);
     return objection ? { ...unreadable(new EncryptionError(objection)), opened } : opened;
   }
 
@@ -200,12 +200,11 @@ export class Opener {
    * @param {SignedMessage} message
    * @param {'ever' | 'members'} group
    */
-  async #checkMember(message, group) {
+  async #isMember(message, group) {
     const { conv, user } = message;
-    const isMember = isDirect(conv)
+    return isDirect(conv)
       ? user === this.#user || await directID(this.#user, user) === conv
       : this.#conversations.membership(conv)[group].has(nameOf(message));
-    if (!isMember) throw new EncryptionError('not_member');
   }
 
   /** @param {{conv: string, from: string, payload: string}} frame */
@@ -214,11 +213,12 @@ export class Opener {
     if (!signal) throw new EncryptionError('malformed');
     if (signal.conv !== conv || signal.user !== from) throw new EncryptionError('mismatch');
     await this.#withRecords(conv, from, this.#now(), async () => {
-      const set = this.#checkSigner(signal);
+      const set = this.#directory.get({ user: from });
+      if (!set.hasRoot(signal.root)) throw new EncryptionError('unknown_device');
       if (!set.isTrusted(signal.root)) throw new EncryptionError('key_changed', [from]);
       const objection = objectionTo(set.devices(), { ...signal, at: Infinity });
       if (objection) throw new EncryptionError(objection);
-      await this.#checkMember(signal, 'members');
+      if (!await this.#isMember(signal, 'members')) throw new EncryptionError('not_member');
     });
     return signal.payload;
   }

@@ -94,6 +94,11 @@ export class RecordSet {
     return this.roots.some(({ root }) => root === key);
   }
 
+  /** The generations under all roots. */
+  get generations() {
+    return this.roots.flatMap(({ root }) => this.devices(root).generations);
+  }
+
   devices(root = this.root) {
     const devices = this.#devices.get(root) ?? new Devices(root, this.records);
     this.#devices.set(root, devices);
@@ -146,14 +151,16 @@ export class RecordSet {
   }
 
   /**
-   * Stores records of the user that this device has just signed. It trusts a root among them.
+   * Stores records of the user that this device has just signed. A root among them is trusted, and what was unsent
+   * under earlier ones loses its claim to the reserve.
    * @param {SignedRecord[]} records
    */
   addOwn(records) {
     const root = records.find(({ t }) => t === 'root')?.root;
+    const isDue = (/** @type {string} */ id) => !root || this.roots.some((record) => record.id === id);
     return this.update((saved) => ({
       records: union(saved.records, records.map(({ jws }) => jws)),
-      unsent: union(saved.unsent ?? [], records.map(({ id }) => id)),
+      unsent: union(saved.unsent?.filter(isDue) ?? [], records.map(({ id }) => id)),
       digest: '',
       ...root && accepting(saved, root),
     }));
@@ -165,14 +172,6 @@ export class RecordSet {
    */
   accept(root) {
     return this.update((saved) => accepting(saved, root));
-  }
-
-  /**
-   * Notes that a root key was the user's, without trusting it now.
-   * @param {string} root
-   */
-  acceptFormer(root) {
-    return this.update(({ accepted }) => ({ accepted: accepted.includes(root) ? accepted : [root, ...accepted] }));
   }
 
   /** @param {(saved: Saved) => Partial<Saved>} change */

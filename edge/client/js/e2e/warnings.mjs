@@ -9,9 +9,9 @@
 
 const SENTENCES = {
   '': '',
-  former_key: 'This message was signed with a key that its sender has since replaced.',
-  unverified_key: "This message was signed with a key that this device can't verify, so it may be forged.",
-  revoked_device: 'This message came from a device that was removed, so its sender may not have written it.',
+  former_key: 'Signed with a key that the sender has since replaced.',
+  unverified_key: 'Signed with a key that this device has never accepted, so someone else may have written it.',
+  revoked_device: 'Sent from a device that was removed, so someone else may have written it.',
 };
 
 /**
