@@ -1,7 +1,7 @@
 // Programs that must compile, and others that must not: `make check-types`.
 
 import { Client, compare, idOf, type Event, type Sent } from 'parley-client';
-import { attach } from 'parley-client/e2e';
+import { attach, warningText } from 'parley-client/e2e';
 import { fileStore } from 'parley-client/e2e/file-store';
 
 const client = new Client({ url: 'http://127.0.0.1:8080', token: 'secret', cursors: {} });
@@ -34,3 +34,5 @@ const opened = await e2e.open(events[0]);
 console.log(opened.ok ? opened.text : opened.message);
 // @ts-expect-error A message may be unreadable.
 console.log(opened.text);
+const shown = opened.ok ? opened : opened.opened;
+console.log(shown && warningText(shown.warning), e2e.keyChanged);

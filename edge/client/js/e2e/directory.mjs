@@ -262,7 +262,8 @@ export class Directory {
     const unsent = new Set(set.saved.unsent);
     try {
       if (owner.conv) await this.#upload(set, records);
-      else await this.#uploadNew(set, set.records.filter(({ id }) => unsent.has(id)));
+      // An older server has no reserve, and drops records instead. The read restores them.
+      else if (await this.#uploadNew(set, set.records.filter(({ id }) => unsent.has(id)))) await this.sync([owner]);
     } catch (error) {
       this.#fail(entry, error);
       throw error;
@@ -274,20 +275,18 @@ export class Directory {
    * a thief can't prevent a revocation or a reset by filling the set.
    * @param {RecordSet} set
    * @param {SignedRecord[]} records
+   * @returns {Promise<boolean>} whether the set was full
    */
   async #uploadNew(set, records) {
-    if (records.length === 0) return;
-    try {
-      await this.#upload(set, records).catch((error) => {
-        if (codeOf(error) !== 'too_large') throw error;
-        this.invalidate(set.owner); // an older server drops records instead, which the next read restores
-        return this.#upload(set, records, true);
-      });
-    } catch (error) {
-      throw codeOf(error) === 'too_large' ? new EncryptionError('set_full') : error;
-    }
+    if (records.length === 0) return false;
+    const fits = (/** @type {true | undefined} */ replace) => this.#upload(set, records, replace).then(
+      () => true, (error) => (codeOf(error) === 'too_large' ? false : Promise.reject(error)));
+    const isFull = !await fits(undefined);
+    if (isFull && !await fits(true)) throw new EncryptionError('set_full');
+    if (isFull) this.invalidate(set.owner);
     const sent = new Set(records.map(({ id }) => id));
     await set.update(({ unsent }) => ({ unsent: unsent?.filter((id) => !sent.has(id)) }));
+    return isFull;
   }
 
   /**
