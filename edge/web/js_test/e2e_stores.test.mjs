@@ -1,9 +1,10 @@
-// A device's store: one that an older version wrote, and one that loses X25519 keys, as WebKit's IndexedDB does.
+// A device's keys: in a store that an older version wrote, and with the faults of WebKit's IndexedDB and WebCrypto.
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
+import { decrypterWith, encrypterTo, recipientOf } from '../../client/js/e2e/primitives.mjs';
 import { memoryStore } from '../static/js/e2e/protocol.mjs';
 import { read, serveWithoutTimers, states } from './e2e_server.mjs';
 
@@ -59,6 +60,32 @@ for (const [name, lose] of Object.entries(LOSSES)) {
     assert.deepEqual([device.status, await read(device, old)], ['ready', 'old']);
   });
 }
+
+test('a key pair that WebKit fails to generate is generated again', async (t) => {
+  const server = serveWithoutTimers(t);
+  const fail = () => Promise.reject(new DOMException('The operation failed', 'OperationError'));
+  const { mock } = t.mock.method(crypto.subtle, 'generateKey');
+  mock.mockImplementationOnce(fail);
+  const device = await server.device('alice');
+  mock.mockImplementationOnce(fail);
+  await device.setUp();
+  mock.mockImplementation(fail);
+  await assert.rejects(server.device('bob'), { code: 'unsupported_browser' });
+});
+
+test('an identity that WebKit refuses to import, because its first byte is zero, is used all the same', async (t) => {
+  const server = serveWithoutTimers(t);
+  const identity = 'AGE-SECRET-KEY-1QR44L0505M0H2NAXL67L8GMQ6KDZWVKPTDFYSGT2EENM7VARJFYSKMX94Y';
+  const ciphertext = await encrypterTo([await recipientOf(identity)]).encrypt('tea');
+  const importKey = crypto.subtle.importKey.bind(crypto.subtle);
+  crypto.subtle.importKey = async (format, data, ...rest) => {
+    if (format === 'pkcs8' && data[16] === 0) throw new DOMException('Data provided is invalid', 'DataError');
+    return importKey(format, data, ...rest);
+  };
+  t.after(() => delete crypto.subtle.importKey);
+  await server.device('alice');
+  assert.equal(await decrypterWith([identity]).decrypt(ciphertext, 'text'), 'tea');
+});
 
 // In this file, alice has reset her key on her laptop, which left her phone behind. She has also approved a tablet,
 // which added carol to the room and was then revoked.

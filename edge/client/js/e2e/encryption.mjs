@@ -8,7 +8,7 @@ import { codeOf, EncryptionError } from './errors.mjs';
 import { isEncrypted } from './ids.mjs';
 import { isKeychain } from './keychain.mjs';
 import { Opener } from './opener.mjs';
-import { isSupported } from './primitives.mjs';
+import { prepare } from './primitives.mjs';
 import { Replays } from './replays.mjs';
 import { Retries } from './retries.mjs';
 import { Sealer } from './sealer.mjs';
@@ -62,7 +62,7 @@ export class Encryption {
 
   /** @param {Options} options */
   static async open(options) {
-    if (!await isSupported()) throw new EncryptionError('unsupported_browser');
+    if (!await prepare()) throw new EncryptionError('unsupported_browser');
     const encryption = new Encryption(options);
     try {
       await encryption.#account.load();

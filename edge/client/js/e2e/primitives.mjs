@@ -12,6 +12,12 @@ const HEADER = 'eyJhbGciOiJFZERTQSJ9';
 const WORK_FACTOR = 10;
 const MAX_WORK_FACTOR = 15;
 
+/** What precedes the 32 bytes of an X25519 private key in PKCS #8. */
+const X25519_PKCS8 = 'MC4CAQAwBQYDK2VuBCIEIA';
+
+/** WebKit on Linux fails to generate about one key pair in 200, at random. */
+const MAX_KEY_ATTEMPTS = 5;
+
 /** @type {typeof import('./libraries.mjs')} */
 let lib;
 
@@ -58,12 +64,38 @@ export async function hash(bytes, algorithm = 'SHA-256') {
 async function newPair(name, extractable) {
   /** @type {KeyUsage[]} */
   const usages = name === 'Ed25519' ? ['sign', 'verify'] : ['deriveBits'];
-  return /** @type {CryptoKeyPair} */ (await crypto.subtle.generateKey({ name }, extractable, usages));
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return /** @type {CryptoKeyPair} */ (await crypto.subtle.generateKey({ name }, extractable, usages));
+    } catch (error) {
+      if (/** @type {Error} */ (error).name !== 'OperationError' || attempt === MAX_KEY_ATTEMPTS) throw error;
+    }
+  }
 }
 
-/** Reports whether WebCrypto is there, which takes a secure context, and has both curves. */
-export function isSupported() {
-  return Promise.all([newPair('Ed25519', false), newPair('X25519', false)]).then(() => true, () => false);
+/**
+ * Works around a browser that can't import an X25519 private key whose first byte is zero, as WebKit on Linux can't.
+ * age imports every identity and ephemeral key, so one in 256 would fail. X25519 ignores the lowest bit of that byte,
+ * so setting it gives the same key.
+ */
+async function repairImport() {
+  const { subtle } = crypto;
+  const importKey = /** @type {(...args: unknown[]) => Promise<CryptoKey>} */ (subtle.importKey.bind(subtle));
+  const prefix = bytesOf(X25519_PKCS8);
+  const probe = Uint8Array.of(...prefix, 0, ...new Uint8Array(31).fill(1));
+  if (await importKey('pkcs8', probe, { name: 'X25519' }, false, ['deriveBits']).catch(() => false)) return;
+  /** @type {(format: string, data: unknown, ...rest: unknown[]) => Promise<CryptoKey>} */
+  subtle.importKey = (format, data, ...rest) => {
+    const isAffected = format === 'pkcs8' && data instanceof Uint8Array && data.length === probe.length
+      && [...prefix, 0].every((byte, i) => data[i] === byte);
+    return importKey(format, isAffected ? data.with(prefix.length, 1) : data, ...rest);
+  };
+}
+
+/** Makes WebCrypto ready for use, and reports whether it is there, which takes a secure context, with both curves. */
+export function prepare() {
+  return Promise.all([newPair('Ed25519', false), newPair('X25519', false), repairImport()])
+    .then(() => true, () => false);
 }
 
 /**
