@@ -50,6 +50,18 @@ func (r *root) follows(earlier *root) bool {
 	return earlier.counts && earlier.N == r.N-1 && (!earlier.Strict || slices.Contains(r.After, earlier.Root))
 }
 
+// replaces reports whether r may have been meant to replace another root key.
+func (r *root) replaces(other *root) bool {
+	return r != other && (r.N >= other.N || slices.Contains(r.After, other.Root))
+}
+
+// hasLeft reports whether the device has moved on from a root key. The server can make that one look current again, so
+// its recovery code doesn't show that the user wants it back.
+func (a account) hasLeft(r *root) bool {
+	isSuccessor := func(other *root) bool { return len(other.identities) > 0 && other.replaces(r) }
+	return !r.isPinned && (r.isAccepted || slices.ContainsFunc(a, isSuccessor))
+}
+
 // next returns the fields that make a new root key the current one. If some don't count, it is strict, so that they
 // can't follow it.
 func (a account) next() record {

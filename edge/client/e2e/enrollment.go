@@ -200,7 +200,7 @@ func (d *Device) Recover(ctx context.Context, recoveryCode string) error {
 	if err != nil {
 		return err
 	}
-	if r != s.account.current() {
+	if r != s.account.current() || s.account.hasLeft(r) {
 		return d.recoverFormer(ctx, s.account.current(), r, rootKeys)
 	}
 	if err := d.accept(r.principal); err != nil {
@@ -220,10 +220,10 @@ func (d *Device) Recover(ctx context.Context, recoveryCode string) error {
 	return d.change(ctx, s, []*record{request, approve}, rootKeys.identity)
 }
 
-// recoverFormer keeps the recovery identity of a root key that isn't the current one, which may be nil.
+// recoverFormer keeps the recovery identity of a root key that approves nothing. current may be nil.
 func (d *Device) recoverFormer(ctx context.Context, current, r *root, rootKeys *keyPair) error {
 	// If r was meant to replace the current key, that one's devices must not get r's history.
-	if current != nil && (r.N >= current.N || slices.Contains(r.After, current.Root)) {
+	if current != nil && r.replaces(current) {
 		if err := d.accept(r.principal); err != nil {
 			return err
 		}

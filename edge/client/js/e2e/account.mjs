@@ -8,7 +8,7 @@ import { needsGeneration, nextGenerations, recorded, rewrappable, unwrap } from 
 import { Keychain } from './keychain.mjs';
 import { base64url, bytesOf, jwkOf, lock, newIdentity, newSigningKey, recipientOf, unlock } from './primitives.mjs';
 import { MAX_NAME_BYTES, signRecord } from './records.mjs';
-import { nextRoot } from './roots.mjs';
+import { nextRoot, replaces } from './roots.mjs';
 
 /** @import { Directory } from './directory.mjs' */
 /** @import { Identities } from './generations.mjs' */
@@ -287,7 +287,7 @@ export class Account {
   recover(code, name) {
     return this.#exclusive(async () => {
       const { signer, identity } = await this.#findVault(code);
-      if (signer.root !== this.set.root) return this.#recoverHistory(signer.root, identity);
+      if (signer.root !== this.set.root || this.#hasLeftCurrent()) return this.#recoverHistory(signer.root, identity);
       await this.set.accept(signer.root);
       const isEnrolled = this.status === 'waiting' || this.status === 'ready';
       const records = isEnrolled ? [] : [(await this.#newDevice(signer.root, name)).request];
@@ -298,15 +298,26 @@ export class Account {
   }
 
   /**
-   * Keeps the recovery identity of a root that isn't current, and passes its history on if it may.
+   * Reports whether this device has moved on from the current root. The server can make a root look current again, so
+   * its recovery code doesn't show that the user wants it back.
+   */
+  #hasLeftCurrent() {
+    const { current, roots, saved, hasKeyChanged } = this.set;
+    if (!current || !hasKeyChanged) return false;
+    const entered = roots.filter((record) => this.keychain.readers.some(({ root }) => root === record.root));
+    return saved.accepted.includes(current.root) || entered.some((record) => replaces(record, current));
+  }
+
+  /**
+   * Keeps the recovery identity of a root that approves nothing, and passes its history on if it may.
    * @param {string} root
    * @param {string} identity
    */
   async #recoverHistory(root, identity) {
     const { current, roots } = this.set;
-    const { n, after } = /** @type {SignedRecord} */ (roots.find((record) => record.root === root));
+    const record = /** @type {SignedRecord} */ (roots.find((other) => other.root === root));
     // If that root is the later one, the server may be withholding what leads to it, in favor of a stolen device.
-    if (current && (n >= current.n || after.includes(current.root))) await this.set.accept(root);
+    if (current && replaces(record, current)) await this.set.accept(root);
     await this.keychain.keep({ root, identity, recipient: await recipientOf(identity) });
     this.#directory.announce(this.set.owner);
     if (this.status !== 'ready') throw new EncryptionError('former_recovery_code');

@@ -37,6 +37,14 @@ export function countedOf(roots) {
 }
 
 /**
+ * Reports whether a root may have been meant to replace another.
+ * @param {SignedRecord} record
+ * @param {SignedRecord} other
+ */
+export const replaces = ({ root, n, after }, other) => (
+  root !== other.root && (n >= other.n || after.includes(other.root)));
+
+/**
  * Returns the fields that make a new root current. `strict` keeps it from closing the gap below a planted one.
  * @param {SignedRecord[]} roots from `rootsOf`
  */
