@@ -15,6 +15,7 @@ type account []*root
 type standing struct {
 	counts      bool    // no gap precedes it
 	isAccepted  bool    // at some time
+	isSeen      bool    // it existed when some root key was accepted
 	isPinned    bool    // it was accepted last
 	isConfirmed bool    // the device's user has shown that it is theirs
 	identities  keyring // those that the device has had under it
@@ -27,6 +28,7 @@ func evaluateAccount(records []*record, t trust) (a account) {
 			own := filter(records, func(other *record) bool { return other.Root == key.Root })
 			r := evaluateRoot(key, own, t.accepted[key.Root])
 			r.isConfirmed, r.identities = t.confirmed[key.Root], t.identities[key.Root]
+			r.isSeen = t.seen[key.Root]
 			a = append(a, r)
 		}
 	}
@@ -118,9 +120,9 @@ func (a account) openVault(code string) (*root, *keyPair, error) {
 	return nil, nil, fail(CodeWrongRecoveryCode)
 }
 
-// vouch judges the signer of h at a time. The result is a warning, an error, or both: a revoked device's signature can
-// still be shown with the warning. Revokes by revoked devices and the times of root keys never cause an error, because
-// a thief chooses them.
+// vouch judges the signer of h at a time. The result is a warning, an error, or both: what a revoked device or a planted
+// root key has signed can still be shown with the warning. Revokes by revoked devices and the times of root keys never
+// cause an error, because a thief chooses them.
 func (a account) vouch(h *header, at int64) (warning string, err error) {
 	r := a.find(h.Root)
 	switch {
@@ -128,6 +130,8 @@ func (a account) vouch(h *header, at int64) (warning string, err error) {
 		return "", fail(CodeKeyChanged, h.User)
 	case r == nil || !r.known[h.By]:
 		return "", fail(CodeUnknownDevice)
+	case !r.isAccepted && !r.isSeen: // a program that ignores warnings must not act on a planted key
+		return WarningUnverifiedKey, fail(CodeKeyChanged, h.User)
 	case r.refusal(h.By, at) != "":
 		if code := r.undisputed().refusal(h.By, at); code != "" {
 			err = fail(code)

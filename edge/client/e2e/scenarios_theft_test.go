@@ -105,7 +105,7 @@ func warningScenarios(t *testing.T) (v messageVectors) {
 	for name, n := range map[string]int64{"an earlier root key": 0, "a root key after a gap": 9} {
 		fake, records := w.impostor("alice", n)
 		w.home.inject(records...)
-		add(name+" that was never accepted", fake, WarningUnverifiedKey, "")
+		add(name+" that was never accepted", fake, WarningUnverifiedKey, CodeKeyChanged)
 	}
 
 	stolen, victim := alice.sibling(), alice.sibling()

@@ -79,6 +79,11 @@ func (d *Device) save(id setID, records []*record, accepted ...string) (*set, er
 	for _, r := range fresh {
 		b.Records = append(b.Records, r.jws)
 	}
+	if len(accepted) > 0 || len(b.Accepted) > 0 && !s.accepted[b.Accepted[0]] {
+		for _, r := range ofType(slices.Concat(s.records, fresh), typeRoot) {
+			b.Seen = append(b.Seen, r.Root)
+		}
+	}
 	if len(b.Accepted) > 0 {
 		b.Turn = s.turn + 1
 	} else if len(fresh) == 0 {

@@ -136,6 +136,8 @@ type batch struct {
 	// Accepted are root keys. The last one in the batch with the highest Turn is the one that was accepted last.
 	Accepted []string `json:"accepted,omitempty"`
 	Turn     int64    `json:"turn,omitempty"`
+	// Seen are the root keys that the user had when one was accepted.
+	Seen []string `json:"seen,omitempty"`
 	// Only the user's own set has the rest. Identities are here because keysFile is replaced.
 	Confirmed  []string         `json:"confirmed,omitempty"`
 	Identities []storedIdentity `json:"identities,omitempty"`

@@ -13,6 +13,7 @@ import (
 // trust is what a device has stored about a user's root keys. The maps are by root key.
 type trust struct {
 	accepted   map[string]bool
+	seen       map[string]bool
 	pinned     string // the one that was accepted last
 	turn       int64  // of the batch that pinned it; 0 if the batches are from before they had turns
 	confirmed  map[string]bool
@@ -20,8 +21,9 @@ type trust struct {
 }
 
 func (t trust) clone() trust {
-	c := trust{map[string]bool{}, t.pinned, t.turn, map[string]bool{}, map[string]keyring{}}
+	c := trust{map[string]bool{}, map[string]bool{}, t.pinned, t.turn, map[string]bool{}, map[string]keyring{}}
 	maps.Copy(c.accepted, t.accepted)
+	maps.Copy(c.seen, t.seen)
 	maps.Copy(c.confirmed, t.confirmed)
 	maps.Copy(c.identities, t.identities)
 	return c
@@ -34,6 +36,9 @@ func (t *trust) add(b batch) error {
 		if i == len(b.Accepted)-1 && b.Turn > 0 && (b.Turn > t.turn || b.Turn == t.turn && key > t.pinned) {
 			t.pinned, t.turn = key, b.Turn
 		}
+	}
+	for _, key := range b.Seen {
+		t.seen[key] = true
 	}
 	for _, key := range b.Confirmed {
 		t.confirmed[key] = true

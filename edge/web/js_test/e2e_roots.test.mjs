@@ -177,7 +177,8 @@ test('only the current root is accepted, and messages under others carry a warni
   const { keyChanged, verified } = await bob.person('alice');
   assert.deepEqual([keyChanged, verified], [false, true]);
   const warnings = (device) => Promise.all([old, forged].map(async (event) => (await device.open(event)).warning));
-  assert.deepEqual(await warnings(bob), ['', 'unverified_key']);
+  const { code, opened } = await bob.open(forged);
+  assert.deepEqual([code, opened.warning], ['key_changed', 'unverified_key'], 'no program acts on it by accident');
   assert.deepEqual(await warnings(await server.approved(bob)), ['', 'unverified_key'], 'also at first sight');
 
   await plantRoot(server, 'alice', { n: 2, ts: 1 });

@@ -213,7 +213,7 @@ export interface Unreadable {
   message: string;
   /** Open it again after the next change. */
   retry: boolean;
-  /** What a removed device wrote, with the warning `revoked_device`. Show it only together with that warning. */
+  /** What a removed device or a planted key has signed. Show it only together with its warning. */
   opened?: Opened;
 }
 

@@ -137,10 +137,13 @@ export class Opener {
     const { ref, edited } = match(event, message, options);
     const set = this.#checkSigner(message);
     const signing = { root: message.root, by: message.by, at: Math.max(event.ts, message.ts) };
-    const warning = warningOf(set, signing);
-    const objection = warning === 'revoked_device' && objectionTo(set.devices(message.root).undisputed, signing);
+    // A program that ignores warnings must not act on a key that has turned up beside the accepted one.
+    const isPlanted = !set.saved.accepted.includes(message.root) && !set.saved.seen?.includes(message.root);
+    const warning = isPlanted ? 'unverified_key' : warningOf(set, signing);
+    const objection = isPlanted ? 'key_changed'
+      : warning === 'revoked_device' && objectionTo(set.devices(message.root).undisputed, signing);
     // A former member's messages stay readable, or any member could erase history with a removal.
-    if (!await this.#isMember(message, 'ever')) throw new EncryptionError(objection || 'not_member');
+    if (!await this.#isMember(message, 'ever')) throw new EncryptionError(objection || 'not_member', [message.user]);
     const replaces = options.summary ? undefined : await this.#replays.check(event, message, signing);
     /** @type {Opened} */
     const opened = {
@@ -163,7 +166,7 @@ export class Opener {
       warningMessage: warningText(warning),
       replaces,
     };
-    return objection ? { ...unreadable(new EncryptionError(objection)), opened } : opened;
+    return objection ? { ...unreadable(new EncryptionError(objection, [message.user])), opened } : opened;
   }
 
   /** @param {string} data */

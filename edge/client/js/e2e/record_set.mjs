@@ -14,6 +14,7 @@ import { countedOf, rootsOf } from './roots.mjs';
  * @typedef {object} Saved
  * @property {string[]} records
  * @property {string[]} accepted the user's root keys that this device has trusted. Only the last is trusted now
+ * @property {string[]} [seen] the root keys that the user had when one was accepted
  * @property {string} [confirmed] the root key that this device's user has made, recovered or accepted here
  * @property {string[]} [unsent] the IDs of the user's records that this device signed and has yet to upload
  * @property {string} verified the root key whose safety number was compared
@@ -34,12 +35,16 @@ const union = (a, b) => [...new Set([...a, ...b])];
 /**
  * @param {Saved} saved
  * @param {string} root
+ * @param {SignedRecord[]} roots all of the user's
  */
-const accepting = ({ accepted }, root) => (
-  { accepted: [...accepted.filter((key) => key !== root), root], confirmed: root });
+const accepting = ({ accepted, seen = [] }, root, roots) => ({
+  accepted: [...accepted.filter((key) => key !== root), root],
+  seen: union(seen, roots.map((record) => record.root)),
+  confirmed: root,
+});
 
 /** @param {Saved} saved */
-const trustOf = ({ accepted, confirmed, verified }) => JSON.stringify([accepted, confirmed, verified]);
+const trustOf = ({ accepted, seen, confirmed, verified }) => JSON.stringify([accepted, seen, confirmed, verified]);
 
 export class RecordSet {
   /** @type {SignedRecord[]} */
@@ -142,10 +147,11 @@ export class RecordSet {
    */
   add(records, digest = '', restores = true) {
     const added = new Set(records.map(({ jws }) => jws));
-    const current = countedOf(rootsOf(records)).slice(-1).map(({ root }) => root);
+    const roots = rootsOf(records);
+    const current = countedOf(roots).slice(-1).map(({ root }) => root);
     return this.update((saved) => ({
       records: union(saved.records, added),
-      accepted: saved.accepted.length > 0 ? saved.accepted : current,
+      ...saved.accepted.length === 0 && { accepted: current, seen: roots.map(({ root }) => root) },
       digest: restores && saved.records.some((jws) => !added.has(jws)) ? '' : digest,
     }));
   }
@@ -162,7 +168,7 @@ export class RecordSet {
       records: union(saved.records, records.map(({ jws }) => jws)),
       unsent: union(saved.unsent?.filter(isDue) ?? [], records.map(({ id }) => id)),
       digest: '',
-      ...root && accepting(saved, root),
+      ...root && accepting(saved, root, this.roots),
     }));
   }
 
@@ -171,7 +177,7 @@ export class RecordSet {
    * @param {string} root
    */
   accept(root) {
-    return this.update((saved) => accepting(saved, root));
+    return this.update((saved) => accepting(saved, root, this.roots));
   }
 
   /** @param {(saved: Saved) => Partial<Saved>} change */
