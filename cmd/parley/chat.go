@@ -188,10 +188,7 @@ func tokenFrom(token, file string) (func(context.Context) (string, error), error
 	case file == "":
 		return client.StaticToken(strings.TrimSpace(token)), nil
 	}
-	read := func(context.Context) (string, error) {
-		text, err := textfile.Read(file)
-		return strings.TrimSpace(string(text)), err
-	}
+	read := func(context.Context) (string, error) { return textfile.ReadSecret(file) }
 	if _, err := read(context.Background()); err != nil {
 		return nil, fmt.Errorf("--token-file: %w", err)
 	}

@@ -10,10 +10,11 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/tink-crypto/tink-go/v2/aead/subtle"
 	"github.com/tink-crypto/tink-go/v2/tink"
+
+	"github.com/parley-chat/parley/config/textfile"
 )
 
 // ID identifies a key. It isn't secret.
@@ -89,23 +90,19 @@ type Keys []Key
 // ParseKeys parses the text of a key file: a key in base64 or "plaintext" on each line, and comments after #. Its
 // errors never quote the text.
 func ParseKeys(text string) (keys Keys, err error) {
-	for i, line := range strings.Split(text, "\n") {
-		line, _, _ = strings.Cut(line, "#")
-		if line = strings.TrimSpace(line); line == "" {
-			continue
-		}
+	for _, line := range textfile.Lines(text) {
 		var key Key
-		if line != plaintextName {
-			secret, err := base64.StdEncoding.DecodeString(line)
+		if line.Value() != plaintextName {
+			secret, err := base64.StdEncoding.DecodeString(line.Value())
 			if err != nil || len(secret) != secretSize {
-				return nil, fmt.Errorf("line %d: want a key of %d bytes in base64", i+1, secretSize)
+				return nil, fmt.Errorf("line %d: want a key of %d bytes in base64", line.Number, secretSize)
 			}
 			if key, err = newKey(secret); err != nil {
 				return nil, err
 			}
 		}
 		if keys.Index(key.id) >= 0 {
-			return nil, fmt.Errorf("line %d: key %s is listed twice", i+1, key.id)
+			return nil, fmt.Errorf("line %d: key %s is listed twice", line.Number, key.id)
 		}
 		keys = append(keys, key)
 	}

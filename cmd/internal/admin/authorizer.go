@@ -119,6 +119,8 @@ func (rules *Rules) identify(r *http.Request) (caller string, readOnly bool, sta
 	unknown := unknownCredential
 	if strings.Contains(secret, " ") {
 		unknown += ", without the name before it"
+	} else if strings.HasPrefix(secret, "#") {
+		unknown += ". A line that begins with # is a comment there, so this credential needs a name before it"
 	}
 	if c := findCredential(rules.credentials, []byte(secret)); found && c != nil {
 		return c.name, c.readOnly, 0, ""

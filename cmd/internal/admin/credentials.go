@@ -53,12 +53,13 @@ func readCredentials(file string, readOnly bool) ([]credential, error) {
 	if err != nil {
 		return nil, err
 	}
+	if len(bytes.TrimSpace(text)) == 0 { // unlike a file with only comments, which revokes the last credential
+		return nil, fmt.Errorf(`%s: empty: want one credential per line; generate one with "openssl rand -hex 32"`,
+			file)
+	}
 	var all []credential
-	for i, line := range strings.Split(string(text), "\n") {
-		fields := strings.Fields(line)
-		if len(fields) == 0 {
-			continue
-		}
+	for _, line := range textfile.Lines(string(text)) {
+		fields := credentialFields(line)
 		c := credential{name: "admin", secret: []byte(fields[len(fields)-1]), readOnly: readOnly}
 		if readOnly {
 			c.name = "reader"
@@ -68,15 +69,23 @@ func readCredentials(file string, readOnly bool) ([]credential, error) {
 		}
 		if len(fields) > 2 || len(c.secret) < minCredential {
 			return nil, fmt.Errorf(`%s:%d: want "CREDENTIAL" or "NAME CREDENTIAL", with a credential of at least %d `+
-				`bytes; generate one with "openssl rand -hex 32"`, file, i+1, minCredential)
+				`bytes; generate one with "openssl rand -hex 32"`, file, line.Number, minCredential)
 		}
 		all = append(all, c)
 	}
-	if len(all) == 0 {
-		return nil, fmt.Errorf(`%s: empty: want one credential per line; generate one with "openssl rand -hex 32"`,
-			file)
-	}
 	return all, nil
+}
+
+// credentialFields returns the words of a line before a trailing comment. A credential that follows a name may itself
+// begin with #.
+func credentialFields(line textfile.Line) []string {
+	fields := strings.Fields(line.Text)
+	for i, field := range fields {
+		if isCredential := i == 1 && len(field) >= minCredential; field[0] == '#' && !isCredential {
+			return fields[:i]
+		}
+	}
+	return fields
 }
 
 // findCredential returns the credential with a secret, or nil. Its running time does not depend on the content of the
@@ -94,20 +103,28 @@ func findCredential(all []credential, secret []byte) *credential {
 // credentialFromEnvironment returns the credential that commands send to admin listeners, or "". It is not a flag,
 // because all users of a machine can see the arguments of processes.
 func credentialFromEnvironment() (string, error) {
-	text, file := []byte(os.Getenv("PARLEY_CREDENTIAL")), os.Getenv("PARLEY_CREDENTIAL_FILE")
-	if len(text) == 0 && file != "" {
-		var err error
-		if text, err = textfile.Read(file); err != nil {
-			return "", fmt.Errorf("PARLEY_CREDENTIAL_FILE: %w", err)
-		}
-		if len(bytes.TrimSpace(text)) == 0 {
-			return "", fmt.Errorf("PARLEY_CREDENTIAL_FILE: %s is empty: want a credential", file)
-		}
+	text, file := os.Getenv("PARLEY_CREDENTIAL"), os.Getenv("PARLEY_CREDENTIAL_FILE")
+	if text != "" || file == "" {
+		return firstCredential(text), nil
 	}
-	line, _, _ := strings.Cut(strings.TrimSpace(string(text)), "\n")
-	fields := strings.Fields(line)
-	if len(fields) == 0 {
-		return "", nil
+	content, err := textfile.Read(file)
+	if err != nil {
+		return "", fmt.Errorf("PARLEY_CREDENTIAL_FILE: %w", err)
 	}
-	return fields[len(fields)-1], nil // after the name
+	secret := firstCredential(string(content))
+	if secret == "" {
+		return "", fmt.Errorf("PARLEY_CREDENTIAL_FILE: %s is empty: want a credential", file)
+	}
+	return secret, nil
+}
+
+// firstCredential returns the first credential in a text, or "". A single word is one even if it begins with #.
+func firstCredential(text string) string {
+	fields := strings.Fields(text)
+	if lines := textfile.Lines(text); len(lines) > 0 {
+		fields = credentialFields(lines[0])
+	} else if len(fields) != 1 {
+		return ""
+	}
+	return fields[len(fields)-1] // after the name
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/config/textfile"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/export"
 )
@@ -42,7 +43,7 @@ func readExportTargets(cfg *config.Config) ([]export.Target, error) {
 	targets := make([]export.Target, len(cfg.Export))
 	var errs []error
 	for i, c := range cfg.Export {
-		secret, secretErr := readOptionalFile(c.SecretFile)
+		secret, secretErr := textfile.ReadSecret(c.SecretFile)
 		ca, caErr := readOptionalFile(c.CAFile)
 		targets[i] = export.Target{
 			Name:     c.Name,

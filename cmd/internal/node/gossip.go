@@ -79,7 +79,10 @@ func readGossipKeys(file string) ([][]byte, error) {
 		return nil, err
 	}
 	var keys [][]byte
-	lines := strings.Fields(string(text))
+	var lines []string
+	for _, line := range textfile.Lines(string(text)) {
+		lines = append(lines, strings.Fields(line.Value())...)
+	}
 	for _, line := range lines {
 		key, err := base64.StdEncoding.DecodeString(line)
 		if err != nil || len(key) != 32 {

@@ -37,9 +37,9 @@ func readNotifications(c config.Notifications) (notify.Config, error) {
 	cfg := notify.Config{HidesContent: !c.Content}
 	var errs []error
 	read := func(key, file string, use func(secret string) error) {
-		text, err := textfile.Read(file)
+		secret, err := textfile.ReadSecret(file)
 		if err == nil {
-			err = use(strings.TrimSpace(string(text)))
+			err = use(secret)
 		}
 		if err != nil {
 			errs = append(errs, fmt.Errorf("notifications.%s: %w", key, err))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/config/textfile"
 	"github.com/parley-chat/parley/edge"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/signin"
@@ -82,7 +83,7 @@ func (f *configFiles) readAuth(c config.Auth, log *slog.Logger) (err error) {
 	if !c.OIDC.Enabled() {
 		return keysErr
 	}
-	secret, err := readOptionalFile(c.OIDC.SecretFile)
+	secret, err := textfile.ReadSecret(c.OIDC.SecretFile)
 	if err == nil && secret == "" && c.OIDC.SecretFile != "" {
 		err = fmt.Errorf("%s is empty: want the client secret", c.OIDC.SecretFile)
 	}

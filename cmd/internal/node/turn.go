@@ -36,7 +36,8 @@ func turnPart(n *Node) part {
 	}
 }
 
-// readTURNSecret returns the secret in a file, or "" if file is "".
+// readTURNSecret returns the secret in a file, or "" if file is "". Like a key for tokens, it is the whole text,
+// with any # in it: other nodes and relays must read the same secret.
 func readTURNSecret(file string) (string, error) {
 	secret, err := readOptionalFile(file)
 	if err == nil && file != "" && len(secret) < minTURNSecret {

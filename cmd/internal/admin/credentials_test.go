@@ -1,0 +1,48 @@
+package admin
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestCommentedOutCredentialsGrantNothing(t *testing.T) {
+	const s = "0123456789abcdef0123456789abcdef"
+	file := filepath.Join(t.TempDir(), "operators")
+	for text, want := range map[string][]string{
+		"#sasha " + s:                           nil,
+		"# sasha " + s:                          nil,
+		"#" + s:                                 nil,
+		"ann a" + s + "\n\ufeff #sasha " + s:    {"ann a" + s},
+		"# operators\nann " + s + " # a laptop": {"ann " + s},
+		s + " #ann":                             {"admin " + s},
+		"ann #" + s + " #new":                   {"ann #" + s},
+		"ann " + s + "#1":                       {"ann " + s + "#1"},
+	} {
+		require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
+		all, err := readCredentials(file, false)
+		require.NoError(t, err, "a failed reload would keep the credential: %q", text)
+		var got []string
+		for _, c := range all {
+			got = append(got, c.name+" "+string(c.secret))
+		}
+		require.Equal(t, want, got, text)
+	}
+}
+
+func TestCommandsSkipCommentsInTheirCredential(t *testing.T) {
+	const s = "0123456789abcdef0123456789abcdef"
+	for text, want := range map[string]string{
+		"# production\n#ann old" + s + "\nann " + s + " # new": s,
+		"#" + s:      "#" + s,
+		"ann #" + s:  "#" + s,
+		"# ann " + s: "",
+	} {
+		t.Setenv("PARLEY_CREDENTIAL", text)
+		got, err := credentialFromEnvironment()
+		require.NoError(t, err)
+		require.Equal(t, want, got, text)
+	}
+}
