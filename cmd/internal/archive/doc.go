@@ -8,6 +8,7 @@
 //     interrupted archive has neither, and doesn't open.
 //   - What users wrote stays text in HTML. Names yield paths that are valid on Linux, macOS and Windows, and that stay
 //     inside the archive.
+//   - No uploaded file has an extension with which a desktop or a browser would run it. The events have its real name.
 //
 // # Left to others
 //

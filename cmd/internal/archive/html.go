@@ -19,6 +19,8 @@ var templates = template.Must(template.New("").Funcs(template.FuncMap{
 	"join":  strings.Join,
 	"time":  func(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 UTC") },
 	"actor": client.Actor,
+	// An override would show gnp.exe as exe.png.
+	"fileName": strings.NewReplacer("\u202d", "\ufffd", "\u202e", "\ufffd").Replace,
 	"isPicture": func(f File) bool {
 		return slices.Contains([]string{"image/png", "image/jpeg", "image/gif", "image/webp"}, f.Type)
 	},

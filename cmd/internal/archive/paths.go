@@ -3,13 +3,14 @@ package archive
 import (
 	"net/url"
 	"path"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
 )
 
-// The sizes of the parts of a path, in bytes. Windows fails to extract paths that exceed 260 characters in all.
-const maxStem, maxExtension = 60, 16
+// maxStem is the size of a name in a path, in bytes. Windows fails to extract paths that exceed 260 characters in all.
+const maxStem = 60
 
 // FileName returns the name under which to save the archive of a user or a room.
 func FileName(subject string, created time.Time) string {
@@ -21,13 +22,34 @@ func directoryOf(c Conversation) string {
 	return "conversations/" + safeName(strings.TrimSuffix(c.Title(), " "+c.ID), maxStem) + "-" + c.ID
 }
 
-// pathOf returns the path of a file's content. Likewise, it begins with the ID.
-func pathOf(f File) string {
-	stem, extension := f.Name, ""
-	if e := path.Ext(f.Name); len(e) > 1 && len(e) <= maxExtension {
-		stem, extension = strings.TrimSuffix(f.Name, e), "."+safeName(e[1:], maxExtension)
+// inertExtensions are those of pictures, recordings, documents without macros and plain archives. Desktops and browsers
+// choose a program by the extension, and none of these runs its file, whatever the content. The extensions that do are
+// too many to list.
+var inertExtensions = strings.Fields(`
+	apng avif bmp gif heic heif jpeg jpg png tif tiff webp
+	aac flac m4a mp3 oga ogg opus wav
+	avi m4v mkv mov mp4 mpeg mpg ogv webm
+	docx json pdf pptx txt xlsx
+	7z bz2 gz tar tgz xz zip`)
+
+// extensionOf returns an inert extension for a media type. The fallback is that of text, because without a known
+// extension, Linux desktops and some browsers go by the content.
+func extensionOf(mediaType string) string {
+	if _, subtype, _ := strings.Cut(mediaType, "/"); slices.Contains(inertExtensions, subtype) {
+		return subtype
 	}
-	return "files/" + safeName(f.ID, 2*maxStem) + "-" + safeName(stem, maxStem) + extension
+	return "txt"
+}
+
+// pathOf returns the path of a file's content. Likewise, it begins with the ID. An extension that isn't inert becomes
+// part of the stem: cat.html is cat_html.png if it is a picture, and otherwise cat_html.txt.
+func pathOf(f File) string {
+	stem, extension := f.Name, extensionOf(f.Type)
+	own := path.Ext(f.Name)
+	if lower := strings.ToLower(strings.TrimPrefix(own, ".")); slices.Contains(inertExtensions, lower) {
+		stem, extension = strings.TrimSuffix(f.Name, own), lower
+	}
+	return "files/" + safeName(f.ID, 2*maxStem) + "-" + safeName(stem, maxStem) + "." + extension
 }
 
 // safeName returns a name of 1 to size bytes that has only letters, digits, hyphens and underscores.

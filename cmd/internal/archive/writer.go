@@ -77,7 +77,7 @@ func (w *Writer) writeHTML(path, template string, value any) error {
 // AddAccount adds a user's account and their profile picture, which may be empty.
 func (w *Writer) AddAccount(a Account, picture []byte, pictureType string) error {
 	if len(picture) > 0 {
-		a.Picture = "profile-picture." + safeName(strings.TrimPrefix(pictureType, "image/"), maxExtension)
+		a.Picture = "profile-picture." + extensionOf(pictureType)
 		entry, err := w.create(a.Picture)
 		if err == nil {
 			_, err = entry.Write(picture)

@@ -117,6 +117,38 @@ func TestNamesAndTextStayText(t *testing.T) {
 	require.Equal(t, "files/aa_f1-résumé_履歴書.pdf", pathOf(File{ID: "aa.f1", Name: "résumé 履歴書.pdf"}))
 }
 
+func TestNoUploadedFileCanRun(t *testing.T) {
+	type upload struct{ name, mediaType, want string }
+	uploads := []upload{
+		{"cat.html", "image/png", "cat_html.png"},
+		{"cat.png", "text/html", "cat.png"},
+		{"IMG.JPG", "image/jpeg", "IMG.jpg"},
+		{"logo.svg", "image/svg+xml", "logo_svg.txt"},
+		{"page", "text/html", "page.txt"},
+		{"a.png.exe", "", "a_png_exe.txt"},
+		{"a.exe.png", "", "a_exe.png"},
+		{"a.exe. .", "", "a_exe.txt"},
+		{"a.exe ", "", "a_exe.txt"},
+		{"a.exe::$DATA", "", "a_exe___DATA.txt"},
+		{"a\u202egnp.exe", "", "a_gnp_exe.txt"},
+	}
+	for _, e := range strings.Fields(`HTM xhtml mht svgz xml xsl hta js vbs ps1 bat cmd com scr msi lnk url scf reg chm
+		iso jar py sh command terminal app pkg dmg webloc fileloc desktop AppImage deb docm xlsm doc rtf csv`) {
+		uploads = append(uploads, upload{"a." + e, "application/" + e, "a_" + e + ".txt"})
+	}
+	for _, u := range uploads {
+		file := File{ID: "aa.f1", Name: u.name, Type: u.mediaType, Size: int64(len(markup))}
+		a := build(t, testSource{file.ID: strings.NewReader(markup)}, "html", message(1, "", file))
+		var events []Event
+		require.NoError(t, json.Unmarshal([]byte(a.read(a.Conversations[0].Pages[0])), &events))
+		require.Equal(t, "files/aa_f1-"+u.want, events[0].Files[0].Path)
+		require.Equal(t, markup, a.read(events[0].Files[0].Path))
+		require.Equal(t, u.name, events[0].Files[0].Name)
+		require.Contains(t, a.html(0), "<bdi>"+strings.ReplaceAll(u.name, "\u202e", "\ufffd")+"</bdi>")
+		require.Equal(t, "profile-picture.txt", a.File[0].Name)
+	}
+}
+
 func TestPagesSayWhatAnAdministratorDid(t *testing.T) {
 	a := build(t, nil, "ops", Event{From: event.Administrator, Kind: event.KindLeave, Text: "bob"})
 	require.Contains(t, a.html(0), "An administrator removed")
