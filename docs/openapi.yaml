@@ -1724,7 +1724,8 @@ paths:
   /v1/admin/messages/delete:
     post:
       operationId: adminDeleteMessage
-      summary: Delete a message of any conversation, and close its reports
+      summary: Delete a message, and close its reports
+      description: In a direct conversation, the message must have been reported. Otherwise the response is that for a room that doesn't exist.
       tags: [administration]
       requestBody:
         required: true

@@ -10,9 +10,9 @@ import (
 )
 
 var (
-	setupLinkRoute = route{"/setup-link", fullAccess, confidential(jsonHandler((*Backend).setupLink))}
-	resetLinkRoute = route{"/reset-link", fullAccess, confidential(jsonHandler((*Backend).resetLink))}
-	sendResetRoute = route{"/users/send-reset", fullAccess, jsonHandler((*Backend).sendReset)}
+	setupLinkRoute = route{"/setup-link", fullAccess, operatorsOnly, confidential(jsonHandler((*Backend).setupLink))}
+	resetLinkRoute = route{"/reset-link", fullAccess, notAdministrator, confidential(jsonHandler((*Backend).resetLink))}
+	sendResetRoute = route{"/users/send-reset", fullAccess, anyUser, jsonHandler((*Backend).sendReset)}
 )
 
 // Link is a one-time link.
@@ -52,15 +52,6 @@ func (b *Backend) resetLink(ctx context.Context, req userRequest) (link Link, er
 	l, err := b.accountToReset(ctx, req.User)
 	if err != nil {
 		return link, err
-	}
-	if callerOf(ctx).isAdministrator {
-		isAdministrator, err := b.Region.Logins.IsAdministrator(ctx, l.User) // the user's home may not know it yet
-		if err != nil {
-			return link, err
-		}
-		if isAdministrator || l.IsAdministrator {
-			return link, refusef(wire.CodeForbidden, "Only an operator can create a reset link for an administrator.")
-		}
 	}
 	link.URL, link.Expires, err = b.SignIn.ResetLink(ctx, l.User)
 	if errors.Is(err, accounts.ErrReadOnly) {

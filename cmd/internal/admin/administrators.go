@@ -11,46 +11,6 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// sharedRoutes are the commands that administrators may send too, on the client port. None of them may let its caller
-// read a private conversation beyond a reported message, sign in as somebody else, or change the deployment. The one
-// exception is resetLink.
-var sharedRoutes = []route{
-	auditRoute,
-	banRoute,
-	bansRoute,
-	unbanRoute,
-	botsRoute,
-	searchBotsRoute,
-	deactivateRoute,
-	reactivateRoute,
-	eraseRoute,
-	exportRoute,
-	previewExportRoute,
-	locateRoute,
-	regionsRoute,
-	reportsRoute,
-	resolveRoute,
-	deleteMessageRoute,
-	retentionRoute,
-	setRetentionRoute,
-	revokeRoute,
-	administratorsRoute,
-	promoteRoute,
-	demoteRoute,
-	resetLinkRoute,
-	sendResetRoute,
-	roomsRoute,
-	archiveRoomRoute,
-	unarchiveRoomRoute,
-	deleteRoomRoute,
-	defaultRoomsRoute,
-	setDefaultRoomRoute,
-	membersRoute,
-	setRoleRoute,
-	usersRoute,
-	moveUserRoute,
-}
-
 // administratorTimeout limits a command on the client port.
 const administratorTimeout = 15 * time.Minute
 
@@ -76,14 +36,6 @@ func callerOf(ctx context.Context) caller {
 	return c
 }
 
-// checkNotSelf keeps administrators from locking themselves out.
-func checkNotSelf(ctx context.Context, user string) error {
-	if c := callerOf(ctx); c.isAdministrator && c.name == user {
-		return refusef(wire.CodeForbidden, "You can't do this to your own account. Ask another administrator.")
-	}
-	return nil
-}
-
 // ServeAdministrator serves an authenticated user's request for the command at path, if the user is an administrator.
 // The body has been read.
 func (b *Backend) ServeAdministrator(w http.ResponseWriter, r *http.Request, user, path string, body []byte) {
@@ -105,17 +57,12 @@ func (b *Backend) ServeAdministrator(w http.ResponseWriter, r *http.Request, use
 		b.report.ServeHTTP(w, r)
 		return
 	}
-	hasPath := func(rt route) bool { return rt.path == path }
-	i := slices.IndexFunc(sharedRoutes, hasPath)
-	switch {
-	case slices.ContainsFunc(routes, hasPath):
-		fail(w, r, refusef(wire.CodeForbidden, "Only operators can do this, with parley admin."))
-		return
-	case i < 0:
+	i := slices.IndexFunc(routes, func(rt route) bool { return rt.path == path })
+	if i < 0 {
 		fail(w, r, refusef(wire.CodeNotFound, "unknown path: see GET /v1/openapi.json"))
 		return
 	}
-	rt, ctx := sharedRoutes[i], r.Context()
+	rt, ctx := routes[i], r.Context()
 	isReadOnly := rt.guard(body)
 	if !isReadOnly {
 		ctx = context.WithoutCancel(ctx) // closing the page must not leave a change half done

@@ -63,7 +63,7 @@ func send(t *testing.T, b *Backend, c caller, h handler) int {
 	t.Helper()
 	w := httptest.NewRecorder()
 	r := withCaller(httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/x", http.NoBody), c)
-	route{"/x", fullAccess, h}.serve(b, w, r, []byte(`{"user":"bob"}`))
+	route{"/x", fullAccess, anyUser, h}.serve(b, w, r, []byte(`{"user":"bob"}`))
 	return w.Code
 }
 
@@ -136,11 +136,8 @@ func TestAdministratorsGetOnlySharedCommands(t *testing.T) {
 	t.Parallel()
 	b, _ := newAuditedBackend(t)
 	status := func(user, path, body string) int { return post(t, b, user, path, body).Code }
-	for _, rt := range allRoutes() {
+	for _, rt := range routes {
 		require.Equal(t, http.StatusForbidden, status("bob", rt.path, "{}"), rt.path)
-	}
-	for _, rt := range []route{copyShardRoute, copyFilesRoute, bindRoute, unbindRoute, setupLinkRoute} {
-		require.Equal(t, http.StatusForbidden, status("ann", rt.path, "{}"), rt.path)
 	}
 	for _, path := range []string{"/wan", "/debug/pprof/", "/metrics"} {
 		require.Equal(t, http.StatusNotFound, status("ann", path, "{}"), path)
@@ -150,6 +147,14 @@ func TestAdministratorsGetOnlySharedCommands(t *testing.T) {
 	}
 	require.Equal(t, http.StatusOK, status("ann", "/audit", ""))
 	require.Empty(t, auditEntries(t, b))
+	for _, rt := range routes {
+		if rt.limits == operatorsOnly {
+			require.Equal(t, http.StatusForbidden, status("ann", rt.path, "{}"), rt.path)
+		}
+	}
+	for _, path := range []string{"/deactivate", "/erase", "/demote", "/reset-link"} {
+		require.Equal(t, http.StatusForbidden, status("ann", path, `{"user":"ann"}`), path)
+	}
 }
 
 func TestAuditLogNamesTheUserHoweverTheRequestIsWritten(t *testing.T) {
@@ -200,8 +205,10 @@ func TestOpenAPIDescribesTheSharedRoutes(t *testing.T) {
 		}
 	}
 	want := []string{ReportPath}
-	for _, rt := range sharedRoutes {
-		want = append(want, rt.path)
+	for _, rt := range routes {
+		if rt.limits != operatorsOnly {
+			want = append(want, rt.path)
+		}
 	}
 	require.ElementsMatch(t, want, described)
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/parley-chat/parley/region/retry"
 )
 
-var auditRoute = route{"/audit", readAccess, jsonHandler((*Backend).audit)}
+var auditRoute = route{"/audit", readAccess, noTarget, jsonHandler((*Backend).audit)}
 
 const (
 	// operatorAuditTimeout is how long an operator's command waits for the audit log. It must work without a leader.
@@ -88,7 +88,9 @@ func toAuditEntry(x *logpb.AuditEntry) AuditEntry {
 
 // serveAudited serves a command between two writes to the audit log, so that even a crash leaves an entry. If the
 // first one fails, an administrator's command does not run. An operator's does, because it may be the repair.
-func (b *Backend) serveAudited(rt route, w http.ResponseWriter, r *http.Request, request []byte) {
+func (b *Backend) serveAudited(
+	path string, run http.HandlerFunc, w http.ResponseWriter, r *http.Request, request []byte,
+) {
 	c, id, began := callerOf(r.Context()), rand.Text()[:16], b.Now()
 	if c.isAdministrator && len(request) > maxAudited { // the entry might leave out what matters
 		fail(w, r, refusef(wire.CodeTooLarge, "body: want at most %d bytes", maxAudited))
@@ -103,7 +105,7 @@ func (b *Backend) serveAudited(rt route, w http.ResponseWriter, r *http.Request,
 			Who:             auditText(c.name),
 			IsAdministrator: c.isAdministrator,
 			From:            r.RemoteAddr,
-			Action:          rt.path,
+			Action:          path,
 			Request:         auditText(string(request)),
 			IsFinished:      isFinished,
 			Error:           auditText(failure),
@@ -132,7 +134,7 @@ func (b *Backend) serveAudited(rt route, w http.ResponseWriter, r *http.Request,
 			}
 		}
 	}()
-	rt.handler(b, response, r)
+	run(response, r)
 	failure = response.failure()
 }
 

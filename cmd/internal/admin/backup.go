@@ -19,9 +19,9 @@ import (
 )
 
 var (
-	backupInfoRoute = route{"/shards", readAccess, jsonHandler((*Backend).backupInfo)}
-	copyShardRoute  = route{"/copy", fullAccess, (*Backend).copyShard}
-	copyFilesRoute  = route{"/copy-files", fullAccess, (*Backend).copyFiles}
+	backupInfoRoute = route{"/shards", readAccess, operatorsOnly, jsonHandler((*Backend).backupInfo)}
+	copyShardRoute  = route{"/copy", fullAccess, operatorsOnly, (*Backend).copyShard}
+	copyFilesRoute  = route{"/copy-files", fullAccess, operatorsOnly, (*Backend).copyFiles}
 )
 
 // backupInfo says what a backup of a region consists of.

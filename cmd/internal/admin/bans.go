@@ -13,9 +13,9 @@ import (
 )
 
 var (
-	banRoute   = route{"/rooms/ban", fullAccess, jsonHandler((*Backend).ban)}
-	unbanRoute = route{"/rooms/unban", fullAccess, jsonHandler((*Backend).unban)}
-	bansRoute  = route{"/rooms/bans", readAccess, jsonHandler((*Backend).bans)}
+	banRoute   = route{"/rooms/ban", fullAccess, roomsOnly | anyUser, jsonHandler((*Backend).ban)}
+	unbanRoute = route{"/rooms/unban", fullAccess, roomsOnly | anyUser, jsonHandler((*Backend).unban)}
+	bansRoute  = route{"/rooms/bans", readAccess, roomsOnly, jsonHandler((*Backend).bans)}
 	bansCall   = newRegionCall("bans", (*Backend).bansHere)
 )
 

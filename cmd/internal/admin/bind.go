@@ -9,8 +9,8 @@ import (
 )
 
 var (
-	bindRoute   = route{"/bind", fullAccess, jsonHandler((*Backend).bind)}
-	unbindRoute = route{"/unbind", fullAccess, jsonHandler((*Backend).unbind)}
+	bindRoute   = route{"/bind", fullAccess, operatorsOnly, jsonHandler((*Backend).bind)}
+	unbindRoute = route{"/unbind", fullAccess, operatorsOnly, jsonHandler((*Backend).unbind)}
 )
 
 // BindRequest names an account, and a person's ID at the OpenID provider.

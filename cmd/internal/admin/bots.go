@@ -10,8 +10,8 @@ import (
 )
 
 var (
-	botsRoute       = route{"/bots", readAccess, jsonHandler((*Backend).bots)}
-	searchBotsRoute = route{"/bots/search", readAccess, jsonHandler((*Backend).searchBots)}
+	botsRoute       = route{"/bots", readAccess, anyUser, jsonHandler((*Backend).bots)}
+	searchBotsRoute = route{"/bots/search", readAccess, noTarget, jsonHandler((*Backend).searchBots)}
 )
 
 // BotList has the bots of a user.

@@ -40,5 +40,5 @@ func TestEveryRouteIsRegistered(t *testing.T) {
 			require.Equal(t, http.StatusUnsupportedMediaType, w.Code, "%s: add %s to routes", source, match[1])
 		}
 	}
-	require.Equal(t, len(allRoutes())+1, declared, "the routes and wanRoute")
+	require.Equal(t, len(routes)+1, declared, "the routes and wanRoute")
 }

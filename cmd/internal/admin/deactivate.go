@@ -13,8 +13,8 @@ import (
 )
 
 var (
-	deactivateRoute = route{"/deactivate", fullAccess, jsonHandler((*Backend).deactivate)}
-	reactivateRoute = route{"/reactivate", fullAccess, jsonHandler((*Backend).reactivate)}
+	deactivateRoute = route{"/deactivate", fullAccess, notSelf, jsonHandler((*Backend).deactivate)}
+	reactivateRoute = route{"/reactivate", fullAccess, anyUser, jsonHandler((*Backend).reactivate)}
 )
 
 // AccountResult describes a deactivation or a reactivation.
@@ -38,7 +38,7 @@ func (b *Backend) deactivate(ctx context.Context, req userRequest) (AccountResul
 
 // deactivateAccount deactivates a user. It continues if the operator disconnects, so that no shard is left out.
 func (b *Backend) deactivateAccount(ctx context.Context, user string) error {
-	if err := cmp.Or(checkUser(user), checkNotSelf(ctx, user), b.checkClock()); err != nil {
+	if err := cmp.Or(checkUser(user), b.checkClock()); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)

@@ -11,8 +11,8 @@ import (
 )
 
 var (
-	defaultRoomsRoute   = route{"/default-rooms", readAccess, jsonHandler((*Backend).defaultRooms)}
-	setDefaultRoomRoute = route{"/default-rooms/set", fullAccess, jsonHandler((*Backend).setDefaultRoom)}
+	defaultRoomsRoute   = route{"/default-rooms", readAccess, noTarget, jsonHandler((*Backend).defaultRooms)}
+	setDefaultRoomRoute = route{"/default-rooms/set", fullAccess, roomsOnly, jsonHandler((*Backend).setDefaultRoom)}
 )
 
 // DefaultRooms has the rooms that new users join, sorted by name.

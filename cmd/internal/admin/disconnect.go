@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-var disconnectRoute = route{"/disconnect", fullAccess, jsonHandler((*Backend).disconnect)}
+var disconnectRoute = route{"/disconnect", fullAccess, operatorsOnly, jsonHandler((*Backend).disconnect)}
 
 // DisconnectResult counts the sessions that were closed.
 type DisconnectResult struct {

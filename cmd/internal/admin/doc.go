@@ -1,8 +1,8 @@
 // Package admin implements the admin API of a node, and its client.
 //
 // Each feature is one file with its route, its request and response types, its handler (a method of Backend) and its
-// client (a method of Client). The routes are listed in server.go, except those that administrators may send too, on
-// the client port: see administrators.go. A regionCall runs a part of a command in other regions.
+// client (a method of Client). The routes are listed in server.go. Administrators may send some of them too, on the
+// client port: see administrators.go. A regionCall runs a part of a command in other regions.
 //
 // # Guarantees
 //
@@ -11,6 +11,7 @@
 //   - Every operator passes the Authorizer. A read-only credential is accepted only if the route's guard says that the
 //     request changes nothing and reads no messages. Profiles need a full credential, and /metrics needs none.
 //   - An administrator's role is checked with each request. Package edge authenticates them.
+//   - Every route declares its limits on administrators, and route.serve enforces them before the handler runs.
 //   - All commands but read-only ones are logged, whatever the log level, and written to the audit log before they run.
 //     An operator's command also runs while the commit log is unavailable, and is written later.
 //   - A web page cannot call the API: requests need a JSON content type, and DNS rebinding is detected by host name.

@@ -5,6 +5,7 @@ import "context"
 var eraseRoute = route{
 	"/erase",
 	readAccessIf(func(req EraseRequest) bool { return req.OnlyCount }),
+	notSelf,
 	jsonHandler((*Backend).erase),
 }
 

@@ -14,8 +14,10 @@ import (
 )
 
 var (
-	exportRoute        = route{"/export", fullAccess, (*Backend).export}
-	previewExportRoute = route{"/export/preview", readAccess, jsonHandler((*Backend).previewExport)}
+	exportRoute        = route{"/export", fullAccess, roomsOnly | anyUser, (*Backend).export}
+	previewExportRoute = route{
+		"/export/preview", readAccess, roomsOnly | anyUser, jsonHandler((*Backend).previewExport),
+	}
 )
 
 const (

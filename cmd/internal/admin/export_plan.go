@@ -102,9 +102,6 @@ func (x *export) planRoom(ctx context.Context, room string) error {
 		return err
 	}
 	found, unreachable := x.findReplicas(ctx, replicasRequest{Room: conv.String()})
-	if len(found) > 0 && x.to.isAdministrator && found[0][0].Kind != event.ConvRoom {
-		found = nil // that two people have a direct conversation is private too
-	}
 	switch {
 	case len(found) == 0 && len(unreachable) > 0:
 		return refusef(wire.CodeUnavailable, "This room may be in %s, which is unreachable.", unreachable[0])

@@ -7,7 +7,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-var failoverRoute = route{"/failover", fullAccess, jsonHandler((*Backend).failover)}
+var failoverRoute = route{"/failover", fullAccess, operatorsOnly, jsonHandler((*Backend).failover)}
 
 // FailoverRequest names the region whose users the standby is to serve, or with Back to stop serving.
 type FailoverRequest struct {

@@ -7,7 +7,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
-var locateRoute = route{"/locate", readAccess, jsonHandler((*Backend).locate)}
+var locateRoute = route{"/locate", readAccess, anyUser, jsonHandler((*Backend).locate)}
 
 // Location says where a user is connected.
 type Location struct {

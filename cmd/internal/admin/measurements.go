@@ -16,7 +16,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-var measurementsRoute = route{"/slo", readAccess, (*Backend).measurements}
+var measurementsRoute = route{"/slo", readAccess, operatorsOnly, (*Backend).measurements}
 
 type measurementsRequest struct {
 	Since time.Time `json:"since"`

@@ -8,7 +8,7 @@ import (
 )
 
 var (
-	membersRoute = route{"/rooms/members", readAccess, jsonHandler((*Backend).members)}
+	membersRoute = route{"/rooms/members", readAccess, roomsOnly, jsonHandler((*Backend).members)}
 	membersCall  = newRegionCall("members", (*Backend).membersHere)
 )
 

@@ -8,7 +8,7 @@ import (
 )
 
 var (
-	moveUserRoute = route{"/users/move", fullAccess, jsonHandler((*Backend).moveUser)}
+	moveUserRoute = route{"/users/move", fullAccess, anyUser, jsonHandler((*Backend).moveUser)}
 	moveUserCall  = newRegionCall("move-user", (*Backend).moveUserHere)
 )
 

@@ -6,7 +6,7 @@ import (
 )
 
 var (
-	regionsRoute = route{"/regions", readAccess, jsonHandler((*Backend).regions)}
+	regionsRoute = route{"/regions", readAccess, noTarget, jsonHandler((*Backend).regions)}
 	statusCall   = newRegionCall("status", (*Backend).status)
 )
 

@@ -23,9 +23,10 @@ var (
 		"/leaving",
 		// For a whole region, only a dry run leaves the home of new users unchanged.
 		readAccessIf(func(req RehomeRequest) bool { return req.Dry || req.User != "" }),
+		operatorsOnly,
 		jsonHandler((*Backend).moveCandidates),
 	}
-	moveRoute = route{"/move", fullAccess, (*Backend).move}
+	moveRoute = route{"/move", fullAccess, operatorsOnly, (*Backend).move}
 )
 
 // RehomeRequest names the users to move, and their new home region.

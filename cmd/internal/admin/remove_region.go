@@ -16,6 +16,7 @@ import (
 var removeRegionRoute = route{
 	"/remove-region",
 	readAccessIf(func(req RemovalRequest) bool { return req.Dry }),
+	operatorsOnly,
 	(*Backend).removeRegion,
 }
 

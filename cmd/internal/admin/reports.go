@@ -12,7 +12,7 @@ import (
 )
 
 var (
-	reportsRoute = route{"/reports", fullAccess, confidential(jsonHandler((*Backend).reports))}
+	reportsRoute = route{"/reports", fullAccess, noTarget, confidential(jsonHandler((*Backend).reports))}
 	reportedCall = newRegionCall("reported", (*Backend).reportedHere)
 )
 

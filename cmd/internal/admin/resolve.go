@@ -13,8 +13,8 @@ import (
 )
 
 var (
-	resolveRoute       = route{"/reports/resolve", fullAccess, jsonHandler((*Backend).resolve)}
-	deleteMessageRoute = route{"/messages/delete", fullAccess, jsonHandler((*Backend).deleteMessage)}
+	resolveRoute       = route{"/reports/resolve", fullAccess, noTarget, jsonHandler((*Backend).resolve)}
+	deleteMessageRoute = route{"/messages/delete", fullAccess, roomsOrReported, jsonHandler((*Backend).deleteMessage)}
 	followsCall        = newRegionCall("follows", (*Backend).followsHere)
 	deleteMessageCall  = newRegionCall("delete-message", (*Backend).deleteMessageHere)
 )
@@ -100,6 +100,11 @@ func (b *Backend) deleteMessage(ctx context.Context, req messageRequest) (none s
 	}
 	if _, err := deleteMessageCall.in(ctx, b, *region, req); err != nil {
 		return none, err
+	}
+	if callerOf(ctx).isAdministrator { // who must not close the reports about themselves
+		if isReported, err := b.isReported(ctx, conv, req.Message); !isReported {
+			return none, err
+		}
 	}
 	return none, b.closeReports(ctx, conv, req.Message, outcomeDeleted)
 }

@@ -16,10 +16,11 @@ import (
 )
 
 var (
-	retentionRoute    = route{"/retention", readAccess, jsonHandler((*Backend).retention)}
+	retentionRoute    = route{"/retention", readAccess, roomsOnly, jsonHandler((*Backend).retention)}
 	setRetentionRoute = route{
 		"/retention/set",
 		readAccessIf(func(req SetRetentionRequest) bool { return req.DryRun }),
+		roomsOnly,
 		jsonHandler((*Backend).setRetention),
 	}
 	previewRetentionCall = newRegionCall("preview-retention", (*Backend).previewRetentionHere)

@@ -14,7 +14,7 @@ import (
 	"github.com/parley-chat/parley/region/retry"
 )
 
-var revokeRoute = route{"/revoke", fullAccess, jsonHandler((*Backend).revoke)}
+var revokeRoute = route{"/revoke", fullAccess, anyUser, jsonHandler((*Backend).revoke)}
 
 // RevokeRequest names a single token by its ID, or else a user for all of their tokens.
 type RevokeRequest struct {

@@ -7,9 +7,9 @@ import (
 )
 
 var (
-	administratorsRoute = route{"/administrators", readAccess, jsonHandler((*Backend).administrators)}
-	promoteRoute        = route{"/promote", fullAccess, jsonHandler((*Backend).promote)}
-	demoteRoute         = route{"/demote", fullAccess, jsonHandler((*Backend).demote)}
+	administratorsRoute = route{"/administrators", readAccess, noTarget, jsonHandler((*Backend).administrators)}
+	promoteRoute        = route{"/promote", fullAccess, anyUser, jsonHandler((*Backend).promote)}
+	demoteRoute         = route{"/demote", fullAccess, notSelf, jsonHandler((*Backend).demote)}
 )
 
 // Administrators lists the users with the administrator role, by name.
@@ -49,7 +49,7 @@ func (c *Client) Demote(ctx context.Context, user string) (AccountResult, error)
 }
 
 func (b *Backend) demote(ctx context.Context, req userRequest) (AccountResult, error) {
-	if err := cmp.Or(checkPerson(req.User), checkNotSelf(ctx, req.User), b.checkClock()); err != nil {
+	if err := cmp.Or(checkPerson(req.User), b.checkClock()); err != nil {
 		return AccountResult{}, err
 	}
 	is, err := b.Region.Logins.NeedsDemotion(ctx, req.User)

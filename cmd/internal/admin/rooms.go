@@ -12,11 +12,11 @@ import (
 
 // No route makes a room public or adds a member, since either would let an administrator read it.
 var (
-	roomsRoute         = route{"/rooms", readAccess, jsonHandler((*Backend).rooms)}
-	archiveRoomRoute   = route{"/rooms/archive", fullAccess, changeRoom(event.SettingArchived)}
-	unarchiveRoomRoute = route{"/rooms/unarchive", fullAccess, changeRoom(event.SettingUnarchived)}
-	deleteRoomRoute    = route{"/rooms/delete", fullAccess, changeRoom(event.SettingDeleted)}
-	setRoleRoute       = route{"/rooms/set-role", fullAccess, jsonHandler((*Backend).setRole)}
+	roomsRoute         = route{"/rooms", readAccess, noTarget, jsonHandler((*Backend).rooms)}
+	archiveRoomRoute   = route{"/rooms/archive", fullAccess, roomsOnly, changeRoom(event.SettingArchived)}
+	unarchiveRoomRoute = route{"/rooms/unarchive", fullAccess, roomsOnly, changeRoom(event.SettingUnarchived)}
+	deleteRoomRoute    = route{"/rooms/delete", fullAccess, roomsOnly, changeRoom(event.SettingDeleted)}
+	setRoleRoute       = route{"/rooms/set-role", fullAccess, roomsOnly | anyUser, jsonHandler((*Backend).setRole)}
 )
 
 // RoomPage is a page of the rooms of all regions, sorted by name.

@@ -8,12 +8,11 @@ import (
 	"io"
 	"net/http"
 	"net/http/pprof"
-	"slices"
 
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
-// routes are the commands that only operators may send. The others are sharedRoutes.
+// routes are all commands. Their limits say which of them administrators may send too, on the client port.
 var routes = []route{
 	backupInfoRoute,
 	copyShardRoute,
@@ -32,14 +31,48 @@ var routes = []route{
 	votersRoute,
 	databaseRowsRoute,
 	placesRoute,
+	auditRoute,
+	banRoute,
+	bansRoute,
+	unbanRoute,
+	botsRoute,
+	searchBotsRoute,
+	deactivateRoute,
+	reactivateRoute,
+	eraseRoute,
+	exportRoute,
+	previewExportRoute,
+	locateRoute,
+	regionsRoute,
+	reportsRoute,
+	resolveRoute,
+	deleteMessageRoute,
+	retentionRoute,
+	setRetentionRoute,
+	revokeRoute,
+	administratorsRoute,
+	promoteRoute,
+	demoteRoute,
+	resetLinkRoute,
+	sendResetRoute,
+	roomsRoute,
+	archiveRoomRoute,
+	unarchiveRoomRoute,
+	deleteRoomRoute,
+	defaultRoomsRoute,
+	setDefaultRoomRoute,
+	membersRoute,
+	setRoleRoute,
+	usersRoute,
+	moveUserRoute,
 }
 
-func allRoutes() []route { return slices.Concat(routes, sharedRoutes) }
-
-// route is a command of the API. All are POST requests with a JSON body.
+// route is a command of the API. All are POST requests with a JSON body. Declare it without field names, so that the
+// compiler requires its guard and its limits.
 type route struct {
 	path    string
 	guard   guard
+	limits  limits
 	handler handler
 }
 
@@ -60,7 +93,7 @@ func readAccessIf[Request any](isReadOnly func(Request) bool) guard {
 
 // isReadOnly applies the guard of the route at path. Any other path but the SLO report needs full access.
 func isReadOnly(path string, body []byte) bool {
-	for _, r := range allRoutes() {
+	for _, r := range routes {
 		if r.path == path {
 			return r.guard(body)
 		}
@@ -78,7 +111,7 @@ func Handler(b *Backend, metrics http.Handler) http.Handler {
 	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)
 	mux.HandleFunc("/debug/pprof/symbol", pprof.Symbol)
 	mux.HandleFunc("/debug/pprof/trace", pprof.Trace)
-	for _, r := range allRoutes() {
+	for _, r := range routes {
 		r.register(mux, b)
 	}
 	if b.WAN != nil {
@@ -103,14 +136,21 @@ func (rt route) register(mux *http.ServeMux, b *Backend) {
 	})
 }
 
-// serve runs the command for a request from either port, whose body has been read. It audits all that are not
-// read-only.
+// serve runs the command for a request from either port, whose body has been read. It enforces the route's limits, and
+// audits all commands that are not read-only, also those that it refuses.
 func (rt route) serve(b *Backend, w http.ResponseWriter, r *http.Request, body []byte) {
 	r.Body = io.NopCloser(bytes.NewReader(body))
-	if rt.guard(body) {
+	run := func(w http.ResponseWriter, r *http.Request) {
+		if err := b.checkLimits(r.Context(), rt, body); err != nil {
+			fail(w, r, err)
+			return
+		}
 		rt.handler(b, w, r)
+	}
+	if rt.guard(body) {
+		run(w, r)
 	} else {
-		b.serveAudited(rt, w, r, body)
+		b.serveAudited(rt.path, run, w, r, body)
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/parley-chat/parley/region/slo"
 )
 
-var statusRoute = route{"/status", readAccess, jsonHandler((*Backend).status)}
+var statusRoute = route{"/status", readAccess, operatorsOnly, jsonHandler((*Backend).status)}
 
 // Status is the state of a region and its links, as seen by one of its nodes.
 type Status struct {

@@ -6,7 +6,9 @@ import (
 	"github.com/parley-chat/parley/cluster"
 )
 
-var finalizeUpgradeRoute = route{"/finalize-upgrade", fullAccess, jsonHandler((*Backend).finalizeUpgrade)}
+var finalizeUpgradeRoute = route{
+	"/finalize-upgrade", fullAccess, operatorsOnly, jsonHandler((*Backend).finalizeUpgrade),
+}
 
 // FinalizeUpgrade switches the region's commit log to the new entry version, and returns the state of each shard.
 func (c *Client) FinalizeUpgrade(ctx context.Context) ([]cluster.Voters, error) {

@@ -14,7 +14,7 @@ import (
 )
 
 var (
-	usersRoute = route{"/users", readAccess, jsonHandler((*Backend).users)}
+	usersRoute = route{"/users", readAccess, noTarget, jsonHandler((*Backend).users)}
 	usersCall  = newRegionCall("users", (*Backend).usersHere)
 )
 

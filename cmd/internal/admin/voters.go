@@ -17,6 +17,7 @@ import (
 var votersRoute = route{
 	"/voters",
 	readAccessIf(func(req VotersChange) bool { return req == VotersChange{} }),
+	operatorsOnly,
 	jsonHandler((*Backend).voters),
 }
 

@@ -6,7 +6,7 @@ import (
 )
 
 // wanRoute is served only by the nodes of parley dev, so it is not in routes.
-var wanRoute = route{"/wan", fullAccess, jsonHandler((*Backend).changeWAN)}
+var wanRoute = route{"/wan", fullAccess, operatorsOnly, jsonHandler((*Backend).changeWAN)}
 
 // WANChange is a change to the emulated network between regions.
 type WANChange struct {

@@ -9,8 +9,8 @@ import (
 )
 
 var (
-	placesRoute       = route{"/places", readAccess, jsonHandler((*Backend).places)}
-	databaseRowsRoute = route{"/where", readAccess, jsonHandler((*Backend).databaseRows)}
+	placesRoute       = route{"/places", readAccess, operatorsOnly, jsonHandler((*Backend).places)}
+	databaseRowsRoute = route{"/where", readAccess, operatorsOnly, jsonHandler((*Backend).databaseRows)}
 )
 
 // PlacesRequest names either a user or a room.
