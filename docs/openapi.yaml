@@ -1679,7 +1679,7 @@ paths:
           application/json:
             schema: { type: object, required: [room, user], properties: { room: { $ref: '#/components/schemas/conv' }, user: { type: string } } }
       responses:
-        '200': { description: Success, content: { application/json: { schema: { type: object } } } }
+        '200': { description: Success, content: { application/json: { schema: { type: object, properties: { unknown: { type: boolean, description: No region knows the user } } } } } }
         default: { $ref: '#/components/responses/problem' }
   /v1/admin/rooms/bans:
     post:
@@ -1900,7 +1900,7 @@ components:
       name: conv
       in: path
       required: true
-      description: A conversation ID, or `@` followed by a username for a direct conversation
+      description: A conversation ID, or `@` followed by a username in any case for a direct conversation
       schema: { type: string }
       examples:
         room: { value: b0010203-0405-4607-8809-0a0b0c0d0e0f }

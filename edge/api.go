@@ -47,6 +47,11 @@ func (s *Server) Authenticate(ctx context.Context, token string) (api.Caller, *w
 // WriteError responds with an error of the HTTP API. It is for Config.Admin and Config.Export.
 func WriteError(w http.ResponseWriter, e *wire.Error) { api.WriteError(w, e) }
 
+// ResolveUser implements api.Server.
+func (s *Server) ResolveUser(ctx context.Context, name string) (string, error) {
+	return s.region.Bindings.ResolveUser(ctx, name)
+}
+
 // FramePolicy implements api.Server.
 func (*Server) FramePolicy(frame string) policy.Policy { return request.PolicyOf(frame) }
 

@@ -67,7 +67,26 @@ PARLEY_CREDENTIAL environment variable, or from the file that PARLEY_CREDENTIAL_
 		newWAN(api),
 		newWhere(api),
 	)
+	for _, command := range c.Commands() {
+		resolveUserFlag(command, api)
+	}
 	return c
+}
+
+// resolveUserFlag completes a command that has --user. If the node takes the name for that of a user in another case,
+// the command says so, and continues with that user.
+func resolveUserFlag(c *cobra.Command, api *admin.Client) {
+	flag := c.Flags().Lookup("user")
+	if flag == nil {
+		return
+	}
+	c.Flags().BoolVar(&api.IsExact, "exact", false, "don't match --user to a username in another case")
+	c.PreRun = func(cmd *cobra.Command, _ []string) {
+		api.OnResolved = func(user string) {
+			notef(cmd, "note: no user is named %s, so this applies to %s", flag.Value, user)
+			_ = flag.Value.Set(user) // a string can't fail
+		}
+	}
 }
 
 // addAdminFlag adds the flag that selects the node for api.

@@ -122,13 +122,17 @@ func newUnban(api *admin.Client) *cobra.Command {
 
 // banCommand completes a command that changes a ban.
 func banCommand(
-	change func(ctx context.Context, room, user string) error, done string, c *cobra.Command,
+	change func(ctx context.Context, room, user string) (admin.BanResult, error), done string, c *cobra.Command,
 ) *cobra.Command {
 	var room, user string
 	c.Args = cobra.NoArgs
 	c.RunE = func(cmd *cobra.Command, _ []string) error {
-		if err := change(cmd.Context(), room, user); err != nil {
+		r, err := change(cmd.Context(), room, user)
+		if err != nil {
 			return err
+		}
+		if r.Unknown {
+			warnUnknownUser(cmd, user)
 		}
 		return printf(cmd, "%s %s\n", done, user)
 	}

@@ -34,6 +34,23 @@ func TestCommandsSendTheirCredential(t *testing.T) {
 	}
 }
 
+func TestCommandSaysWhichUserItActedOn(t *testing.T) {
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Header.Get("Parley-Exact-User") == "true" {
+			_, _ = io.WriteString(w, `{"unknown":true}`)
+			return
+		}
+		w.Header().Set("Parley-User", "dana")
+		_, _ = io.WriteString(w, "{}")
+	}))
+	defer node.Close()
+	resolved := parley(t, "admin", "deactivate", "--user", "Dana", "--admin", node.URL)
+	require.Equal(t, "deactivated: dana\n", resolved.Out)
+	require.Equal(t, "note: no user is named Dana, so this applies to dana\n", resolved.Errors)
+	exact := parley(t, "admin", "unban", "--room", "r", "--user", "Dana", "--exact", "--admin", node.URL)
+	require.Contains(t, exact.Errors, "user Dana has never signed in")
+}
+
 func TestDryRehomeListsWhoWouldStay(t *testing.T) {
 	req := admin.RehomeRequest{From: "eu-west", To: "us-east", Dry: true}
 	text := describeDryRehome(req, admin.MoveCandidates{People: []string{"ann"}, Refused: []string{"ben is in a room"}})

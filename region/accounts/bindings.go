@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -20,7 +19,7 @@ import (
 )
 
 const (
-	// askBindingsTimeout is how long a person's first sign-in waits for the other regions.
+	// askBindingsTimeout is how long a person's first sign-in, or ResolveUser, waits for the other regions.
 	askBindingsTimeout = 2 * time.Second
 	// otherShardsTimeout is how long a sign-in waits for shards that it can do without.
 	otherShardsTimeout = 250 * time.Millisecond
@@ -209,6 +208,27 @@ func selectByName(name string, ignoreCase bool, known []*logpb.Binding) (*logpb.
 	return matches[0], nil
 }
 
+// askOthers returns the bindings that q selects in the other regions. With an error, it returns those of the regions
+// that have answered.
+func (bs *Bindings) askOthers(ctx context.Context, q *logpb.BindingsQuery) ([]*logpb.Binding, error) {
+	if bs.remote == nil {
+		return nil, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, askBindingsTimeout)
+	defer cancel()
+	names := bs.peers.Names()
+	answers := make([][]*logpb.Binding, len(names))
+	var asking errgroup.Group
+	for i, name := range names {
+		asking.Go(func() (err error) {
+			answers[i], err = bs.remote.Bindings(ctx, name, q)
+			return err
+		})
+	}
+	err := asking.Wait()
+	return slices.Concat(answers...), err
+}
+
 // addOthersBindings adds what the other regions know, because this region may be behind or may have lost its log. The
 // result has one binding per account. Regions that do not answer are skipped, so that people can sign in during a
 // partition: the logs settle a conflict afterward.
@@ -218,16 +238,8 @@ func (bs *Bindings) addOthersBindings(
 	if bs.remote == nil {
 		return known, nil
 	}
-	askCtx, cancel := context.WithTimeout(ctx, askBindingsTimeout)
-	defer cancel()
-	names := bs.peers.Names()
-	answers := make([][]*logpb.Binding, len(names))
-	var asking sync.WaitGroup
-	for i, name := range names {
-		asking.Go(func() { answers[i], _ = bs.remote.Bindings(askCtx, name, q) })
-	}
-	asking.Wait()
-	known = append(known, slices.Concat(answers...)...)
+	others, _ := bs.askOthers(ctx, q)
+	known = append(known, others...)
 	// This region may know that the account has changed hands since.
 	if b := bindingOf(q.GetSubject(), known); b != nil {
 		own, err := bs.Binding(ctx, b.GetUser())

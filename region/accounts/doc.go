@@ -1,7 +1,8 @@
 // Package accounts manages what the regions store about a user, other than their home and their conversations.
 //
 //   - Accounts deactivates users, revokes tokens, lists bots and stores notification settings.
-//   - Bindings selects the account of a person whom an OpenID provider has authenticated.
+//   - Bindings selects the account of a person whom an OpenID provider has authenticated, and the one that a typed
+//     username means.
 //   - Logins has built-in accounts, with their credentials, devices and one-time links, and the administrator role.
 //   - Directory has profiles and contacts.
 //   - Eraser erases a user's content in all regions.

@@ -37,16 +37,19 @@ type Ban struct {
 	Time time.Time `json:"time"`
 }
 
+// BanResult describes a change of a ban.
+type BanResult struct {
+	Unknown bool `json:"unknown,omitempty"` // no region knows the user
+}
+
 // Ban removes a user and their bots from a room, and keeps them out.
-func (c *Client) Ban(ctx context.Context, room, user string) error {
-	_, err := call[struct{}](ctx, c, banRoute, banRequest{room, user})
-	return err
+func (c *Client) Ban(ctx context.Context, room, user string) (BanResult, error) {
+	return call[BanResult](ctx, c, banRoute, banRequest{room, user})
 }
 
 // Unban lifts a ban, whoever has imposed it.
-func (c *Client) Unban(ctx context.Context, room, user string) error {
-	_, err := call[struct{}](ctx, c, unbanRoute, banRequest{room, user})
-	return err
+func (c *Client) Unban(ctx context.Context, room, user string) (BanResult, error) {
+	return call[BanResult](ctx, c, unbanRoute, banRequest{room, user})
 }
 
 // Bans returns a page of the users who are banned from a room.
@@ -68,12 +71,17 @@ func (b *Backend) ban(ctx context.Context, req banRequest) (none struct{}, err e
 	return none, b.Region.Rooms.Administer(ctx, conv, event.BanSetting(req.User, true))
 }
 
-func (b *Backend) unban(ctx context.Context, req banRequest) (none struct{}, err error) {
+func (b *Backend) unban(ctx context.Context, req banRequest) (result BanResult, err error) {
 	conv, err := parseRoom(req.Room)
 	if err = cmp.Or(err, checkUser(req.User)); err != nil {
-		return none, err
+		return result, err
 	}
-	return none, b.Region.Rooms.Administer(ctx, conv, event.BanSetting(req.User, false))
+	if err := b.Region.Rooms.Administer(ctx, conv, event.BanSetting(req.User, false)); err != nil {
+		return result, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, otherRegionsTimeout)
+	defer cancel()
+	return BanResult{Unknown: b.isUnknown(ctx, req.User)}, nil
 }
 
 func (b *Backend) bans(ctx context.Context, req MembersRequest) (*BanPage, error) {

@@ -19,6 +19,11 @@ import (
 type Client struct {
 	URL  string       // of the node's admin listener
 	HTTP *http.Client // nil for http.DefaultClient
+
+	// IsExact keeps the node from taking a username for that of a user in another case.
+	IsExact bool
+	// OnResolved is called with that user if the node does so. It may be nil.
+	OnResolved func(user string)
 }
 
 // DefaultURL is the admin listener of a local node with the default settings.
@@ -78,6 +83,9 @@ func (c *Client) post(ctx context.Context, r route, req any) (io.ReadCloser, err
 		return nil, err
 	}
 	request.Header.Set("Content-Type", "application/json")
+	if c.IsExact {
+		request.Header.Set(exactUserHeader, "true")
+	}
 	secret, err := credentialFromEnvironment()
 	if err != nil {
 		return nil, err
@@ -88,6 +96,9 @@ func (c *Client) post(ctx context.Context, r route, req any) (io.ReadCloser, err
 	response, err := cmp.Or(c.HTTP, http.DefaultClient).Do(request)
 	if err != nil {
 		return nil, fmt.Errorf("cannot reach the node in --admin (any node in the region will do): %w", err)
+	}
+	if user := response.Header.Get(userHeader); user != "" && c.OnResolved != nil {
+		c.OnResolved(user)
 	}
 	if response.StatusCode < 300 {
 		return response.Body, nil

@@ -12,6 +12,7 @@
 //     request changes nothing and reads no messages. Profiles need a full credential, and /metrics needs none.
 //   - An administrator's role is checked with each request. Package edge authenticates them.
 //   - Every route declares its limits on administrators, and route.serve enforces them before the handler runs.
+//     It also resolves the field "user" of every request, so handlers get exact usernames.
 //   - All commands but read-only ones are logged, whatever the log level, and written to the audit log before they run.
 //     An operator's command also runs while the commit log is unavailable, and is written later.
 //   - A web page cannot call the API: requests need a JSON content type, and DNS rebinding is detected by host name.

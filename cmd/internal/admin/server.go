@@ -136,12 +136,16 @@ func (rt route) register(mux *http.ServeMux, b *Backend) {
 	})
 }
 
-// serve runs the command for a request from either port, whose body has been read. It enforces the route's limits, and
-// audits all commands that are not read-only, also those that it refuses.
+// serve runs the command for a request from either port, whose body has been read. It resolves the user, enforces the
+// route's limits, and audits all commands that are not read-only, also those that it refuses.
 func (rt route) serve(b *Backend, w http.ResponseWriter, r *http.Request, body []byte) {
+	body, err := b.resolveUser(w, r, body)
 	r.Body = io.NopCloser(bytes.NewReader(body))
 	run := func(w http.ResponseWriter, r *http.Request) {
-		if err := b.checkLimits(r.Context(), rt, body); err != nil {
+		if err == nil {
+			err = b.checkLimits(r.Context(), rt, body)
+		}
+		if err != nil {
 			fail(w, r, err)
 			return
 		}

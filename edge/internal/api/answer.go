@@ -49,3 +49,12 @@ func (a answer) err() *wire.Error {
 	}
 	return &wire.Error{Code: wire.CodeInternal, Message: "failed to decode the session's response"}
 }
+
+// conversation decodes the answer to an info or create frame.
+func (a answer) conversation() (*wire.Conversation, *wire.Error) {
+	frame, err := wire.DecodeServer(a.frame)
+	if conversation, ok := frame.(*wire.Conversation); ok && err == nil {
+		return conversation, nil
+	}
+	return nil, &wire.Error{Code: wire.CodeInternal, Message: "failed to decode the conversation"}
+}

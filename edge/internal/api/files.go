@@ -82,7 +82,7 @@ func (h *handler) serveFileURL(w http.ResponseWriter, r *http.Request) {
 			return answer{}, failure
 		}
 		all.set("file", r.PathValue("id"))
-		return s.request(ctx, wire.TypeFile, all)
+		return h.exchangeFrame(r, s, wire.TypeFile, all)
 	})
 	if failure != nil {
 		writeError(w, failure)

@@ -3,7 +3,6 @@ package api
 import (
 	"encoding/json"
 	"net/http"
-	"strings"
 
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
@@ -27,7 +26,6 @@ type exchange func(s *tokenSession, r *http.Request, frame string, fields frameF
 var exchanges = map[string]exchange{
 	wire.TypeCreate: (*tokenSession).create,
 	wire.TypeMark:   (*tokenSession).markRead,
-	wire.TypeSend:   (*tokenSession).send,
 	wire.TypeTyping: (*tokenSession).sendWithoutResponse,
 	wire.TypeWatch:  (*tokenSession).getPresence,
 }
@@ -41,10 +39,7 @@ func (h *handler) serveRoute(w http.ResponseWriter, r *http.Request, t *FrameRou
 				return a, failure
 			}
 		}
-		if exchange := exchanges[t.Frame]; exchange != nil {
-			return exchange(s, r, t.Frame, fields)
-		}
-		return s.request(r.Context(), t.Frame, fields)
+		return h.exchangeFrame(r, s, t.Frame, fields)
 	})
 	switch {
 	case failure != nil:
@@ -55,6 +50,23 @@ func (h *handler) serveRoute(w http.ResponseWriter, r *http.Request, t *FrameRou
 	default:
 		write(w, "application/json", http.StatusOK, a.body)
 	}
+}
+
+// exchangeFrame returns the answer to a request's frame. The first message to a user creates the direct conversation.
+func (h *handler) exchangeFrame(
+	r *http.Request, s *tokenSession, frame string, fields frameFields,
+) (answer, *wire.Error) {
+	a, failure := h.inConversation(r, s, fields, func() (answer, *wire.Error) {
+		if exchange := exchanges[frame]; exchange != nil {
+			return exchange(s, r, frame, fields)
+		}
+		return s.request(r.Context(), frame, fields)
+	})
+	name, isMissing := missingDirect(r, failure)
+	if isMissing && frame == wire.TypeSend && string(fields["kind"]) == `"message"` {
+		return s.sendFirst(r.Context(), name, fields)
+	}
+	return a, failure
 }
 
 // withSession calls do with the session of the request's token, to send a type of frame. If the session ends meanwhile,
@@ -116,21 +128,4 @@ func (s *tokenSession) create(r *http.Request, frame string, fields frameFields)
 		fields.set("kind", "room")
 	}
 	return s.request(r.Context(), frame, fields)
-}
-
-// send sends a message, or a change of one. The first message to a user creates the direct conversation.
-func (s *tokenSession) send(r *http.Request, frame string, fields frameFields) (answer, *wire.Error) {
-	ctx := r.Context()
-	a, failure := s.request(ctx, frame, fields)
-	other, isDirect := strings.CutPrefix(r.PathValue("conv"), "@")
-	if failure != nil && failure.Code == wire.CodeNotFound && isDirect && string(fields["kind"]) == `"message"` {
-		direct := make(frameFields)
-		direct.set("kind", "dm")
-		direct.set("members", []string{other})
-		if _, failure := s.request(ctx, wire.TypeCreate, direct); failure != nil {
-			return answer{}, failure
-		}
-		return s.request(ctx, frame, fields)
-	}
-	return a, failure
 }

@@ -22,6 +22,9 @@ type Server interface {
 	Admit(r *http.Request, isDoubled bool) (release func(), err error)
 	// Authenticate checks that a token is valid and not revoked.
 	Authenticate(ctx context.Context, token string) (Caller, *wire.Error)
+	// ResolveUser returns the user whom a typed username means, or else the name itself. It also finds users whom the
+	// directory hides, so neither its result nor its error is for clients.
+	ResolveUser(ctx context.Context, name string) (string, error)
 	// FramePolicy returns the policy of a type of frame.
 	FramePolicy(frame string) policy.Policy
 	// Node returns the name of the node.

@@ -58,7 +58,7 @@ func (h *handler) serveConversationStream(w http.ResponseWriter, r *http.Request
 		failure = pathFields(r, fields, session.user)
 		var info answer
 		if failure == nil {
-			info, failure = session.request(ctx, wire.TypeInfo, frameFields{"conv": fields["conv"]})
+			info, failure = h.exchangeFrame(r.WithContext(ctx), session, wire.TypeInfo, fields)
 		}
 		h.sessions.release(session)
 		if failure == nil {
@@ -71,10 +71,9 @@ func (h *handler) serveConversationStream(w http.ResponseWriter, r *http.Request
 
 // streamAfter streams a conversation from the client's cursor on, or from the head in info.
 func (h *handler) streamAfter(w http.ResponseWriter, r *http.Request, info answer) {
-	frame, err := wire.DecodeServer(info.frame)
-	conversation, ok := frame.(*wire.Conversation)
-	if err != nil || !ok {
-		writeError(w, &wire.Error{Code: wire.CodeInternal, Message: "failed to decode the conversation"})
+	conversation, failure := info.conversation()
+	if failure != nil {
+		writeError(w, failure)
 		return
 	}
 	s := &stream{conv: conversation.ID, cursor: conversation.Head}
@@ -83,6 +82,7 @@ func (h *handler) streamAfter(w http.ResponseWriter, r *http.Request, info answe
 		cursor = r.URL.Query().Get("after")
 	}
 	if cursor != "" {
+		var err error
 		if s.cursor, err = event.ParseCursor(cursor); err != nil {
 			writeError(w, &wire.Error{Code: wire.CodeBadRequest, Message: "Last-Event-ID: " + err.Error()})
 			return

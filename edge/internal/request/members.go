@@ -67,8 +67,12 @@ func addMembers(ctx context.Context, s *Session, f *wire.Add) (wire.ServerFrame,
 }
 
 func removeMembers(ctx context.Context, s *Session, f *wire.Remove) (wire.ServerFrame, error) {
-	members := make([]*logpb.Member, len(f.Users))
-	for i, name := range f.Users {
+	users, err := s.usernames(ctx, f.Users...)
+	if err != nil {
+		return nil, err
+	}
+	members := make([]*logpb.Member, len(users))
+	for i, name := range users {
 		members[i] = &logpb.Member{User: name}
 	}
 	change := &logpb.ConversationChange{Conv: f.Conv[:], By: s.User, Members: members}
@@ -76,8 +80,12 @@ func removeMembers(ctx context.Context, s *Session, f *wire.Remove) (wire.Server
 }
 
 func setRole(ctx context.Context, s *Session, f *wire.Role) (wire.ServerFrame, error) {
-	members := make([]*logpb.Member, len(f.Users))
-	for i, name := range f.Users {
+	users, err := s.usernames(ctx, f.Users...)
+	if err != nil {
+		return nil, err
+	}
+	members := make([]*logpb.Member, len(users))
+	for i, name := range users {
 		members[i] = &logpb.Member{User: name, Role: f.Role}
 	}
 	return changeRoom(ctx, s, f.ID, f.Conv, &logpb.ConversationChange{Kind: event.KindRole, Members: members})

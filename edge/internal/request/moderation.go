@@ -62,18 +62,24 @@ func report(ctx context.Context, s *Session, f *wire.Report) (wire.ServerFrame, 
 }
 
 func ban(ctx context.Context, s *Session, f *wire.Ban) (wire.ServerFrame, error) {
-	return changeBan(ctx, s, f.ID, f.Conv, event.BanSetting(f.User, true))
+	return changeBan(ctx, s, f.ID, f.Conv, f.User, true)
 }
 
 func unban(ctx context.Context, s *Session, f *wire.Unban) (wire.ServerFrame, error) {
-	return changeBan(ctx, s, f.ID, f.Conv, event.BanSetting(f.User, false))
+	return changeBan(ctx, s, f.ID, f.Conv, f.User, false)
 }
 
-func changeBan(ctx context.Context, s *Session, id uint64, conv event.Conv, setting string) (wire.ServerFrame, error) {
+func changeBan(
+	ctx context.Context, s *Session, id uint64, conv event.Conv, name string, isBanned bool,
+) (wire.ServerFrame, error) {
 	if err := checkManagesBans(ctx, s, conv); err != nil { // the log checks too, but speaks of settings
 		return nil, err
 	}
-	return configureRoom(ctx, s, id, conv, setting)
+	users, err := s.usernames(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	return configureRoom(ctx, s, id, conv, event.BanSetting(users[0], isBanned))
 }
 
 func checkManagesBans(ctx context.Context, s *Session, conv event.Conv) error {

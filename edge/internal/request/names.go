@@ -1,6 +1,7 @@
 package request
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -137,6 +138,30 @@ func (s *Session) membersNamed(ctx context.Context, names []string, hasDisplayNa
 		}
 	}
 	return s.Region.Homes.ResolveMembers(ctx, users, event.RoleMember)
+}
+
+// usernames returns the users whom typed usernames mean, for a change to a room's members or bans. A name that matches
+// nobody or can't be looked up stays as it is, so that a change with exact names depends only on the room's shard.
+func (s *Session) usernames(ctx context.Context, names ...string) ([]string, error) {
+	r := &nameResolver{Session: s, directory: s.Directory(), exists: s.isKnownHere}
+	users := slices.Clone(names)
+	for i, name := range names {
+		if name == s.User || r.lookups == maxDirectoryLookups {
+			continue
+		}
+		user, err := r.resolve(ctx, name)
+		if ambiguous := (*state.Refusal)(nil); !errors.As(err, &ambiguous) && (user == "" || user == name) {
+			continue
+		}
+		switch isExact, homeErr := s.isRegistered(ctx, name); { // only another region may know them
+		case isExact:
+		case homeErr != nil || err != nil:
+			return nil, cmp.Or(homeErr, err)
+		default:
+			users[i] = user
+		}
+	}
+	return users, nil
 }
 
 // isRegistered reports whether any region knows a user.

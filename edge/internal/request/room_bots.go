@@ -73,7 +73,11 @@ func revokeBot(ctx context.Context, s *Session, f *wire.RevokeBot) (wire.ServerF
 	case !state.IsBot(f.User):
 		return nil, refusal(state.BadRequest, "user: %s: want a bot's username, such as alice:monitor", f.User)
 	}
-	bot, err := s.findBot(ctx, f.User)
+	users, err := s.usernames(ctx, f.User)
+	if err != nil {
+		return nil, err
+	}
+	bot, err := s.findBot(ctx, users[0])
 	switch {
 	case err != nil:
 		return nil, err
@@ -83,7 +87,7 @@ func revokeBot(ctx context.Context, s *Session, f *wire.RevokeBot) (wire.ServerF
 		return nil, refusal(state.Conflict, "This bot also works in other rooms. Remove it from this room instead.")
 	}
 	// First, so that the room shows who did it, and a request that fails halfway can be repeated.
-	remove := &logpb.ConversationChange{Conv: f.Conv[:], By: s.User, Members: []*logpb.Member{{User: f.User}}}
+	remove := &logpb.ConversationChange{Conv: f.Conv[:], By: s.User, Members: []*logpb.Member{{User: users[0]}}}
 	if _, err := s.Region.ShardOf(f.Conv).Execute(ctx, &logpb.Command{RemoveMembers: remove}); err != nil {
 		return nil, err
 	}

@@ -1,0 +1,87 @@
+package scenarios
+
+import (
+	"net/http"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/cmd/internal/admin"
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/event"
+)
+
+func TestCommandsTakeAUsernameInAnyCase(t *testing.T) {
+	run(t, twoRegions, func(t *testing.T, w *world) {
+		w.bb.nodes.SignIn("dana")
+		w.bb.nodes.SignIn("Eve")
+		w.aa.nodes.SignIn("eve")
+		api := w.aa.nodes.Admin()
+		deactivate := func(typed string) bool {
+			result, err := api.Deactivate(w.ctx, typed)
+			require.NoError(t, err)
+			return result.Unknown
+		}
+		isDeactivated := func(user string) bool {
+			l, err := api.Locate(w.ctx, user)
+			require.NoError(t, err)
+			return l.Deactivated
+		}
+		require.False(t, deactivate("Dana"))
+		require.True(t, isDeactivated("dana"))
+		audit, err := api.Audit(w.ctx, admin.PageRequest{})
+		require.NoError(t, err)
+		require.JSONEq(t, `{"user":"dana"}`, audit.Entries[0].Request)
+
+		_, err = api.Deactivate(w.ctx, "EVE")
+		require.ErrorContains(t, err, "want one of Eve, eve")
+		require.False(t, deactivate("Eve"))
+		require.True(t, isDeactivated("Eve"))
+		require.False(t, isDeactivated("eve"), "the exact name wins, also from another region")
+		require.True(t, deactivate("Newcomer"))
+
+		w.aa.addAdministrator("a0")
+		require.Contains(t, w.aa.administer("a0", "/deactivate", map[string]any{"user": "A0"}), "your own account")
+
+		w.Cut("aa", "bb")
+		w.waitUntilUnreachable(w.aa, "bb")
+		_, err = api.Deactivate(w.ctx, "A0")
+		require.ErrorContains(t, err, "did you mean a0?")
+		require.False(t, isDeactivated("a0"))
+		deactivate("Stranger")
+		deactivate("a0")
+		require.True(t, isDeactivated("a0"))
+	})
+}
+
+func TestRoutesTakeAUsernameInAnyCase(t *testing.T) {
+	run(t, twoRegions, func(t *testing.T, w *world) {
+		ann, bob := w.aa.user("ann"), w.bb.user("bob")
+		messages := func(method, name string, body map[string]any) string {
+			return w.aa.overHTTP("ann", method, "/v1/conversations/@"+name+"/messages", body)
+		}
+		require.Regexp(t, "^404", messages(http.MethodGet, "Bob", nil))
+		for _, text := range []string{"first", "second"} {
+			require.Regexp(t, "^200", messages(http.MethodPost, "Bob", map[string]any{"text": text}))
+			bob.WaitFor(event.Direct("ann", "bob"), text)
+		}
+		require.Contains(t, messages(http.MethodGet, "BOB", nil), "second")
+
+		room := ann.CreateRoom("tea", bob)
+		require.NoError(t, ann.Role(w.ctx, room, event.RoleOwner, "Bob"))
+		require.NoError(t, ann.Role(w.ctx, room, event.RoleMember, "Bob"))
+		require.NoError(t, ann.Remove(w.ctx, room, "Bob"))
+		require.NoError(t, ann.Ban(w.ctx, room, "Bob"))
+		bans, err := ann.Bans(w.ctx, wire.ListBans{Conv: room})
+		require.NoError(t, err)
+		require.Equal(t, "bob", bans.Bans[0].User)
+		require.NoError(t, ann.Unban(w.ctx, room, "BOB"))
+		require.NoError(t, ann.Add(w.ctx, room, "bob"))
+
+		other := w.bb.nodes.SignIn("Bob")
+		require.Regexp(t, "^404", messages(http.MethodGet, "Bob", nil), "the exact name wins")
+		require.Regexp(t, "^200", messages(http.MethodPost, "Bob", map[string]any{"text": "third"}))
+		other.WaitFor(event.Direct("ann", "Bob"), "third")
+		require.Error(t, ann.Remove(w.ctx, room, "Bob"))
+	})
+}
