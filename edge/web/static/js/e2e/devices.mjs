@@ -3,7 +3,7 @@
 import { h, Rows } from '../shared/dom.mjs';
 import { when } from '../shared/format.mjs';
 import { dialog, form } from '../views/view_dialog.mjs';
-import { button, codeBlock, confirmed } from './parts.mjs';
+import { betaNote, button, codeBlock, confirmed } from './parts.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Encryption } from './protocol.mjs' */
@@ -43,7 +43,8 @@ export function manageDevices(client, e2e, onReset) {
     h('p', {}, 'These devices can read your encrypted conversations. Remove any that you no longer use.'),
     list,
     h('p', { class: 'hint' }, 'To add a device, sign in on it and open an encrypted conversation.'),
-    h('p', { class: 'hint' }, 'Recovery code lost or exposed? ', button('Reset your keys', reset)));
+    h('p', { class: 'hint' }, 'Recovery code lost or exposed? ', button('Reset your keys', reset)),
+    betaNote());
   const update = () => {
     if (e2e.status !== 'ready') box.close();
     const devices = e2e.devices().filter(({ revoked }) => !revoked);

@@ -3,6 +3,10 @@
 import { h } from '../shared/dom.mjs';
 import { dialog, form } from '../views/view_dialog.mjs';
 
+/** @returns {HTMLElement} */
+export const betaNote = () => h('p', { class: 'hint' },
+  'End-to-end encryption is in beta. It hasn’t had an independent security audit yet.');
+
 /**
  * Returns a code in groups, which are easy to compare and to read aloud.
  * @param {string} code

@@ -3,7 +3,7 @@
 import { avatar, h, Rows, setText } from '../shared/dom.mjs';
 import { dialog, form, toggle } from '../views/view_dialog.mjs';
 import { ACCESS } from './advice.mjs';
-import { button, codeBlock } from './parts.mjs';
+import { betaNote, button, codeBlock } from './parts.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Conversation } from '../state/conversation.mjs' */
@@ -69,7 +69,8 @@ export function fillTab(client, keyring, el, c) {
   el.replaceChildren(
     h('p', { class: 'hint' }, 'Messages and files here are end-to-end encrypted. The server can still see ',
       `who is here, who writes or is mentioned, and when${c.direct ? '' : ', and the room’s name and topic'}.`),
-    h('section', {}, h('h3', {}, 'Who can read'), list, status, problem));
+    h('section', {}, h('h3', {}, 'Who can read'), list, status, problem),
+    betaNote());
   return () => {
     const members = keyring.members.get(c.id);
     if (members && members !== checked) check(members);

@@ -3,7 +3,7 @@
 import { copy } from '../shared/clipboard.mjs';
 import { h, setText } from '../shared/dom.mjs';
 import { actionRow, dialog, field, form } from '../views/view_dialog.mjs';
-import { button, codeBlock } from './parts.mjs';
+import { betaNote, button, codeBlock } from './parts.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Encryption } from './protocol.mjs' */
@@ -94,7 +94,8 @@ export class Setup {
   #first() {
     this.#show('Set up encryption', form('Continue', () => this.#createKeys(() => this.#e2e.setUp(thisDevice())),
       h('p', {}, 'Messages in encrypted conversations can be read only on their members’ devices.'),
-      h('p', {}, 'Parley will create keys on this device, and give you a recovery code in case you lose it.')));
+      h('p', {}, 'Parley will create keys on this device, and give you a recovery code in case you lose it.'),
+      betaNote()));
   }
 
   #choose() {

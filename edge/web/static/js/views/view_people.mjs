@@ -12,8 +12,8 @@ export function newConversation(client, onOpen, isPublic = false) {
   const name = field('Room name', 'Leave blank to start a direct message.', nameProps);
   const { toggles, changes } = accessToggles({ isPublic });
   let isEncrypted = false;
-  const encryption = toggle('End-to-end encryption', 'Only members can read messages, not the server or its administrators. '
-    + 'Up to 100 people. You can’t change this later.', false, (isOn) => {
+  const encryption = toggle('End-to-end encryption (beta)', 'Only members can read messages, not the server or its '
+    + 'administrators. Up to 100 people. You can’t change this later.', false, (isOn) => {
     isEncrypted = toggles[0].hidden = isOn;
   });
   const zones = client.connection.welcome?.zones ?? [];
