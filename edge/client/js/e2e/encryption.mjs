@@ -5,7 +5,7 @@ import { fingerprint, safetyNumber } from './codes.mjs';
 import { Conversations } from './conversations.mjs';
 import { Directory } from './directory.mjs';
 import { codeOf, EncryptionError } from './errors.mjs';
-import { isEncrypted } from './ids.mjs';
+import { isDirect, isEncrypted } from './ids.mjs';
 import { isKeychain } from './keychain.mjs';
 import { Opener } from './opener.mjs';
 import { prepare } from './primitives.mjs';
@@ -208,6 +208,10 @@ export class Encryption {
     return this.#account.mustAsk;
   }
 
+  get hasFormerKeys() {
+    return this.#account.set.roots.length > 1;
+  }
+
   get verificationCode() {
     return this.requests().find(({ id }) => id === this.#account.device?.id)?.code ?? '';
   }
@@ -312,6 +316,12 @@ export class Encryption {
   /** @param {string} conv */
   members(conv) {
     return this.#conversations.members(conv);
+  }
+
+  /** @param {string} conv */
+  admitted(conv) {
+    if (isDirect(conv)) return [];
+    return [...new Set([...this.#conversations.membership(conv).members.values()].map(({ user }) => user))].sort();
   }
 
   /**

@@ -241,6 +241,8 @@ export class Encryption {
    * - No: sign them out everywhere, and call `reset`, which keeps the history.
    */
   readonly keyChanged: boolean;
+  /** The user has had other keys, so an earlier recovery code may unlock more messages. */
+  readonly hasFormerKeys: boolean;
   /** What this device shows while it is `waiting`. */
   readonly verificationCode: string;
   /** Creates the user's keys, and resolves with the recovery code. Nothing can show that again. */
@@ -276,6 +278,11 @@ export class Encryption {
   createDirect(user: string): Promise<Conversation>;
   /** Call it to show the list: `remove` and `leave` rely on the latest result. */
   members(conv: string): Promise<Member[]>;
+  /**
+   * Returns the users whom a room's records admit, after a call of `members`. Show those whom `members` leaves out too:
+   * they read the next message if the server lists them by then.
+   */
+  admitted(conv: string): string[];
   /** Adds users to a room, and admits those who have keys. They read from now on. */
   add(conv: string, users: string[]): Promise<void>;
   /** Lets `pending` members read from now on. Call it only when a person has chosen to. */
