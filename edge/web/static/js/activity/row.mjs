@@ -4,6 +4,7 @@ import { avatar, h, icon, iconButton } from '../shared/dom.mjs';
 import { clip, count, exactTime, time } from '../shared/format.mjs';
 import { plain } from '../shared/markdown.mjs';
 import { mentioned, mentions, ROOM } from '../shared/mentions.mjs';
+import { caveat } from '../state/encrypted.mjs';
 import { contentOf, reactionOf } from '../state/items.mjs';
 
 /** @import { Event } from '../../../../client/js/index.d.ts' */
@@ -23,7 +24,7 @@ function excerptOf({ me, profiles }, event) {
   const { text: source, forwarded, from } = event;
   const text = clip(source ? plain(source, forwarded || from) : contentOf(/** @type {any} */ (event)), LONGEST);
   const people = new Map(mentioned(event, new Set(), (user) => profiles.name(user)));
-  return mentions(text, people).map(({ text: typed, user, name }) => (
+  return mentions(caveat(/** @type {any} */ (event)) + text, people).map(({ text: typed, user, name }) => (
     { text: user ? `@${name}` : typed, isMe: user === me || user === ROOM }));
 }
 
@@ -49,7 +50,10 @@ export function faceOf(client, { key, items, unread }) {
   const users = [...new Set(items.map((item) => item.event.from))];
   const emoji = new Map();
   if (kind === 'reaction') {
-    for (const { event: { text = '' } } of items) emoji.set(reactionOf(text), (emoji.get(reactionOf(text)) ?? 0) + 1);
+    for (const item of items) {
+      const text = caveat(/** @type {any} */ (item.event)) + clip(reactionOf(item.event.text ?? ''), 16);
+      emoji.set(text, (emoji.get(text) ?? 0) + 1);
+    }
   }
   return {
     key,
@@ -61,7 +65,7 @@ export function faceOf(client, { key, items, unread }) {
     user: event.from,
     profile: { name: client.profiles.name(event.from), picture: client.profiles.of(event.from).picture },
     who: reactorsOf(users.map((user) => client.profiles.name(user))),
-    emoji: [...emoji].slice(0, MOST_EMOJI).map(([text, n]) => [clip(text, 16), n]),
+    emoji: [...emoji].slice(0, MOST_EMOJI),
     text: excerptOf(client, (kind === 'reaction' && parent) || event),
     root: kind !== 'reaction' && parent ? excerptOf(client, parent).map(({ text }) => text).join('') : '',
   };

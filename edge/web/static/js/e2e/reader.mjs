@@ -1,5 +1,6 @@
 // Opens the veiled events of encrypted conversations in place, so that all views of an event show the result.
 
+import { exactTime } from '../shared/format.mjs';
 import { asReceived } from '../state/encrypted.mjs';
 import { shownFile } from './files.mjs';
 
@@ -8,6 +9,10 @@ import { shownFile } from './files.mjs';
 
 const REMEMBERED = 1000; // contents
 const BEFORE_SETUP = 'This message was sent before you set up encryption. Set it up, and ask for it again.';
+const MAX_DELAY = 10 * 60_000; // ms by which a signed time may differ from the server's without a remark
+
+/** @type {Record<string, string>} What stands for a warning where a message has one line. */
+const LABELS = { former_key: 'Earlier key', unverified_key: 'Unverified key', revoked_device: 'Removed device' };
 
 /** @param {any} event */
 const nameOf = ({ conv, from, key, kind }) => `${conv} ${from} ${key} ${kind}`;
@@ -84,26 +89,32 @@ export class Reader {
     const turn = this.#turn;
     const result = await this.#e2e.open(received, { summary: isSummary });
     if (!result.ok && result.retry && turn !== this.#turn) return this.#open(event, received, isSummary);
-    if (result.ok) {
-      this.remember(received, result);
-      show(event, result);
-      if (!result.edited) event.ref = result.ref;
+    const opened = result.ok ? result : result.opened;
+    if (opened) {
+      this.remember(received, opened);
+      show(event, opened);
+      if (!opened.edited) event.ref = opened.ref;
       if (event.kind === 'edit') this.#client.get(event.conv)?.updateLast(event);
-    } else {
+    } else if (!result.ok) {
       const isNew = result.code === 'no_device' && this.#e2e.status === 'none';
       const unreadable = { message: isNew ? BEFORE_SETUP : result.message, isReplay: result.code === 'replay' };
-      Object.assign(event, { text: undefined, files: undefined, forwarded: undefined, unreadable });
-      if (result.retry) this.#waiting.push({ held: new WeakRef(event), isSummary });
+      show(event, { data: event.data, mentions: event.mentions });
+      event.unreadable = unreadable;
     }
+    if (!result.ok && result.retry) this.#waiting.push({ held: new WeakRef(event), isSummary });
     return this.#client.on.changed();
   }
 }
+
+/** @param {number} ts any number that a sender chose */
+const writtenOn = (ts) => (
+  Number.isNaN(new Date(ts).getTime()) ? 'Signed with an impossible date.' : `Written on ${exactTime(ts)}.`);
 
 /**
  * @param {any} event
  * @param {any} content
  */
-function show(event, { text, data, mentions, files, forwarded, ts, target }) {
+function show(event, { text, data, mentions, files, forwarded, ts, target, edited, warning, warningMessage }) {
   Object.assign(event, {
     text,
     data,
@@ -112,6 +123,8 @@ function show(event, { text, data, mentions, files, forwarded, ts, target }) {
     files: files?.length ? files.map(shownFile) : undefined,
     signedAt: ts,
     signedTarget: target,
+    warning: warning ? { label: LABELS[warning] ?? 'Unverified', text: warningMessage } : undefined,
+    written: !edited && Math.abs(event.ts - ts) > MAX_DELAY ? writtenOn(ts) : undefined,
     unreadable: undefined,
   });
 }

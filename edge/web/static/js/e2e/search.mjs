@@ -154,7 +154,7 @@ export class LocalSearch {
     return itemsOf(held, undefined)
       .filter((/** @type {any} */ { type, deleted, text, files, event }) => (
         type === 'message' && !deleted && (text || files) && !c?.hasExpired(event)))
-      .map((/** @type {any} */ { event, text, mentions }) => ({ ...event, text, mentions }))
+      .map((/** @type {any} */ { event, text, mentions, warning }) => ({ ...event, text, mentions, warning }))
       .reverse();
   }
 }

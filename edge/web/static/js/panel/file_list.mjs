@@ -5,10 +5,14 @@ import { Lookup } from '../state/lookup.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Conversation } from '../state/conversation.mjs' */
+/** @import { Warning } from '../state/encrypted.mjs' */
 /** @import { ChatEvent } from './details.mjs' */
 
 /** @typedef {{id: string, name: string, size: number, type: string, width?: number, height?: number}} File */
-/** @typedef {{kind: string, from: string, key: string, ts: number, ref?: string, files?: File[]}} Message */
+/**
+ * @typedef {{kind: string, from: string, key: string, ts: number, ref?: string, files?: File[], warning?: Warning}}
+ *   Message
+ */
 
 const PAGE = 20; // messages
 

@@ -5,6 +5,7 @@ import { bytes, when } from '../shared/format.mjs';
 import { mediaKind } from '../shared/media.mjs';
 import { idOf } from '../state/log.mjs';
 import { open, picture, shownName } from '../views/view_files.mjs';
+import { remarks } from '../views/view_text.mjs';
 import { FileList } from './file_list.mjs';
 import { listEnd, placeholder, searchField } from './parts.mjs';
 
@@ -30,8 +31,8 @@ export function filesTab(client, c, on) {
   const list = h('ul', { class: 'members shared-files', 'aria-label': 'Files' });
   const end = listEnd(lookup);
 
-  /** @param {{file: File, id: string, sender: string, at: string}} face */
-  function row({ file, id, sender, at }) {
+  /** @param {{file: File, id: string, sender: string, at: string, warning: Message['warning']}} face */
+  function row({ file, id, sender, at, warning }) {
     const name = shownName(file.name);
     const problem = h('span', { class: 'problem', role: 'alert' });
     const onclick = () => {
@@ -44,6 +45,7 @@ export function filesTab(client, c, on) {
       h('span', { class: 'member' },
         h('button', { class: 'name', type: 'button', onclick }, h('bdi', {}, name)),
         h('span', { class: 'meta' }, h('span', {}, bytes(file.size), ' · ', h('bdi', {}, sender), ' · ', at)),
+        remarks({ warning }),
         problem),
       iconButton('thread', `Show ${name} in the conversation`, () => on.go(c.id, id)));
   }
@@ -55,6 +57,7 @@ export function filesTab(client, c, on) {
       id: idOf(message),
       sender: client.profiles.name(message.from),
       at: when(message.ts),
+      warning: message.warning,
     }),
     make: row,
   });

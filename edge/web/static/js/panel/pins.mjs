@@ -27,6 +27,8 @@ export function pinsTab(client, c, on) {
       picture: client.profiles.of(event.from).picture,
       at: when(event.ts),
       parts: excerpt({ event }),
+      warning: event.warning,
+      written: event.written,
       stop: true,
       canUnpin: client.pins.may(c),
     }),

@@ -2,7 +2,7 @@
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { describeCall, isCall } from './calls.mjs';
-import { asReceived, isEncrypted, mayReferTo } from './encrypted.mjs';
+import { asReceived, isEncrypted, isOutdated, mayReferTo } from './encrypted.mjs';
 import { compare, idOf, Log } from './log.mjs';
 import { Reading } from './reading.mjs';
 import { ThreadMark } from './thread_mark.mjs';
@@ -11,7 +11,9 @@ import { Unread } from './unread.mjs';
 const LISTED = new Set(['message', 'join', 'leave']); // what the list shows
 const isListed = (event) => LISTED.has(event.kind) || (isCall(event) && describeCall(event, '') !== '');
 const ARCHIVED = 500; // events at most, with those that stay in threads
-const NO_CONTENT = { text: undefined, data: undefined, files: undefined, mentions: undefined, sealed: undefined };
+const NO_CONTENT = {
+  text: undefined, data: undefined, files: undefined, mentions: undefined, sealed: undefined, warning: undefined,
+};
 
 export class Conversation {
   constructor(frame) {
@@ -124,8 +126,8 @@ export class Conversation {
   updateLast(event) {
     const { last } = this;
     if (event.kind === 'edit' && !mayReferTo(event, last)) return;
-    if (event.kind === 'edit' && this.isEncrypted && (event.unreadable || !last?.sealed || event.signedAt < last.signedAt)) return;
-    if (last && event.ref === idOf(last) && event.kind === 'edit') this.last = { ...last, text: event.text, ...(event.sealed && { sealed: event.sealed, signedAt: event.signedAt }) };
+    if (event.kind === 'edit' && this.isEncrypted && (event.unreadable || !last?.sealed || isOutdated(event, last))) return;
+    if (last && event.ref === idOf(last) && event.kind === 'edit') this.last = { ...last, text: event.text, ...(event.sealed && { sealed: event.sealed, signedAt: event.signedAt, warning: event.warning }) };
     else if (last && event.ref === idOf(last) && event.kind === 'delete') this.last = { ...last, ...NO_CONTENT, text: '' };
     else if (last && event.in_thread) return; // such a reply is listed only for want of another event
     else if (isListed(event) && (!last || last.in_thread || compare(last, event) < 0)) this.last = event;

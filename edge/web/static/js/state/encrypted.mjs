@@ -9,10 +9,14 @@ import { idOf } from './log.mjs';
 
 /** @typedef {any} Keyring the class in js/e2e, which is a higher layer */
 
+/** @typedef {{label: string, text: string}} Warning why a message may not be its sender's: briefly, and in full */
+
 /** The kinds of events whose content comes from a member. */
 const SEALED = new Set(['message', 'edit', 'reaction']);
 const CALL_SUMMARY = /^(missed |declined )?(voice|video) call(, [\d:]+)?$/i;
-const NOTHING = { text: undefined, files: undefined, forwarded: undefined, summary: undefined };
+const NOTHING = {
+  text: undefined, files: undefined, forwarded: undefined, summary: undefined, warning: undefined, written: undefined,
+};
 
 /** @param {any} event The list shows its text as it is, whatever its kind. */
 const hasCallKey = (event) => Boolean(event.key?.startsWith('call/'));
@@ -34,6 +38,19 @@ export const isEncrypted = (conv) => /^.{14}[c-e]/i.test(conv ?? '');
 export function mayReferTo({ signedTarget: target }, message) {
   return !target || (target.from === message?.from && target.key === message?.key);
 }
+
+/**
+ * Reports whether an edit was signed before what is shown. A time that comes with a warning may be an attacker's.
+ * @param {any} edit
+ * @param {any} shown
+ */
+export const isOutdated = (edit, shown) => edit.signedAt < shown.signedAt && Boolean(edit.warning || !shown.warning);
+
+/**
+ * Returns what goes before a line that quotes a message.
+ * @param {{warning?: Warning}} message
+ */
+export const caveat = ({ warning }) => (warning ? `[${warning.label}] ` : '');
 
 /**
  * Returns an event as the server sent it, without what was decrypted.

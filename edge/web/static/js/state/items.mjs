@@ -4,7 +4,7 @@
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { describeCall, isCall, standingCalls } from './calls.mjs';
-import { mayReferTo } from './encrypted.mjs';
+import { caveat, isOutdated, mayReferTo } from './encrypted.mjs';
 import { dayAt } from '../shared/format.mjs';
 import { idOf } from './log.mjs';
 import { plain } from '../shared/markdown.mjs';
@@ -97,13 +97,15 @@ export function itemsOf(events, nameOf, direct = false, me = '') {
         type: 'message', key, id, event, ts, text: event.text ?? '', mentions: event.mentions, reactions: NONE, replyTo: ref, quoted: about,
         root: thread ?? about?.root ?? ref, replies: repliesTo(event), // the first message of its thread, and how many reply to this one
         edited: false, changing: false, deleted: !event.text && !event.data && !event.files && !event.sealed, files: event.files, forwarded: event.forwarded,
+        warning: event.warning,
       };
       messages.set(id, item);
       items.push(item);
     } else if (event.kind === 'edit' && about?.event.from === event.from && event.unreadable) {
       about.hasUnreadableEdit ||= !event.unreadable.isPending && !event.unreadable.isReplay;
-    } else if (event.kind === 'edit' && about?.event.from === event.from && event.text && !(event.signedAt < about.signedAt)) {
-      Object.assign(about, { signedAt: event.signedAt, hasUnreadableEdit: false });
+    } else if (event.kind === 'edit' && about?.event.from === event.from && event.text && !isOutdated(event, about)) {
+      const warning = event.warning ?? about.event.warning; // the files are still the original's
+      Object.assign(about, { signedAt: event.signedAt, hasUnreadableEdit: false, warning });
       Object.assign(about, { text: event.text, mentions: event.mentions, edited: true, forwarded: '', changing: Boolean(event.unsent) });
     } else if (event.kind === 'delete' && about) {
       Object.assign(about, { text: '', deleted: true, changing: Boolean(event.unsent) });
@@ -116,6 +118,7 @@ export function itemsOf(events, nameOf, direct = false, me = '') {
       const text = reactionOf(event.text);
       if (!about.reactions.has(text)) about.reactions.set(text, new Map());
       about.reactions.get(text).set(event.from, id);
+      if (event.warning) (about.reactionWarnings ??= new Map()).set(id, event.warning);
       reactions.set(id, [about, text, event.from]);
     }
   }
@@ -241,6 +244,6 @@ export function lastWords(event, me, direct, nameOf = (user) => user) {
   if (event.kind !== 'message') return notice(event, nameOf, direct);
   const text = event.text ? withNames(plain(event.text, event.forwarded || event.from), event.mentions, nameOf) : contentOf(event) || 'Message deleted';
   const isolated = `\u2068${text}\u2069`; // its direction is its own, whatever that of the name is
-  if (event.from === me) return `You: ${isolated}`;
-  return direct ? text : `${nameOf(event.from)}: ${isolated}`;
+  if (event.from === me) return `${caveat(event)}You: ${isolated}`;
+  return caveat(event) + (direct ? text : `${nameOf(event.from)}: ${isolated}`);
 }

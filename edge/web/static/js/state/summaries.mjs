@@ -5,6 +5,8 @@
 
 import { idOf } from './log.mjs';
 
+/** @import { Warning } from './encrypted.mjs' */
+
 /**
  * @typedef {object} Preview the last reply of a thread
  * @property {string} id
@@ -13,6 +15,7 @@ import { idOf } from './log.mjs';
  * @property {string} [text]
  * @property {string[]} [mentions]
  * @property {{name: string}[]} [files]
+ * @property {Warning} [warning]
  * @property {boolean} [isInRoom] whether the conversation shows it too
  */
 
@@ -31,6 +34,7 @@ import { idOf } from './log.mjs';
  * @property {string} from
  * @property {string} [text]
  * @property {string[]} [mentions]
+ * @property {Warning} [warning]
  * @property {string} [ref]
  * @property {string} [thread]
  * @property {boolean} [in_thread]
@@ -51,6 +55,7 @@ import { idOf } from './log.mjs';
  * @property {string} text
  * @property {string[]} [mentions]
  * @property {{name: string}[]} [files]
+ * @property {Warning} [warning]
  * @property {boolean} deleted
  * @property {string} [root]
  * @property {number} replies
@@ -92,15 +97,16 @@ export function attachSummaries(events, threads) {
  * @param {ChatEvent} event
  */
 export function countReply({ events }, event) {
-  const { kind, ref, from, ts, text, mentions } = event;
+  const { kind, ref, from, ts, text, mentions, warning } = event;
   const root = ref && events.find((e) => idOf(e) === rootOf(event));
   if (!root) return;
   const last = root.summary?.last;
   if (kind === 'message') {
     (root.came ??= new Set()).add(idOf(event));
-    if (ts >= (last?.ts ?? 0)) root.summary = withReply(root.summary, { id: idOf(event), from, ts, text, mentions });
+    const reply = { id: idOf(event), from, ts, text, mentions, warning };
+    if (ts >= (last?.ts ?? 0)) root.summary = withReply(root.summary, reply);
   } else if (last?.id === ref && (kind === 'edit' || kind === 'delete')) {
-    Object.assign(last, { text, mentions });
+    Object.assign(last, { text, mentions, warning });
   }
   if (kind !== 'delete' || ref === idOf(root) || root.came?.delete(ref)) return;
   const isReply = last?.id === ref || events.some((e) => idOf(e) === ref && e.kind === 'message');
@@ -119,7 +125,7 @@ export function roomItems(items, isComplete, hasStart = false) {
   const roots = new Map();
   const shown = [];
   for (const item of items) {
-    const { type, key, id, event, ts, text, mentions, files } = item;
+    const { type, key, id, event, ts, text, mentions, files, warning } = item;
     const isFailed = event.unsent?.state === 'failed';
     if (!event.in_thread) shown.push(item);
     else if (isFailed) shown.push({ type: 'failed', key, event, ts }); // its thread may be closed
@@ -130,7 +136,7 @@ export function roomItems(items, isComplete, hasStart = false) {
       roots.set(id, item);
     } else if (root && isComplete && !item.deleted && !isFailed) {
       const isInRoom = !event.in_thread;
-      root.summary = withReply(root.summary, { id, from: event.from, ts, text, mentions, files, isInRoom });
+      root.summary = withReply(root.summary, { id, from: event.from, ts, text, mentions, files, warning, isInRoom });
       root.replies++;
     } else if (!root && hasStart && event.in_thread && !item.deleted && !isFailed) {
       shown.push(item);

@@ -3,6 +3,7 @@
 
 import { totalBadge } from '../state/badges.mjs';
 import { describeCall, isCall } from '../state/calls.mjs';
+import { caveat } from '../state/encrypted.mjs';
 import { clip } from '../shared/format.mjs';
 import { contentOf } from '../state/items.mjs';
 import { idOf } from '../state/log.mjs';
@@ -82,7 +83,7 @@ export class Alerts {
     const body = c.direct && !thread ? words : `${nameOf(from)}${thread ? ' replied in a thread' : ''}: ${words}`;
     const data = { conv: c.id, event: idOf(event), ...(thread && { thread }) };
     this.notified.add(c.id);
-    const options = { body, tag: c.id, renotify: true, silent: true, data };
+    const options = { body: caveat(event) + body, tag: c.id, renotify: true, silent: true, data };
     notify(title, options, () => this.open(c.id, null, thread));
   }
 

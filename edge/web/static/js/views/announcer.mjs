@@ -3,6 +3,7 @@
 
 import { h } from '../shared/dom.mjs';
 import { count } from '../shared/format.mjs';
+import { caveat } from '../state/encrypted.mjs';
 import { contentOf } from '../state/items.mjs';
 import { authorOf, plain } from '../shared/markdown.mjs';
 import { withNames } from '../shared/mentions.mjs';
@@ -29,7 +30,7 @@ export class Announcer {
     if (news.length === 0) return;
     for (const { event } of news) event.fresh = false;
     if (this.waiting.length === 0) setTimeout(() => this.#addLines(), COLLECT_FOR);
-    this.waiting.push(...news.map((item) => ({ ...item, by: nameOf(item.event.from), words: item.text && withNames(plain(item.text, authorOf(item)), item.mentions, nameOf) })));
+    this.waiting.push(...news.map((item) => ({ ...item, by: caveat(item) + nameOf(item.event.from), words: item.text && withNames(plain(item.text, authorOf(item)), item.mentions, nameOf) })));
   }
 
   #addLines() {

@@ -6,6 +6,7 @@ import { hasCodes, load, withEmoji } from '../shared/emoji.mjs';
 import { clip, count } from '../shared/format.mjs';
 import { plain } from '../shared/markdown.mjs';
 import { EVERYONE } from '../shared/mentions.mjs';
+import { caveat } from '../state/encrypted.mjs';
 import { Completion } from './view_complete.mjs';
 import { chooseEmoji, emojiCodes } from './view_emoji.mjs';
 import { isControl } from './view_keys.mjs';
@@ -210,7 +211,7 @@ export class ComposerView {
     this.about = about;
     this.aboutLine.hidden = about === null;
     this.el.classList.toggle('editing', about?.kind === 'edit');
-    if (about) this.aboutText.replaceChildren(about.kind === 'edit' ? 'Editing: ' : `Replying to ${this.client.profiles.name(about.from)}: `, h('bdi', {}, clip(plain(about.text, about.author), 120)));
+    if (about) this.aboutText.replaceChildren(about.kind === 'edit' ? 'Editing: ' : `Replying to ${this.client.profiles.name(about.from)}: `, caveat(about), h('bdi', {}, clip(plain(about.text, about.author), 120)));
     this.#size();
   }
 
@@ -218,9 +219,9 @@ export class ComposerView {
     (this.readOnly.el.hidden ? this.field : this.readOnly.el).focus({ preventScroll: true });
   }
 
-  reply({ id, root, event, text, forwarded }) {
+  reply({ id, root, event, text, forwarded, warning }) {
     if (this.about?.kind === 'edit') this.#restore();
-    const about = { kind: 'reply', ref: id, root, from: event.from, text, author: forwarded || event.from };
+    const about = { kind: 'reply', ref: id, root, from: event.from, text, author: forwarded || event.from, warning };
     this.#set({ text: this.field.value, about });
     this.#keep();
     this.focus();

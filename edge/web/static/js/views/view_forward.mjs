@@ -5,6 +5,7 @@ import { authorOf, plain } from '../shared/markdown.mjs';
 import { contentOf } from '../state/items.mjs';
 import { Lookup } from '../state/lookup.mjs';
 import { dialog, field } from './view_dialog.mjs';
+import { remarks } from './view_text.mjs';
 
 const MOST = 50; // conversations and people listed
 const USERNAME = /^[\w.:@-]{1,64}$/;
@@ -91,7 +92,7 @@ export function forward(client, c, item) {
     setText(none, found.length === 0 ? empty : found.length > MOST ? 'Search to see more.' : '');
   };
   const preview = item.text ? plain(item.text, authorOf(item)) : contentOf(item.event);
-  const box = dialog('Forward message', h('p', { class: 'quoted', dir: 'auto' }, preview),
+  const box = dialog('Forward message', h('p', { class: 'quoted', dir: 'auto' }, preview), remarks(item),
     c.zone && h('p', { class: 'hint' }, `This message can only be forwarded to rooms stored in ${c.zone}.`),
     c.isEncrypted && h('p', { class: 'hint' }, 'This message can only be forwarded to encrypted conversations.'),
     item.files && !c.isEncrypted && h('p', { class: 'hint' }, 'Attachments may become unavailable if the original message is deleted.'), search.el, list, none, problem);

@@ -1,6 +1,7 @@
 // How one item of a conversation is drawn.
 
 import { isCall } from '../state/calls.mjs';
+import { caveat } from '../state/encrypted.mjs';
 import { avatar, h, icon, iconButton } from '../shared/dom.mjs';
 import { clip, count, day, duration, exactTime, hue, regionOf, time } from '../shared/format.mjs';
 import { contentOf } from '../state/items.mjs';
@@ -9,7 +10,7 @@ import { calls, mentioned, withNames } from '../shared/mentions.mjs';
 import { files } from './view_files.mjs';
 import { laidOut } from './view_layout.mjs';
 import { drawSummary, summaryFace } from './view_summary.mjs';
-import { written } from './view_text.mjs';
+import { remarks, written } from './view_text.mjs';
 
 const JUMBO = /^[\p{Extended_Pictographic}\p{Emoji_Modifier}\p{Regional_Indicator}\u200d\ufe0f]{1,9}$/u; // a few emoji alone
 const REACTION = 24; // characters shown of a reaction
@@ -30,17 +31,24 @@ export function face(item, { me, room, users, seenId, online, thread, threads, s
   return {
     type, key, id: item.id, mine, from: event.from, ...profiles.of(event.from), room, group: item.group, followed: item.followed,
     text: words(item), users: mentioned(item, users, nameOf), calls: !mine && !item.deleted && calls(item, me), plain: item.deleted || !item.text, conv: event.conv ?? event.unsent?.conv, files: item.deleted ? null : item.files, deleted: item.deleted, forwarded: !item.deleted && item.forwarded ? profiles.name(item.forwarded) : '',
-    quoted: item.replyTo && !item.group && !item.deleted ? { id: item.replyTo, from: item.quoted && profiles.name(item.quoted.event.from), text: item.quoted ? clip(brief(item.quoted, nameOf), 240) : 'View original message' } : null,
+    quoted: item.replyTo && !item.group && !item.deleted ? { id: item.replyTo, from: item.quoted && profiles.name(item.quoted.event.from), text: item.quoted ? (item.quoted.deleted ? '' : caveat(item.quoted)) + clip(brief(item.quoted, nameOf), 240) : 'View original message' } : null,
     data: item.edited || !item.text ? undefined : event.data,
     unreadable: !item.deleted && !item.text && event.unreadable?.message, hasUnreadableEdit: item.hasUnreadableEdit,
+    warning: !item.deleted && item.warning, written: !item.deleted && event.written,
     author: authorOf(item),
     summary: item.replies > 0 && !thread ? summaryFace(item, threads?.get(item.root ?? item.id), profiles) : null,
     shared: item.root && !event.in_thread && !item.deleted ? sharedLabel : undefined,
-    reactions: item.deleted ? [] : [...item.reactions].map(([text, users]) => [text, clip(text, REACTION), [...users.keys()].map(nameOf), users.has(me)]),
+    reactions: item.deleted ? [] : [...item.reactions].map(([text, users]) => [text, clip(text, REACTION), ...reactors(item, users, nameOf), users.has(me)]),
     at: time(item.ts), edited: item.edited && !item.deleted, changing: item.changing, seen: item.id === seenId, delayed: event.delayed,
     region: event.unsent ? '' : regionOf(event.origin), took: event.took === undefined ? '' : duration(event.took), own: event.own,
     unsent: event.unsent ? { state: event.unsent.state, online, ...failed(event) } : null,
   };
+}
+
+// reactors returns the names of those who have reacted, and whether any reaction has a warning.
+function reactors({ reactionWarnings: warnings }, users, nameOf) {
+  const names = [...users].map(([user, id]) => caveat({ warning: warnings?.get(id) }) + nameOf(user));
+  return [names, [...users.values()].some((id) => warnings?.has(id))];
 }
 
 function failed({ unsent: { key: id, kind, text, error } }) {
@@ -82,6 +90,7 @@ export function draw(f, on) {
       f.calls && h('span', { class: 'sr' }, ' mentions you'),
       h('div', { class: 'bubble-line' },
         h('div', { class: `bubble${f.plain ? ' plain' : ''}${JUMBO.test(f.text) ? ' jumbo' : ''}` },
+          remarks(f),
           f.shared && h('div', { class: 'shared' }, f.shared),
           f.quoted && quote(f.quoted, on),
           f.forwarded && h('div', { class: 'forwarded' }, 'Forwarded from ', h('bdi', {}, f.forwarded)),
@@ -89,8 +98,8 @@ export function draw(f, on) {
           f.plain ? !f.files && h('p', { dir: 'auto', class: f.unreadable && 'unreadable' }, f.unreadable || f.text)
             : laidOut(f.text, f.data, (text) => written(text, f.users, on, f.author))),
         !unsent && iconButton('more', `More actions for message from ${f.name || f.from}`, (event) => on.menu(f.id, event.currentTarget), { tabindex: -1, class: 'more-button', 'aria-haspopup': 'menu' })),
-      f.reactions.length > 0 && h('div', { class: 'reactions' }, f.reactions.map(([text, shown, users, own]) => h('button', {
-        type: 'button', class: 'chip', tabindex: -1, title: users.join(', '), 'aria-pressed': String(own),
+      f.reactions.length > 0 && h('div', { class: 'reactions' }, f.reactions.map(([text, shown, users, isWarned, own]) => h('button', {
+        type: 'button', class: isWarned ? 'chip warned' : 'chip', tabindex: -1, title: users.join(', '), 'aria-pressed': String(own),
         'aria-label': `${shown} ${count(users.length, 'reaction')} from ${users.join(', ')}`, onclick: () => on.react(f.id, text),
       }, h('span', { class: 'reaction', dir: 'auto' }, shown), ' ', h('span', {}, users.length)))),
       h('div', { class: `meta${isPending || f.edited || f.hasUnreadableEdit || f.seen || f.delayed ? '' : ' quiet'}` }, unsent ? sending(f, on) : facts(f)),

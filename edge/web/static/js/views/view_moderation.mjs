@@ -4,6 +4,7 @@ import { h } from '../shared/dom.mjs';
 import { authorOf, plain } from '../shared/markdown.mjs';
 import { contentOf } from '../state/items.mjs';
 import { dialog, form } from './view_dialog.mjs';
+import { remarks } from './view_text.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Conversation } from '../state/conversation.mjs' */
@@ -19,7 +20,7 @@ const REASONS = [
  * Asks why a message is being reported, and reports it.
  * @param {Client} client
  * @param {Conversation} c
- * @param {{id: string, text?: string, forwarded?: string, event: any}} item
+ * @param {{id: string, text?: string, forwarded?: string, warning?: {text: string}, event: any}} item
  */
 export function report(client, c, item) {
   let reason = '';
@@ -32,7 +33,7 @@ export function report(client, c, item) {
     client.on.notice('Report sent');
   };
   const preview = item.text ? plain(item.text, authorOf(item)) : contentOf(item.event);
-  const box = dialog('Report message', h('p', { class: 'quoted', dir: 'auto' }, preview), form('Report', send,
+  const box = dialog('Report message', h('p', { class: 'quoted', dir: 'auto' }, preview), remarks(item), form('Report', send,
     h('fieldset', { class: 'choice reasons' }, h('legend', {}, 'What’s wrong with this message?'), choices),
     c.isEncrypted && h('p', { class: 'hint' }, item.text ? 'This conversation is encrypted, so your report includes '
       + 'the decrypted text of this message.' : 'This conversation is encrypted. Your report won’t include any content.'),

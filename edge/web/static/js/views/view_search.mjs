@@ -5,6 +5,7 @@ import { when } from '../shared/format.mjs';
 import { isEncrypted } from '../state/encrypted.mjs';
 import { idOf } from '../state/log.mjs';
 import { excerpt } from '../state/search.mjs';
+import { remarks } from './view_text.mjs';
 
 const OPERATORS = [
   ['from:', 'bob', 'from a person'], ['in:', 'launch', 'in a conversation'], ['after:', '2026-01-31', 'after a date'], ['before:', '2026-01-31', 'before a date'],
@@ -55,14 +56,16 @@ export class SearchView {
     return {
       key: idOf(event) + event.conv, id: idOf(event), conv: event.conv, from: event.from, name: name || event.from, picture, at: when(event.ts),
       where: client.search.conv || !c ? '' : client.title(c), parts: excerpt({ event, spans }), stop: i === 0,
+      warning: event.warning, written: event.written,
     };
   }
 }
 
 // row is a message in a list, which leads to its place.
-export function row({ id, conv, from, name, picture, at, where, parts, stop }, onOpen) {
+export function row({ id, conv, from, name, picture, at, where, parts, stop, warning, written }, onOpen) {
   return h('li', {}, h('button', { class: 'result', type: 'button', tabindex: stop ? 0 : -1, onclick: () => onOpen(conv, id) },
     avatar(from, 'person', '', { name, picture }),
     h('span', { class: 'conv-main' }, h('span', { class: 'conv-title', dir: 'auto' }, name), h('time', {}, at),
+      remarks({ warning, written }),
       h('span', { class: 'excerpt', dir: 'auto' }, parts.map(({ text, isMatch }) => (isMatch ? h('mark', {}, text) : text))), where && h('span', { class: 'meta', dir: 'auto' }, where))));
 }

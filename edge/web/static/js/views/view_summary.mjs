@@ -4,6 +4,7 @@ import { avatar, h, icon, setText } from '../shared/dom.mjs';
 import { clip, count, few, when } from '../shared/format.mjs';
 import { plain } from '../shared/markdown.mjs';
 import { withNames } from '../shared/mentions.mjs';
+import { caveat } from '../state/encrypted.mjs';
 import { listed } from '../state/items.mjs';
 import { NOTHING } from '../state/thread_mark.mjs';
 
@@ -33,7 +34,7 @@ export function summaryFace({ replies, summary }, mark, profiles) {
     unread: few(unread.replies, unread.more),
     isMention: unread.mentions > 0,
     at: last ? when(last.ts) : '',
-    last: last && words && !last.isInRoom ? { by: nameOf(last.from), text: clip(words, PREVIEW) } : null,
+    last: last && words && !last.isInRoom ? { by: nameOf(last.from), text: caveat(last) + clip(words, PREVIEW) } : null,
   };
 }
 

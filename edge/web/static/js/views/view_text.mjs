@@ -44,3 +44,12 @@ function link(href, inside, on) {
     },
   }, ...inside);
 }
+
+/**
+ * Returns what readers should know about an encrypted message: its warning, and its signed time if that differs.
+ * @param {{warning?: {text: string}, written?: string}} message
+ */
+export const remarks = (message) => [
+  message.warning && h('span', { class: 'remark warned' }, message.warning.text),
+  message.written && h('span', { class: 'remark' }, message.written),
+];
