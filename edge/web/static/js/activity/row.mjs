@@ -23,7 +23,7 @@ const ICONS = { mention: 'at', reply: 'thread', reaction: 'smile' };
 function excerptOf({ me, profiles }, event) {
   const { text: source, forwarded, from } = event;
   const text = clip(source ? plain(source, forwarded || from) : contentOf(/** @type {any} */ (event)), LONGEST);
-  const people = new Map(mentioned(event, new Set(), (user) => profiles.name(user)));
+  const people = new Map(mentioned(event, new Set(), (user) => profiles.name(user, event.conv)));
   return mentions(caveat(/** @type {any} */ (event)) + text, people).map(({ text: typed, user, name }) => (
     { text: user ? `@${name}` : typed, isMe: user === me || user === ROOM }));
 }
@@ -64,7 +64,7 @@ export function faceOf(client, { key, items, unread }) {
     isEncrypted: c.isEncrypted,
     user: event.from,
     profile: { name: client.profiles.name(event.from), picture: client.profiles.of(event.from).picture },
-    who: reactorsOf(users.map((user) => client.profiles.name(user))),
+    who: reactorsOf(users.map((user) => client.profiles.name(user, c.id))),
     emoji: [...emoji].slice(0, MOST_EMOJI),
     text: excerptOf(client, (kind === 'reaction' && parent) || event),
     root: kind !== 'reaction' && parent ? excerptOf(client, parent).map(({ text }) => text).join('') : '',

@@ -113,7 +113,7 @@ export class ActiveView {
 
   update() {
     const { state, user, devices: { tracks }, remote, remoteOn, isMuted } = this.#call;
-    const name = this.#client.profiles.name(user);
+    const name = this.#client.profiles.name(user, this.#call.c.id);
     this.#el.ariaLabel = `Call with ${name}`;
     this.#portrait.update();
     setText(this.#name, name);

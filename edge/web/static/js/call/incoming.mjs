@@ -55,7 +55,7 @@ export class IncomingView {
 
   update() {
     this.#portrait.update();
-    setText(this.#name, this.#client.profiles.name(this.#call.user));
+    setText(this.#name, this.#client.profiles.name(this.#call.user, this.#call.c.id));
     setText(this.#problem, this.#call.problem);
   }
 
@@ -77,7 +77,7 @@ export class IncomingView {
     const conv = this.#call.c.id;
     const data = { conv, ringsUntil: Date.now() + NOTIFY_FOR };
     const options = { body, tag: conv, renotify: true, requireInteraction: true, data };
-    await notify(this.#client.profiles.name(this.#call.user), options, () => {}).catch(() => {});
+    await notify(this.#client.profiles.name(this.#call.user, this.#call.c.id), options, () => {}).catch(() => {});
     if (signal.aborted) this.remove();
   }
 }

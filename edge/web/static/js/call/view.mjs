@@ -96,7 +96,7 @@ export class CallView {
   #onEnded(call) {
     this.#shown?.remove();
     this.#shown = null;
-    const { text, isFailure } = outcomeOf(call, this.#client.profiles.name(call.user));
+    const { text, isFailure } = outcomeOf(call, this.#client.profiles.name(call.user, call.c.id));
     if (!text || this.#stopped.signal.aborted) return;
     if (!isFailure) {
       this.#toast = this.#client.on.notice(text);

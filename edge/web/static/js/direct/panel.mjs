@@ -64,7 +64,7 @@ export class Panel {
 
   update() {
     const { state, route, problem, user, c } = this.link;
-    const name = this.#client.profiles.name(user);
+    const name = this.#client.profiles.name(user, c.id);
     const { title, hint = '' } = describeLink(this.link, name);
     const focused = this.el.querySelector(':focus');
     if (this.#title.textContent !== title) this.#say(title);

@@ -105,7 +105,7 @@ export class DirectView {
   #tell(link) {
     const { profiles, notify: preferences } = this.#client;
     const { c } = link;
-    const text = this.#links.of(c.id) === link ? newsOf(link, profiles.name(link.user)) : '';
+    const text = this.#links.of(c.id) === link ? newsOf(link, profiles.name(link.user, link.c.id)) : '';
     const isShown = this.#panel?.link === link && this.#panel.el.checkVisibility({ visibilityProperty: true });
     const told = this.#news.get(link);
     if (isShown || text !== told?.text) told?.toast?.remove();
@@ -115,7 +115,7 @@ export class DirectView {
     const isSilent = preferences.isMuted(c) || preferences.isQuiet(new Date());
     if (isSilent || document.hasFocus() || settings.get('notify') !== 'on' || !allowed()) return;
     const options = { body: text, tag: `direct/${c.id}`, data: { conv: c.id } };
-    notify(profiles.name(link.user), options, () => this.#open(c.id)).catch(() => {});
+    notify(profiles.name(link.user, link.c.id), options, () => this.#open(c.id)).catch(() => {});
   }
 
   /**

@@ -2,7 +2,7 @@
 
 import { listed } from '../state/items.mjs';
 
-/** @import { Member } from './keyring.mjs' */
+/** @import { Member } from './roster.mjs' */
 
 /**
  * @typedef {object} Advice
@@ -27,6 +27,13 @@ export const ACCESS = {
   no_keys: 'Hasn’t set up encryption',
   key_changed: 'Safety number changed',
   no_generation: 'Needs to open Parley',
+  unlisted: 'Admitted, but no longer listed',
+};
+
+/** @type {Advice} */
+export const MISMATCH = {
+  text: 'Parley can’t verify who this conversation is with, so you can’t write here. Tell your administrator.',
+  isBlocking: true,
 };
 
 /**

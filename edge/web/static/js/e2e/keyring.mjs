@@ -3,14 +3,13 @@
 import { SealedFiles } from './files.mjs';
 import { Encryption, EncryptionError } from './protocol.mjs';
 import { Reader } from './reader.mjs';
+import { Roster } from './roster.mjs';
 import { LocalSearch } from './search.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Screens } from './screens.mjs' */
 
-/** @typedef {{user: string, state: string}} Member */
-
-const RETRY_AFTER = 5000; // ms after which a failed request for keys or members is repeated
+const RETRY_AFTER = 5000; // ms after which a failed request for keys is repeated
 
 /**
  * Marks the library's errors as having a sentence for the user.
@@ -24,14 +23,9 @@ function rethrow(error) {
 export class Keyring {
   /** @type {Screens} set by whoever opens it in a page */
   screens = /** @type {any} */ (null);
-  /** @type {Map<string, Member[]>} of the conversations that have been open */
-  members = new Map();
   /** Whether the server has confirmed the status of this device. */
   isCurrent = false;
   #client;
-  /** @type {string | null} the conversation whose members are up to date */
-  #listed = null;
-  #isListing = false;
   #stop;
 
   /**
@@ -55,9 +49,11 @@ export class Keyring {
     this.#client = client;
     this.e2e = e2e;
     this.reader = new Reader(client, e2e);
+    this.roster = new Roster(client, e2e);
     this.files = new SealedFiles(client);
     this.search = new LocalSearch(client, this.reader);
-    this.#stop = [e2e.onChange(() => this.#changed()), client.onChange(() => this.#listMembers())];
+    this.#stop = [e2e.onChange(() => this.#changed()), client.onChange(() => this.roster.update())];
+    this.roster.update();
     if (client.connection.state === 'online') this.receive(client.connection.welcome);
   }
 
@@ -79,27 +75,9 @@ export class Keyring {
 
   #changed() {
     this.#client.encrypted.hasKeys = ['waiting', 'ready', 'revoked'].includes(this.e2e.status);
-    this.#listed = null;
+    this.roster.invalidate();
     this.reader.retry();
     this.#client.on.changed();
-  }
-
-  /** Keeps the members of the open conversation up to date. */
-  async #listMembers() {
-    const client = this.#client;
-    const c = client.get(client.open);
-    if (!c?.isEncrypted || !c.member || client.connection.state !== 'online') this.#listed = null;
-    else if (this.#listed !== c.id && !this.#isListing) {
-      this.#listed = c.id;
-      this.#isListing = true;
-      try {
-        this.members.set(c.id, await this.e2e.members(c.id));
-      } catch {
-        client.after(() => this.#changed(), RETRY_AFTER);
-      }
-      this.#isListing = false;
-      client.on.changed();
-    }
   }
 
   /**

@@ -7,7 +7,8 @@ import { betaNote, button, codeBlock } from './parts.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Conversation } from '../state/conversation.mjs' */
-/** @import { Keyring, Member } from './keyring.mjs' */
+/** @import { Keyring } from './keyring.mjs' */
+/** @import { Member } from './roster.mjs' */
 
 /**
  * Fills the Encryption tab, and returns what draws it.
@@ -42,7 +43,7 @@ export function fillTab(client, keyring, el, c) {
   const faceOf = (/** @type {Member} */ { user, state }) => ({
     key: user,
     state,
-    name: client.profiles.name(user),
+    name: client.profiles.name(user, c.id),
     picture: client.profiles.of(user).picture,
     isVerified: verified.has(user),
     canCompare: user !== client.me && state !== 'no_keys' && e2e.status === 'ready',
@@ -59,7 +60,7 @@ export function fillTab(client, keyring, el, c) {
         avatar(user, 'person', '', { name, picture }),
         h('span', { class: 'member' },
           h('strong', {}, h('bdi', {}, name), user === client.me && ' (you)'),
-          h('span', { class: 'meta' }, name !== user && h('span', {}, user),
+          h('span', { class: 'meta' },
             h('span', { class: state === 'key_changed' && 'danger' }, ACCESS[state] ?? 'Can read messages'))),
         can.canCompare && action(label, name, compare),
         can.canAdmit && action('Admit', name, () => e2e.admit(c.id, [user]), 'secondary'));
@@ -72,7 +73,7 @@ export function fillTab(client, keyring, el, c) {
     h('section', {}, h('h3', {}, 'Who can read'), list, status, problem),
     betaNote());
   return () => {
-    const members = keyring.members.get(c.id);
+    const members = keyring.roster.members.get(c.id);
     if (members && members !== checked) check(members);
     const isFirst = (/** @type {Member} */ { state }) => Number(state === 'pending' || state === 'key_changed');
     rows.update([...members ?? []].sort((a, b) => isFirst(b) - isFirst(a)));
@@ -91,8 +92,7 @@ export function fillTab(client, keyring, el, c) {
  */
 export async function compareSafetyNumber(client, { e2e }, c, user, onVerified = () => {}) {
   const { key, keyChanged, safetyNumber, verified } = await e2e.person(user);
-  const name = client.profiles.name(user);
-  const who = h('strong', {}, h('bdi', {}, name), name !== user && ` (${user})`);
+  const who = h('strong', {}, h('bdi', {}, client.profiles.name(user, c.id)));
   const number = codeBlock(safetyNumber, 'Safety number');
   if (keyChanged) {
     const accept = async () => {

@@ -8,5 +8,6 @@ useLibraries(/** @type {any} */ (libraries));
 export { Encryption } from '../../../../client/js/e2e/encryption.mjs';
 export { EncryptionError } from '../../../../client/js/e2e/errors.mjs';
 export { decryptFile, encryptedSize, encryptFile } from '../../../../client/js/e2e/files.mjs';
+export { directID } from '../../../../client/js/e2e/ids.mjs';
 export { indexedDBStore } from '../../../../client/js/e2e/indexeddb_store.mjs';
 export { memoryStore } from '../../../../client/js/e2e/memory_store.mjs';

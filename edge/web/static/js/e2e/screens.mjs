@@ -1,7 +1,7 @@
 // The entry point of encryption in the page: what the chat shows of it, and the ways into its dialogs.
 
 import { h, loadStyles, setText } from '../shared/dom.mjs';
-import { ACCESS, adviceFor } from './advice.mjs';
+import { ACCESS, adviceFor, MISMATCH } from './advice.mjs';
 import { confirmSignOut, manageDevices, reviewRequest } from './devices.mjs';
 import { Keyring } from './keyring.mjs';
 import { button } from './parts.mjs';
@@ -108,7 +108,7 @@ export class Screens {
 
   #update() {
     const client = this.#client;
-    const { e2e, members } = this.#keyring;
+    const { e2e, roster: { members } } = this.#keyring;
     const request = e2e.status === 'ready' && client.connection.state === 'online' ? e2e.requests().at(-1) : undefined;
     this.#request.show(request && {
       text: 'A new device is asking to read your encrypted conversations.',
@@ -132,9 +132,10 @@ export class Screens {
   /** @param {Conversation} c */
   #adviceFor(c) {
     const { me, profiles, open } = this.#client;
-    const { e2e, members, isCurrent } = this.#keyring;
+    const { e2e, roster: { members, mismatched }, isCurrent } = this.#keyring;
+    if (mismatched.has(c)) return MISMATCH;
     if (!c.member || (!isCurrent && e2e.status === 'none')) return null;
-    const nameOf = (/** @type {string} */ user) => profiles.name(user);
+    const nameOf = (/** @type {string} */ user) => profiles.name(user, c.id);
     return adviceFor(e2e.status, (c.id === open && members.get(c.id)) || [], { me, isDirect: c.direct, nameOf });
   }
 

@@ -55,7 +55,7 @@ export function filesTab(client, c, on) {
       key: `${idOf(message)} ${file.id}`,
       file,
       id: idOf(message),
-      sender: client.profiles.name(message.from),
+      sender: client.profiles.name(message.from, c.id),
       at: when(message.ts),
       warning: message.warning,
     }),

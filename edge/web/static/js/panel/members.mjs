@@ -74,7 +74,7 @@ function memberList(client, c) {
     if (firstPage !== c.people && pages > 1) lookup.reload();
     firstPage = c.people;
     /** @type {Member[]} */
-    const all = pages > 1 && lookup.results.length > 0 ? lookup.results : c.people;
+    const all = pages > 1 && !c.isEncrypted && lookup.results.length > 0 ? lookup.results : c.people;
     const query = foldName(search.value.trim());
     const shown = all.filter(({ user }) => foldName(`${client.profiles.name(user)} ${user}`).includes(query));
     const hasMore = all.length > 0 && all.length < c.count;
@@ -100,7 +100,8 @@ function faceOf(client, c, { user, home, role }) {
     key: user,
     user,
     home,
-    name: name || user,
+    name: client.profiles.name(user, c.id),
+    hasUsername: !c.isEncrypted && Boolean(name) && name !== user,
     picture,
     isMe,
     isBot: Boolean(bot),
@@ -117,11 +118,12 @@ function faceOf(client, c, { user, home, role }) {
  * @param {Conversation} c
  * @param {ReturnType<typeof faceOf>} face
  */
-function row(client, c, { user, home, name, picture, isMe, isBot, isOwner, presence, status, access, isManaged }) {
+function row(client, c, face) {
+  const { user, home, name, hasUsername, picture, isMe, isBot, isOwner, presence, status, access, isManaged } = face;
   const changeRole = () => client.role(c.id, [user], isOwner ? 'member' : 'owner')
     .catch((error) => client.on.notice(error.message));
   const remove = () => confirm('Remove from this room?', [
-    h('bdi', {}, name), name !== user && ` (${user})`,
+    h('bdi', {}, name), hasUsername && ` (${user})`,
     isBot ? ' will lose access to this room.' : ' and their bots will lose access to this room.',
     c.isPublic && !isBot && ' They can join again, unless you ban them.',
   ], 'Remove', () => client.remove(c.id, [user]));
@@ -138,7 +140,7 @@ function row(client, c, { user, home, name, picture, isMe, isBot, isOwner, prese
     h('span', { class: 'member' },
       h('button', { class: 'name', type: 'button', onclick: showProfile }, h('bdi', {}, name), isMe && ' (you)'),
       h('span', { class: 'meta' },
-        name !== user && h('span', {}, user),
+        hasUsername && h('span', {}, user),
         h('span', { class: 'net' }, h('span', { class: `region ${hue(home)}`, title: 'Home region' }, home)),
         PRESENCE[presence] && h('span', {}, PRESENCE[presence]),
         access && h('span', {}, access),

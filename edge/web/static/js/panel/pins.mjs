@@ -23,7 +23,7 @@ export function pinsTab(client, c, on) {
       id: idOf(event),
       conv: c.id,
       from: event.from,
-      name: client.profiles.name(event.from),
+      name: client.profiles.name(event.from, c.id),
       picture: client.profiles.of(event.from).picture,
       at: when(event.ts),
       parts: excerpt({ event }),

@@ -50,6 +50,7 @@ export async function seal(client, c, payload) {
 export async function open(client, c, from, text) {
   try {
     const keyring = c.isEncrypted ? await client.encrypted.load() : null;
+    await keyring?.roster.identify(c); // until then, nobody can call
     const payload = JSON.parse(keyring ? await keyring.e2e.verifySignal({ conv: c.id, from, payload: text }) : text);
     return isValid(payload) ? payload : null;
   } catch {

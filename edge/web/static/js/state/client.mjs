@@ -148,7 +148,7 @@ export class Client {
   // title is what c is called in lists: the other one of a direct conversation by their name.
   title(c) {
     const other = c.other(this.me);
-    return other ? this.profiles.name(other.user) : c.title(this.me);
+    return other?.user ? this.profiles.name(other.user, c.id) : c.title(this.me);
   }
 
   // list returns the conversations, the latest active first, with favorites before the others and archived rooms last.
@@ -246,9 +246,10 @@ export class Client {
 
   // send sends an event: a message, or a change of one. It throws if too many are waiting to be sent.
   send(conv, { text, kind = 'message', ref, thread, inThread, files }) {
-    const { people, count } = this.get(conv);
+    const c = this.get(conv);
+    const people = c.people.length > 0 ? c.people : c.listed; // until they are verified
     const nameOf = (user) => this.profiles.known.get(user)?.name ?? '';
-    const mentions = WORDED.has(kind) ? addressed(text, people, people.length >= count, nameOf) : undefined;
+    const mentions = WORDED.has(kind) ? addressed(text, people, people.length >= c.count, nameOf) : undefined;
     this.outbox.add({ conv, text, kind, ref, thread, inThread, mentions, files, target: this.encrypted.targetOf(conv, ref) });
     this.signals.onSent(conv);
     this.sender.flush();
@@ -409,7 +410,7 @@ export class Client {
       this.pages.show(c);
     }
     const near = this.list().filter((c) => c.direct).slice(0, NEARBY);
-    this.#watch([...this.get(this.open)?.people ?? [], ...near.flatMap((c) => c.people)]);
+    this.#watch([...this.get(this.open)?.listed ?? [], ...near.flatMap((c) => c.listed)]);
     this.#notifyListeners(welcome);
     this.sender.flush();
     this.directory.catchUp();
@@ -479,7 +480,7 @@ export class Client {
   #announced(known, frame) {
     const c = this.directory.take(frame);
     if (known && !Cursor.covers(c.log.cursor, c.head)) this.restart(c, c.head);
-    if (c.direct) this.#watch(c.people);
+    if (c.direct) this.#watch(c.listed);
   }
 
   // restart continues c after head. Earlier events were not sent, and must be read from the history.

@@ -14,8 +14,14 @@ const ARCHIVED = 500; // events at most, with those that stay in threads
 const NO_CONTENT = {
   text: undefined, data: undefined, files: undefined, mentions: undefined, sealed: undefined, warning: undefined,
 };
+const NOBODY = { user: '', home: '' };
 
 export class Conversation {
+  /** @type {string[] | null} who is in this encrypted conversation, once js/e2e has found out */
+  #verified = null;
+  /** @type {any[]} */
+  #people = [];
+
   constructor(frame) {
     this.id = frame.id;
     this.isEncrypted = isEncrypted(frame.id);
@@ -29,7 +35,8 @@ export class Conversation {
     this.last = null; // the event that the list shows
     this.counter = new Unread();
     this.reading = new Reading(this);
-    this.people = []; // the members: of a direct one always, of a room once it has been opened, 200 at most
+    /** @type {any[]} the members according to the server: of a room once it has been opened, 200 at most */
+    this.listed = [];
     this.threads = new Map(); // first message -> ThreadMark
     this.pins = []; // the pinned messages, once it has been opened
     this.loading = false;
@@ -44,7 +51,7 @@ export class Conversation {
 
   // record is what the archive keeps: the conversation with its latest events. mark changes with it. Deleted and decrypted texts are left out.
   record(most) {
-    const { id, kind, name, topic, zone, people, count, role, blocked, log } = this;
+    const { id, kind, name, topic, zone, listed: people, count, role, blocked, log } = this;
     const last = asReceived(this.last);
     const settings = { public: this.isPublic, announcement: this.isAnnouncement, archived: this.isArchived };
     const loaded = log.loaded && !log.ahead;
@@ -82,15 +89,15 @@ export class Conversation {
     this.counter.count(frame);
     this.blocked = Boolean(blocked); // this user has blocked the other one
     this.role = role; // this user's, in a room
-    this.kind = frame.direct ? 'dm' : kind; // to earlier clients, an encrypted direct conversation is a room
+    this.kind = !this.isEncrypted ? kind : this.id[14] === 'd' ? 'dm' : 'room'; // the server can't change an ID
     this.name = name;
     this.topic = topic;
     this.zone = zone; // to which the room is pinned
     this.isPublic = Boolean(frame.public);
     this.isAnnouncement = Boolean(frame.announcement); // only owners post
     this.isArchived = Boolean(frame.archived);
-    this.people = members ?? this.people;
-    this.count = count;
+    if (members) this.people = members;
+    this.count = this.#verified?.length ?? count;
     this.head = Cursor.parse(head); // the latest one from the server
     if (last && this.last && idOf(last) === idOf(this.last)) this.last = last; // it may have been edited since
     else if (last) this.updateLast(last);
@@ -137,20 +144,45 @@ export class Conversation {
     return this.kind === 'dm';
   }
 
+  /** The members. In an encrypted conversation, the server supplies only their regions and roles. */
+  get people() {
+    return this.#people;
+  }
+
+  set people(listed) {
+    const described = (user) => ({ home: '', ...listed.find((member) => member.user === user), user });
+    this.listed = listed;
+    this.#people = this.isEncrypted ? this.#verified?.map(described) ?? [] : listed;
+  }
+
+  /** @param {string[]} users those who are in this encrypted conversation */
+  verify(users) {
+    this.#verified = users;
+    this.count = users.length;
+    this.people = this.listed;
+  }
+
+  /** Whether this is an encrypted direct conversation whose ID hasn't been matched with a user. */
+  get isUnidentified() {
+    return this.isEncrypted && this.direct && !this.#verified;
+  }
+
   // other is the other one of a direct conversation; null where there is none.
   other(me) {
+    if (this.isUnidentified) return NOBODY;
     return this.direct ? this.people.find((p) => p.user !== me) ?? null : null;
   }
 
   title(me) {
     if (!this.direct) return this.name || 'Untitled room';
+    if (this.isUnidentified) return 'Encrypted conversation';
     return this.other(me)?.user ?? 'Notes to self';
   }
 
   // refusal says why nothing can be written in a direct conversation; null for others.
   refusal(me) {
     const other = this.other(me);
-    if (!other) return null;
+    if (!other?.user) return null;
     return this.blocked ? `You blocked ${other.user}. Unblock them to continue.` : `${other.user} can’t receive messages from you.`;
   }
 

@@ -3,6 +3,7 @@
 
 import { ownZone, timeIn } from '../shared/format.mjs';
 import { foldName } from '../shared/mentions.mjs';
+import { isEncrypted } from './encrypted.mjs';
 
 const USERNAMES = /^[\w.:@-]+( [\w.:@-]+)+$/;
 const ASKED = 200; // users in one request
@@ -58,9 +59,17 @@ export class Profiles {
     return this.known.get(user) ?? { name: '', picture: '' };
   }
 
-  // name is what others see of a user: the name of the profile, or the user name.
-  name(user) {
-    return this.of(user).name || user;
+  /**
+   * Returns what others see of a user: the name of the profile, or the username. Keys belong to usernames, and the
+   * server supplies profiles. So in an encrypted conversation the username comes first, where it is never cut off.
+   * @param {string} user
+   * @param {string} [conv] where it is shown
+   * @returns {string}
+   */
+  name(user, conv) {
+    const { name } = this.of(user);
+    if (!isEncrypted(conv)) return name || user;
+    return name && name.toLowerCase() !== user.toLowerCase() ? `${user} (${name})` : user;
   }
 
   /**

@@ -73,7 +73,7 @@ export class Alerts {
 
   #alert(c, event) {
     const { from, text, mentions } = event;
-    const nameOf = (user) => this.client.profiles.name(user);
+    const nameOf = (user) => this.client.profiles.name(user, c.id);
     if (settings.get('sound') === 'on') chime();
     if (settings.get('notify') !== 'on' || !allowed()) return;
     const words = isCall(event) ? describeCall(event, this.client.me)

@@ -83,7 +83,8 @@ export class ComposerView {
     this.readOnly.show(c);
     for (const part of [this.field, this.smile, this.button, this.attach]) part.disabled = !c.canPost;
     if (hadFocus && wasReadOnly === this.readOnly.el.hidden) this.focus();
-    this.field.placeholder = c.member ? thread ? 'Reply…' : `Message ${brief(this.client.title(c))}` : 'You’re no longer a member';
+    const to = `${c.isEncrypted && !c.direct ? 'the room ' : ''}${brief(this.client.title(c))}`; // not a person's name
+    this.field.placeholder = c.member ? thread ? 'Reply…' : `Message ${to}` : 'You’re no longer a member';
   }
 
   // people are the members whose name begins so, and then those that have it within.
@@ -211,7 +212,7 @@ export class ComposerView {
     this.about = about;
     this.aboutLine.hidden = about === null;
     this.el.classList.toggle('editing', about?.kind === 'edit');
-    if (about) this.aboutText.replaceChildren(about.kind === 'edit' ? 'Editing: ' : `Replying to ${this.client.profiles.name(about.from)}: `, caveat(about), h('bdi', {}, clip(plain(about.text, about.author), 120)));
+    if (about) this.aboutText.replaceChildren(about.kind === 'edit' ? 'Editing: ' : `Replying to ${this.client.profiles.name(about.from, this.conv)}: `, caveat(about), h('bdi', {}, clip(plain(about.text, about.author), 120)));
     this.#size();
   }
 

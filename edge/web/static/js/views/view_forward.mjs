@@ -53,7 +53,8 @@ export function forward(client, c, item) {
     make: ({ picture, state, ...to }) => h('li', {},
       avatar(to.user ?? to.title, to.user ? 'person' : 'room', '', { name: to.title, picture }),
       h('span', { class: 'member' }, h('strong', { class: to.isEncrypted && 'encrypted' }, h('bdi', {}, to.title)),
-        to.user && to.user !== to.title && h('span', { class: 'meta' }, to.user)),
+        to.isEncrypted ? h('span', { class: 'meta' }, to.user ? 'Direct message' : 'Room')
+          : to.user && to.user !== to.title && h('span', { class: 'meta' }, to.user)),
       h('button', {
         class: 'link', type: 'button', 'aria-disabled': String(Boolean(state)), onclick: () => send(to),
         'aria-label': `${state === 'Sent' ? state : 'Send'} to ${to.title}${to.isEncrypted ? ', encrypted' : ''}`,
@@ -73,7 +74,8 @@ export function forward(client, c, item) {
     const words = typed().toLowerCase().split(/\s+/).filter(Boolean);
     const matches = ({ title, user = '' }) => words.every((word) => `${title}\n${user}`.toLowerCase().includes(word));
     const isListed = ({ user }) => directory.results.some((profile) => profile.user === user); // it ignores accents
-    const isOpen = (to) => to.canPost && !to.blocked && (!c.zone || to.zone === c.zone) && (!c.isEncrypted || to.isEncrypted);
+    const isOpen = (to) => to.canPost && !to.blocked && !to.isUnidentified
+      && (!c.zone || to.zone === c.zone) && (!c.isEncrypted || to.isEncrypted);
     const found = client.list().filter(isOpen).map(targetOf).filter((to) => matches(to) || isListed(to));
     if (c.zone || c.isEncrypted) return found; // a new direct conversation is in no zone, and not encrypted
     const known = new Set(client.list().filter((to) => to.member).map((to) => targetOf(to).key));

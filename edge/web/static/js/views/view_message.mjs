@@ -17,8 +17,9 @@ const REACTION = 24; // characters shown of a reaction
 
 // face is all that an item shows: what its node is made of, and when it must be made again. thread is the message whose thread is shown.
 export function face(item, { me, room, users, seenId, online, thread, threads, sharedLabel, profiles }) {
-  const nameOf = (user) => profiles.name(user);
   const { type, key, event } = item;
+  const conv = event?.conv ?? event?.unsent?.conv;
+  const nameOf = (user) => profiles.name(user, conv);
   if (type === 'day') return { type, key, text: day(item.ts) };
   if (type === 'new') return { type, key };
   if (type === 'notice' && isCall(event)) {
@@ -29,14 +30,14 @@ export function face(item, { me, room, users, seenId, online, thread, threads, s
   if (type === 'failed') return { type, key, ...failed(event) };
   const mine = event.from === me;
   return {
-    type, key, id: item.id, mine, from: event.from, ...profiles.of(event.from), room, group: item.group, followed: item.followed,
-    text: words(item), users: mentioned(item, users, nameOf), calls: !mine && !item.deleted && calls(item, me), plain: item.deleted || !item.text, conv: event.conv ?? event.unsent?.conv, files: item.deleted ? null : item.files, deleted: item.deleted, forwarded: !item.deleted && item.forwarded ? profiles.name(item.forwarded) : '',
-    quoted: item.replyTo && !item.group && !item.deleted ? { id: item.replyTo, from: item.quoted && profiles.name(item.quoted.event.from), text: item.quoted ? (item.quoted.deleted ? '' : caveat(item.quoted)) + clip(brief(item.quoted, nameOf), 240) : 'View original message' } : null,
+    type, key, id: item.id, mine, from: event.from, ...profiles.of(event.from), name: nameOf(event.from), room, group: item.group, followed: item.followed,
+    text: words(item), users: mentioned(item, users, nameOf), calls: !mine && !item.deleted && calls(item, me), plain: item.deleted || !item.text, conv, files: item.deleted ? null : item.files, deleted: item.deleted, forwarded: !item.deleted && item.forwarded ? profiles.name(item.forwarded, conv) : '',
+    quoted: item.replyTo && !item.group && !item.deleted ? { id: item.replyTo, from: item.quoted && profiles.name(item.quoted.event.from, conv), text: item.quoted ? (item.quoted.deleted ? '' : caveat(item.quoted)) + clip(brief(item.quoted, nameOf), 240) : 'View original message' } : null,
     data: item.edited || !item.text ? undefined : event.data,
     unreadable: !item.deleted && !item.text && event.unreadable?.message, hasUnreadableEdit: item.hasUnreadableEdit,
     warning: !item.deleted && item.warning, written: !item.deleted && event.written,
     author: authorOf(item),
-    summary: item.replies > 0 && !thread ? summaryFace(item, threads?.get(item.root ?? item.id), profiles) : null,
+    summary: item.replies > 0 && !thread ? summaryFace(item, threads?.get(item.root ?? item.id), profiles, conv) : null,
     shared: item.root && !event.in_thread && !item.deleted ? sharedLabel : undefined,
     reactions: item.deleted ? [] : [...item.reactions].map(([text, users]) => [text, clip(text, REACTION), ...reactors(item, users, nameOf), users.has(me)]),
     at: time(item.ts), edited: item.edited && !item.deleted, changing: item.changing, seen: item.id === seenId, delayed: event.delayed,
@@ -83,9 +84,9 @@ export function draw(f, on) {
   const isPending = unsent && !isEarly;
   const classes = ['msg', mine && 'mine', !f.room && 'direct', f.group && 'group', f.followed && 'followed', f.calls && 'calls', (isPending || f.changing) && 'pale', isRefused && 'refused'];
   return h('li', { class: classes.filter(Boolean).join(' '), 'data-id': unsent ? null : f.id, tabindex: -1 },
-    !f.group && avatar(f.from, 'person', '', { name: f.name || f.from, picture: f.picture }),
+    !f.group && avatar(f.from, 'person', '', { name: f.name, picture: f.picture }),
     h('div', { class: 'msg-main', onclick: (event) => touched(event, f, on) },
-      h('span', { class: `sender ${hue(f.from)}`, title: f.name && f.from }, f.name || f.from,
+      h('span', { class: `sender ${hue(f.from)}`, title: f.name !== f.from && f.from }, f.name,
         f.bot && [' ', h('span', { class: 'bot-badge' }, 'Bot')]),
       f.calls && h('span', { class: 'sr' }, ' mentions you'),
       h('div', { class: 'bubble-line' },
@@ -97,7 +98,7 @@ export function draw(f, on) {
           f.files && files(f.conv, f.files, on.url, !unsent),
           f.plain ? !f.files && h('p', { dir: 'auto', class: f.unreadable && 'unreadable' }, f.unreadable || f.text)
             : laidOut(f.text, f.data, (text) => written(text, f.users, on, f.author))),
-        !unsent && iconButton('more', `More actions for message from ${f.name || f.from}`, (event) => on.menu(f.id, event.currentTarget), { tabindex: -1, class: 'more-button', 'aria-haspopup': 'menu' })),
+        !unsent && iconButton('more', `More actions for message from ${f.name}`, (event) => on.menu(f.id, event.currentTarget), { tabindex: -1, class: 'more-button', 'aria-haspopup': 'menu' })),
       f.reactions.length > 0 && h('div', { class: 'reactions' }, f.reactions.map(([text, shown, users, isWarned, own]) => h('button', {
         type: 'button', class: isWarned ? 'chip warned' : 'chip', tabindex: -1, title: users.join(', '), 'aria-pressed': String(own),
         'aria-label': `${shown} ${count(users.length, 'reaction')} from ${users.join(', ')}`, onclick: () => on.react(f.id, text),

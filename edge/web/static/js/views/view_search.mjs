@@ -52,9 +52,9 @@ export class SearchView {
   #face({ event, spans }, i) {
     const { client } = this;
     const c = client.get(event.conv);
-    const { name, picture } = client.profiles.of(event.from);
+    const [name, { picture }] = [client.profiles.name(event.from, event.conv), client.profiles.of(event.from)];
     return {
-      key: idOf(event) + event.conv, id: idOf(event), conv: event.conv, from: event.from, name: name || event.from, picture, at: when(event.ts),
+      key: idOf(event) + event.conv, id: idOf(event), conv: event.conv, from: event.from, name, picture, at: when(event.ts),
       where: client.search.conv || !c ? '' : client.title(c), parts: excerpt({ event, spans }), stop: i === 0,
       warning: event.warning, written: event.written,
     };

@@ -77,7 +77,7 @@ export class SectionsView {
  */
 function faceOf(client, c, isTabStop) {
   const { me, open, profiles } = client;
-  const nameOf = (/** @type {string} */ user) => profiles.name(user);
+  const nameOf = (/** @type {string} */ user) => profiles.name(user, c.id);
   const user = c.direct ? c.other(me)?.user ?? me : '';
   const typing = c.direct && c.typing.size > 0 ? 'Typing…' : writing([...c.typing.keys()].map(nameOf));
   const draft = c.id !== open && client.store.get(`draft.${me}/${c.id}`)?.text;

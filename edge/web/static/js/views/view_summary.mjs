@@ -22,9 +22,10 @@ const PREVIEW = 120; // characters
  * @param {Item} item
  * @param {ThreadMark | undefined} mark
  * @param {Profiles} profiles
+ * @param {string} conv
  */
-export function summaryFace({ replies, summary }, mark, profiles) {
-  const nameOf = (/** @type {string} */ user) => profiles.name(user);
+export function summaryFace({ replies, summary }, mark, profiles, conv) {
+  const nameOf = (/** @type {string} */ user) => profiles.name(user, conv);
   const { participants = [], last } = summary ?? {};
   const unread = mark?.unread ?? NOTHING;
   const words = last?.text ? withNames(plain(last.text, last.from), last.mentions, nameOf) : last?.files?.[0].name;

@@ -130,7 +130,7 @@ export class ThreadView {
     if (!this.thread || !context) return;
     const { client, thread } = this;
     const { c, id, log } = thread;
-    const nameOf = (user) => client.profiles.name(user);
+    const nameOf = (user) => client.profiles.name(user, c.id);
     const unsent = client.outbox.of(c.id).filter((item) => rootOf(item) === id)
       .map((item) => unsentEvent(item, client.me));
     const events = log.events.filter((event) => !c.hasExpired(event));
