@@ -4,23 +4,40 @@ import { h, Rows } from '../shared/dom.mjs';
 import { when } from '../shared/format.mjs';
 import { dialog, form } from '../views/view_dialog.mjs';
 import { betaNote, button, codeBlock, confirmed } from './parts.mjs';
+import { removeDevice } from './removal.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
+/** @import { Keyring } from './keyring.mjs' */
 /** @import { Encryption } from './protocol.mjs' */
 
-/** @typedef {{id: string, name: string, ts: number, current?: boolean, code?: string}} Device a request has a code */
+/**
+ * @typedef {object} Device
+ * @property {string} id
+ * @property {string} name
+ * @property {number} ts
+ * @property {boolean} [current]
+ * @property {boolean} [revoked]
+ * @property {string} [approvedBy]
+ * @property {string} [code] while it waits for approval
+ */
 
 /**
  * Shows the list of devices, with those that wait for approval.
  * @param {Client} client
- * @param {Encryption} e2e
+ * @param {Keyring} keyring
  * @param {() => void} onReset
  */
-export function manageDevices(client, e2e, onReset) {
-  const remove = (/** @type {Device} */ { id, name }) => confirmed('Remove this device?', [
-    `${name} won’t be able to read new messages in your encrypted conversations. It keeps those that it already has.`,
-    'If it was lost or stolen, also sign it out.',
-  ], 'Remove device', () => e2e.revoke(id));
+export function manageDevices(client, keyring, onReset) {
+  const { e2e } = keyring;
+  /** @type {Device[]} */
+  let devices = [];
+  let isRemoving = false; // a removal keeps the approvals in the library's latest list, so the user must have seen that
+  const remove = async (/** @type {Device} */ device) => {
+    isRemoving = true;
+    await removeDevice(keyring, device, devices);
+    isRemoving = false;
+    update();
+  };
   const list = h('ul', { class: 'members', 'aria-label': 'Devices' });
   const rows = new Rows(list, {
     face: (/** @type {Device} */ device) => ({ key: device.id, device }),
@@ -47,8 +64,10 @@ export function manageDevices(client, e2e, onReset) {
     betaNote());
   const update = () => {
     if (e2e.status !== 'ready') box.close();
-    const devices = e2e.devices().filter(({ revoked }) => !revoked);
-    rows.update([...e2e.requests(), ...devices.sort((a, b) => Number(b.current) - Number(a.current) || b.ts - a.ts)]);
+    if (isRemoving) return;
+    devices = e2e.devices();
+    const active = devices.filter(({ revoked }) => !revoked);
+    rows.update([...e2e.requests(), ...active.sort((a, b) => Number(b.current) - Number(a.current) || b.ts - a.ts)]);
   };
   update();
   box.addEventListener('close', client.onChange(update));

@@ -28,22 +28,25 @@ export function codeBlock(code, label) {
 export const button = (label, onclick, style = 'link') => h('button', { class: style, type: 'button', onclick }, label);
 
 /**
- * Asks before something that can't be undone, and resolves with whether it was done.
+ * Asks before something that can't be undone, and resolves with whether it was done. If the dialog is closed during
+ * the work, it still waits for that.
  * @param {string} title
- * @param {string[]} paragraphs
+ * @param {(string | HTMLElement)[]} paragraphs
  * @param {string} label
  * @param {() => unknown} [work]
  * @returns {Promise<boolean>}
  */
 export function confirmed(title, paragraphs, label, work = () => {}) {
   return new Promise((resolve) => {
+    let outcome = Promise.resolve(false);
     const el = form(label, async () => {
-      await work();
-      resolve(true);
+      const working = Promise.resolve().then(work);
+      outcome = working.then(() => true, () => false);
+      await working;
       box.close();
-    }, ...paragraphs.map((text) => h('p', {}, text)));
+    }, ...paragraphs.map((part) => (typeof part === 'string' ? h('p', {}, part) : part)));
     el.classList.add('destructive');
     const box = dialog(title, el);
-    box.addEventListener('close', () => resolve(false));
+    box.addEventListener('close', () => resolve(outcome));
   });
 }

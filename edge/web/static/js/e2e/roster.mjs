@@ -24,6 +24,8 @@ export class Roster {
   #listed = null;
   /** @type {Promise<void> | null} */
   #listing = null;
+  /** How many removals wait for the user's answer or for their signature. */
+  #holds = 0;
 
   /**
    * @param {Client} client
@@ -45,7 +47,7 @@ export class Roster {
     for (const c of client.conversations.values()) this.identify(c);
     const c = client.get(client.open);
     if (!c?.isEncrypted || !c.member || client.connection.state !== 'online') this.invalidate();
-    else if (this.#listed !== c.id && !this.#listing) {
+    else if (this.#listed !== c.id && !this.#listing && this.#holds === 0) {
       this.#listed = c.id;
       this.#listing = this.#list(c).catch(() => {
         client.after(() => {
@@ -56,6 +58,25 @@ export class Roster {
         this.#listing = null;
         client.on.changed();
       });
+    }
+  }
+
+  /**
+   * Calls `show` with a room's current members. A removal keeps the additions in the library's latest list, so no other
+   * list is requested until `show` has resolved.
+   * @template T
+   * @param {Conversation} c
+   * @param {(members: Member[]) => Promise<T>} show
+   */
+  async showing(c, show) {
+    this.#holds++;
+    try {
+      await this.#listing;
+      await this.#list(c);
+      return await show(this.members.get(c.id) ?? []);
+    } finally {
+      this.#holds--;
+      this.#client.on.changed();
     }
   }
 

@@ -7,6 +7,7 @@ import { Keyring } from './keyring.mjs';
 import { button } from './parts.mjs';
 import { compareSafetyNumber, fillTab } from './people.mjs';
 import { indexedDBStore } from './protocol.mjs';
+import { removeMember } from './removal.mjs';
 import { Setup } from './setup.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
@@ -90,7 +91,16 @@ export class Screens {
   /** Shows the user's devices. */
   async manage() {
     const { e2e } = this.#keyring;
-    if (await this.prepare()) manageDevices(this.#client, e2e, () => new Setup(this.#client, e2e, true));
+    if (await this.prepare()) manageDevices(this.#client, this.#keyring, () => new Setup(this.#client, e2e, true));
+  }
+
+  /**
+   * @param {Conversation} c
+   * @param {string} user
+   * @param {boolean} isBan
+   */
+  removeMember(c, user, isBan) {
+    return removeMember(this.#client, this.#keyring, c, user, isBan);
   }
 
   /** @param {boolean} isEverywhere */

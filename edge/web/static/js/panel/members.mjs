@@ -5,7 +5,7 @@ import { count, hue } from '../shared/format.mjs';
 import { foldName } from '../shared/mentions.mjs';
 import { Lookup } from '../state/lookup.mjs';
 import { form, menu } from '../views/view_dialog.mjs';
-import { confirmBan } from '../views/view_moderation.mjs';
+import { confirmBan, confirmSignedRemoval } from '../views/view_moderation.mjs';
 import { people } from '../views/view_profile.mjs';
 import { bans } from './bans.mjs';
 import { inviteLinks } from './invite_links.mjs';
@@ -127,9 +127,10 @@ function row(client, c, face) {
     isBot ? ' will lose access to this room.' : ' and their bots will lose access to this room.',
     c.isPublic && !isBot && ' They can join again, unless you ban them.',
   ], 'Remove', () => client.remove(c.id, [user]));
+  const removeSigned = () => confirmSignedRemoval(client, c, user, false);
   const entries = [
     [isOwner ? 'Make member' : 'Make owner', changeRole],
-    ['Remove from room…', remove, undefined, 'danger'],
+    ['Remove from room…', c.isEncrypted ? removeSigned : remove, undefined, 'danger'],
     ['Ban from room…', () => confirmBan(client, c, user), undefined, 'danger'],
   ];
   const options = iconButton('more', `Manage ${user}`, () => menu(options, /** @type {any} */ ({ name, entries })),

@@ -42,12 +42,28 @@ export function report(client, c, item) {
 }
 
 /**
+ * Removes a member of an encrypted room once the owner has seen whom that member added.
+ * @param {Client} client
+ * @param {Conversation} c
+ * @param {string} user
+ * @param {boolean} isBan
+ */
+export function confirmSignedRemoval(client, c, user, isBan) {
+  client.encrypted.load().then(({ screens }) => screens.removeMember(c, user, isBan))
+    .catch((error) => client.on.notice(error.message));
+}
+
+/**
  * Bans a user from a room once the owner has confirmed it.
  * @param {Client} client
  * @param {Conversation} c
  * @param {string} user
  */
 export function confirmBan(client, c, user) {
+  if (c.isEncrypted) {
+    confirmSignedRemoval(client, c, user, true);
+    return;
+  }
   const name = client.profiles.name(user);
   const el = form('Ban', async () => {
     await client.ban(c.id, user);
