@@ -535,7 +535,8 @@ function start(token) {
   if (navigator.serviceWorker) listen(navigator.serviceWorker, 'message', ({ data }) => go(data.open, null, data.thread)); // a notification was clicked
   listen(window, 'pagehide', save);
   listen(window, 'beforeunload', (event) => {
-    if (client.files.isBusy || (client.outbox.items.length > 0 && !store.isLasting)) event.preventDefault(); // it would be lost
+    const isStored = store.isLasting && client.encrypted.secrets.unsaved.size === 0;
+    if (client.files.isBusy || (client.outbox.items.length > 0 && !isStored)) event.preventDefault(); // or it's lost
   });
   listen(document, 'visibilitychange', () => {
     if (document.visibilityState !== 'visible') return;

@@ -5,6 +5,7 @@ import { Encryption, EncryptionError } from './protocol.mjs';
 import { Reader } from './reader.mjs';
 import { Roster } from './roster.mjs';
 import { LocalSearch } from './search.mjs';
+import { Vault } from './vault.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Screens } from './screens.mjs' */
@@ -26,6 +27,7 @@ export class Keyring {
   /** Whether the server has confirmed the status of this device. */
   isCurrent = false;
   #client;
+  #vault;
   #stop;
 
   /**
@@ -38,15 +40,18 @@ export class Keyring {
       const { offset } = client.connection.clock;
       return offset === null ? Date.now() : client.now() + offset;
     };
-    return new Keyring(client, await Encryption.open({ user: client.me, request, store, now }));
+    const e2e = await Encryption.open({ user: client.me, request, store, now });
+    return new Keyring(client, e2e, await Vault.open(client, store));
   }
 
   /**
    * @param {Client} client
    * @param {Encryption} e2e
+   * @param {Vault} vault
    */
-  constructor(client, e2e) {
+  constructor(client, e2e, vault) {
     this.#client = client;
+    this.#vault = vault;
     this.e2e = e2e;
     this.reader = new Reader(client, e2e);
     this.roster = new Roster(client, e2e);
@@ -85,6 +90,7 @@ export class Keyring {
    * @param {any} item
    */
   async seal({ conv, key, kind, text, ref, thread, inThread, mentions, files, forwarded, target }) {
+    await this.#vault.saved; // or a reload would not know that it may have left
     if (kind === 'delete') return { conv, key, kind, ref, thread };
     const content = {
       text: text || undefined,
@@ -125,6 +131,7 @@ export class Keyring {
 
   close() {
     this.#stop.forEach((stop) => stop());
+    this.#vault.close();
     this.files.release(-1);
     this.e2e.close();
   }

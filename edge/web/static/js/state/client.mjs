@@ -64,6 +64,7 @@ export class Client {
       date: env.date,
       uuid: env.uuid,
       store,
+      storeOf: (conv) => this.encrypted.storeOf(conv),
       node: () => this.connection.waits.node,
       onAcknowledged: (...wait) => this.connection.acknowledged(...wait),
     });
@@ -278,6 +279,7 @@ export class Client {
 
   // forget removes what this browser keeps for the user, who signs out.
   forget() {
+    for (const kind of ['unsent', 'draft']) this.encrypted.secrets.clear(`${kind}.${this.me}/`);
     for (const kind of ['unsent', 'draft', 'muted', 'pushed', 'profiles', 'conversations', 'seen']) this.store.clear(`${kind}.${this.me}/`);
   }
 

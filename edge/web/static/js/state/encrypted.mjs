@@ -4,12 +4,16 @@
 import { Connection } from '../../../../client/js/connection.mjs';
 import { isCall } from './calls.mjs';
 import { idOf } from './log.mjs';
+import { Store } from './store.mjs';
 
 /** @import { Client } from './client.mjs' */
 
 /** @typedef {any} Keyring the class in js/e2e, which is a higher layer */
 
 /** @typedef {{label: string, text: string}} Warning why a message may not be its sender's: briefly, and in full */
+
+/** What goes before the name of a secret in localStorage. */
+export const SEALED_PREFIX = 'sealed.';
 
 /** The kinds of events whose content comes from a member. */
 const SEALED = new Set(['message', 'edit', 'reaction']);
@@ -81,6 +85,42 @@ export class ScreenedConnection extends Connection {
   }
 }
 
+/** Drafts and unsent messages of encrypted conversations. They stay in memory, and e2e/vault.mjs stores ciphertext. */
+class Secrets extends Store {
+  /** @type {Set<string>} the names that a reload would lose */
+  unsaved = new Set();
+  /** @type {(name: string) => void} */
+  onSet = () => {};
+  #lasting;
+
+  /** @param {Store} lasting */
+  constructor(lasting) {
+    super();
+    this.#lasting = lasting;
+  }
+
+  /**
+   * @param {string} name
+   * @param {unknown} value
+   */
+  set(name, value) {
+    super.set(name, value);
+    if (value === null) {
+      this.unsaved.delete(name);
+      for (const stored of [name, SEALED_PREFIX + name]) this.#lasting.set(stored, null);
+    } else {
+      this.unsaved.add(name);
+      this.onSet(name);
+    }
+  }
+
+  /** @param {string} prefix */
+  clear(prefix) {
+    super.clear(prefix);
+    for (const stored of [prefix, SEALED_PREFIX + prefix]) this.#lasting.clear(stored);
+  }
+}
+
 export class Encrypted {
   /** @type {Keyring | null} once it is downloaded */
   keyring = null;
@@ -98,6 +138,7 @@ export class Encrypted {
   constructor(client, download) {
     this.#client = client;
     this.#download = download;
+    this.secrets = new Secrets(client.store);
     client.onFrame('welcome', () => this.hasKeys && this.load().catch(() => {})); // to approve other devices
   }
 
@@ -112,6 +153,15 @@ export class Encrypted {
 
   set hasKeys(value) {
     this.#client.store.set(`device.${this.#client.me}/keys`, value || null);
+  }
+
+  /**
+   * Returns where a conversation's drafts and unsent messages are kept.
+   * @param {string} conv
+   * @returns {Store}
+   */
+  storeOf(conv) {
+    return isEncrypted(conv) ? this.secrets : this.#client.store;
   }
 
   /** Resolves with the keyring, or rejects with a sentence for the user. */

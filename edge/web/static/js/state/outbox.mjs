@@ -15,8 +15,9 @@ const LATER = new Set(['rate_limited', 'unavailable']);
 
 export class Outbox {
   // node() returns the node of the latest connection. onAcknowledged is Connection.acknowledged.
-  constructor({ now, date, uuid, store, node = () => undefined, onAcknowledged = () => {} }) {
-    Object.assign(this, { now, date, uuid, store, node, onAcknowledged });
+  // storeOf(conv) returns where the items of a conversation are kept.
+  constructor({ now, date, uuid, store, storeOf = () => store, node = () => undefined, onAcknowledged = () => {} }) {
+    Object.assign(this, { now, date, uuid, store, storeOf, node, onAcknowledged });
     this.user = null;
     // {key, conv, kind, text, ref, thread, inThread, mentions, files, forward, forwarded, target, at, n, state, tried, left, error}, in the order said: by at, then n. at and tried are dates: they
     // are kept over a reload. left is when the one try left, or null after others.
@@ -30,9 +31,25 @@ export class Outbox {
   open(user) {
     if (this.user === user) return;
     this.user = user;
-    this.items = this.store.names(this.#name('')).map((name) => this.store.get(name)).filter(Boolean).sort((a, b) => a.at - b.at || a.n - b.n)
+    this.items = [];
+    this.restore(this.store);
+  }
+
+  // restore adds the items of a store that aren't known yet.
+  restore(store) {
+    const known = new Set(this.items.map(({ key }) => key));
+    const found = store.names(this.#name('')).map((name) => store.get(name))
+      .filter((item) => item && !known.has(item.key)).sort((a, b) => a.at - b.at || a.n - b.n)
       .map((item) => (item.state === 'failed' ? item : { ...item, state: 'queued' }));
-    for (const item of this.items) if (!(this.date() - item.wait?.since < ABANDONED)) item.wait = this.#beginWait();
+    for (const item of found) if (!(this.date() - item.wait?.since < ABANDONED)) item.wait = this.#beginWait();
+    this.items.unshift(...found);
+  }
+
+  // giveWay queues an item again if an earlier one was restored after it was taken, and reports whether it did.
+  giveWay(item) {
+    const isLater = this.of(item.conv).find(({ state }) => state !== 'failed') !== item;
+    if (isLater) item.state = 'queued';
+    return isLater;
   }
 
   #beginWait() {
@@ -44,7 +61,7 @@ export class Outbox {
   }
 
   #keep(item) {
-    this.store.set(this.#name(item.key), item);
+    this.storeOf(item.conv).set(this.#name(item.key), item);
   }
 
   // removed: another tab has sent or discarded an item.
@@ -95,8 +112,8 @@ export class Outbox {
   settle(key) {
     const at = this.items.findIndex((i) => i.key === key);
     if (at < 0) return undefined;
-    const [{ state, left }] = this.items.splice(at, 1);
-    this.store.set(this.#name(key), null);
+    const [{ conv, state, left }] = this.items.splice(at, 1);
+    this.storeOf(conv).set(this.#name(key), null);
     return state === 'sending' && left !== null ? this.now() - left : undefined;
   }
 

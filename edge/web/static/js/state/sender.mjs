@@ -20,7 +20,12 @@ export class Sender {
     const item = client.outbox.items.find(({ key }) => key === said.key);
     const { files, forwarded } = isEncrypted(said.conv) ? {} : item; // files with their names
     try {
-      if (isEncrypted(said.conv)) said = await (await client.encrypted.load()).seal(item);
+      const keyring = isEncrypted(said.conv) && await client.encrypted.load(); // which restores unsent messages
+      if (keyring && client.outbox.giveWay(item)) {
+        this.flush();
+        return;
+      }
+      if (keyring) said = await keyring.seal(item);
       else client.direct?.onSend({ t, ...said });
       const { origin, seq, ts, n } = await client.connection.request({ t, ...said });
       const event = { ...said, files, forwarded, origin, seq, ts, n, from: client.me, own: true, took: client.outbox.acknowledge(said.key) };

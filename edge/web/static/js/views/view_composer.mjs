@@ -30,7 +30,7 @@ export function tooLong(text, most, what = 'message') {
 export class ComposerView {
   // id and label are of the field. on: { sent(), editLast(), leave(), staysInThread?() }
   constructor(client, store, { id, label, ...on }) {
-    Object.assign(this, { client, store, on });
+    Object.assign(this, { client, on });
     this.conv = null;
     this.thread = null; // the first message of the thread to which this writes
     this.about = null; // {kind: "reply" or "edit", ref, root, from, text, author?}
@@ -77,6 +77,9 @@ export class ComposerView {
       this.waits.textContent = '';
       this.#restore();
     }
+    const { keyring } = this.client.encrypted; // encrypted drafts arrive with it
+    if (keyring !== this.keyring && c.isEncrypted && !this.field.value && !this.about) this.#restore();
+    this.keyring = keyring;
     this.attach.hidden = !this.#takesFiles;
     this.#uploaded();
     const [hadFocus, wasReadOnly] = [this.el.contains(document.activeElement), !this.readOnly.el.hidden];
@@ -194,17 +197,21 @@ export class ComposerView {
     } else if (uploads.some(({ state }) => state === 'failed')) setText(this.waits, '');
   }
 
+  get #drafts() {
+    return this.client.encrypted.storeOf(this.conv);
+  }
+
   #draft() {
     return `draft.${this.client.me}/${this.conv}${this.thread ? `/${this.thread}` : ''}`;
   }
 
   #restore() {
-    this.#set(this.store.get(this.#draft()) ?? { text: '', about: null });
+    this.#set(this.#drafts.get(this.#draft()) ?? { text: '', about: null });
   }
 
   #keep() {
     if (this.about?.kind === 'edit') return;
-    this.store.set(this.#draft(), this.field.value || this.about ? { text: this.field.value, about: this.about } : null);
+    this.#drafts.set(this.#draft(), this.field.value || this.about ? { text: this.field.value, about: this.about } : null);
   }
 
   #set({ text, about }) {
@@ -264,7 +271,7 @@ export class ComposerView {
       this.client.send(this.conv, { text, kind: editing ? 'edit' : 'message', ref, thread: root === ref ? undefined : root, inThread, files: uploads.length > 0 ? this.client.files.take(this.#draft()) : undefined });
       this.problem.textContent = '';
       this.completion.close();
-      if (!editing) this.store.set(this.#draft(), null);
+      if (!editing) this.#drafts.set(this.#draft(), null);
       this.#restore();
       this.on.sent();
     } catch (error) {

@@ -80,7 +80,7 @@ function faceOf(client, c, isTabStop) {
   const nameOf = (/** @type {string} */ user) => profiles.name(user, c.id);
   const user = c.direct ? c.other(me)?.user ?? me : '';
   const typing = c.direct && c.typing.size > 0 ? 'Typing…' : writing([...c.typing.keys()].map(nameOf));
-  const draft = c.id !== open && client.store.get(`draft.${me}/${c.id}`)?.text;
+  const draft = c.id !== open && client.encrypted.storeOf(c.id).get(`draft.${me}/${c.id}`)?.text;
   const last = c.last && !c.hasExpired(c.last) ? lastWords(c.last, me, c.direct, nameOf) : '';
   return {
     key: c.id,
