@@ -217,7 +217,7 @@ step('a second device reads the history once it is approved, and nothing new onc
   await inspect(alice, 'devices');
   await alice.page.getByRole('button', { name: /^Remove Chrome/ }).click();
   await click(alice, 'Remove device');
-  await sees(phone, 'This device was removed');
+  await sees(phone, 'This device is no longer approved');
   await alice.page.reload();
   await alice.send('secret after the removal');
   await bob.receives('secret after the removal');

@@ -219,7 +219,7 @@ function start(token) {
       WebSocket, now: () => performance.now(), date: () => Date.now(), setTimeout: (f, ms) => setTimeout(f, ms), clearTimeout: (timer) => clearTimeout(timer),
       random: Math.random, uuid, fetch: (...args) => fetch(...args), put,
       loadEncryption: () => import('./e2e/screens.mjs').catch(failedToLoad)
-        .then((loaded) => loaded.start(client, { shell, conversation, openDetails })),
+        .then((loaded) => loaded.start(client, { shell, conversation, openDetails, signOutEverywhere })),
     },
   });
 
@@ -411,6 +411,24 @@ function start(token) {
     if (running?.client === client) archive.save(client.list());
   };
 
+  // end ends this session, or all of the user's.
+  const end = async (everywhere) => {
+    await unsubscribe(client);
+    if (!everywhere && !isCookie(token)) return;
+    client.connection.close(); // the server would end it
+    try {
+      await endSession(token, everywhere);
+    } catch (error) {
+      client.connection.open();
+      throw error;
+    }
+  };
+  // signOutEverywhere locks out an intruder. This browser keeps its keys, which may be the only ones to the history.
+  const signOutEverywhere = async () => {
+    await end(true);
+    signedOut('You’ve been signed out everywhere. Sign in again to finish securing your account.');
+  };
+
   let panel = null; // the dialog that was opened last
   const begin = () => newConversation(client, open);
   const browse = () => {
@@ -439,16 +457,7 @@ function start(token) {
       panel = me(client, async (everywhere) => {
         const keyring = client.encrypted.hasKeys ? await client.encrypted.load() : client.encrypted.keyring;
         if (keyring && !await keyring.screens.confirmSignOut(everywhere)) return false;
-        await unsubscribe(client);
-        if (everywhere || isCookie(token)) {
-          client.connection.close(); // the server would end it
-          try {
-            await endSession(token, everywhere);
-          } catch (error) {
-            client.connection.open();
-            throw error;
-          }
-        }
+        await end(everywhere);
         await keyring?.forget();
         client.forget();
         archive.remove();

@@ -9,16 +9,17 @@ import { listed } from '../state/items.mjs';
  * @property {string} text
  * @property {boolean} isBlocking whether it takes the place of the composer
  * @property {string} [action] the label of a button
- * @property {'device' | 'person' | 'members'} [opens] what the button leads to
+ * @property {'device' | 'person' | 'members' | 'code'} [opens] what the button leads to
  * @property {string} [user]
  */
 
-/** @type {Record<string, [string, string]>} by the status of this device */
+/** @type {Record<string, [string, string]>} by the status of this device, or `key_changed` while it must ask */
 const DEVICE = {
   none: ['Set up encryption to read and send messages here.', 'Set up encryption'],
   unapproved: ['Approve this device to read and send messages here.', 'Approve this device'],
   waiting: ['This device is waiting for approval from one of your other devices.', 'Show code'],
-  revoked: ['This device was removed, or your keys were reset. Approve it again to continue.', 'Approve this device'],
+  revoked: ['This device is no longer approved. Approve it again to continue.', 'Approve this device'],
+  key_changed: ['Your encryption keys were reset. Confirm whether that was you to continue.', 'Review'],
 };
 
 /** @type {Record<string, string>} why a member can't read new messages, by their state */
@@ -28,6 +29,14 @@ export const ACCESS = {
   key_changed: 'Safety number changed',
   no_generation: 'Needs to open Parley',
   unlisted: 'Admitted, but no longer listed',
+};
+
+/** @type {Advice} */
+export const LOCKED = {
+  text: 'Some older messages may have been sent to your earlier keys.',
+  action: 'Enter an earlier recovery code',
+  opens: 'code',
+  isBlocking: false,
 };
 
 /** @type {Advice} */

@@ -5,6 +5,7 @@ import { when } from '../shared/format.mjs';
 import { dialog, form } from '../views/view_dialog.mjs';
 import { betaNote, button, codeBlock, confirmed } from './parts.mjs';
 import { removeDevice } from './removal.mjs';
+import { enterEarlierCode } from './rescue.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Keyring } from './keyring.mjs' */
@@ -43,7 +44,7 @@ export function manageDevices(client, keyring, onReset) {
     face: (/** @type {Device} */ device) => ({ key: device.id, device }),
     make: (/** @type {{device: Device}} */ { device }) => {
       const { name, ts, current, code } = device;
-      const action = code ? button('Review', () => reviewRequest(client, e2e, device))
+      const action = code ? button('Review', () => reviewRequest(client, keyring, device))
         : button('Remove', () => remove(device), 'link danger');
       action.setAttribute('aria-label', `${action.textContent} ${name}`);
       return h('li', {},
@@ -60,6 +61,9 @@ export function manageDevices(client, keyring, onReset) {
     h('p', {}, 'These devices can read your encrypted conversations. Remove any that you no longer use.'),
     list,
     h('p', { class: 'hint' }, 'To add a device, sign in on it and open an encrypted conversation.'),
+    ownFingerprint(client, e2e),
+    e2e.hasFormerKeys && h('p', { class: 'hint' }, 'Can’t read older messages? ',
+      button('Enter an earlier recovery code', () => enterEarlierCode(client, keyring))),
     h('p', { class: 'hint' }, 'Recovery code lost or exposed? ', button('Reset your keys', reset)),
     betaNote());
   const update = () => {
@@ -74,15 +78,30 @@ export function manageDevices(client, keyring, onReset) {
 }
 
 /**
- * Asks whether to approve a new device.
+ * Returns the fingerprint that the user's other devices ask about after a reset.
  * @param {Client} client
  * @param {Encryption} e2e
+ */
+function ownFingerprint({ me, on }, e2e) {
+  const el = h('section', { class: 'e2e-step' });
+  e2e.person(me).then(({ fingerprint }) => el.append(
+    h('p', {}, h('strong', {}, 'Your key fingerprint. '), 'After a reset, your other devices ask you to compare it.'),
+    codeBlock(fingerprint, 'Key fingerprint'),
+  ), (error) => on.notice(error.message));
+  return el;
+}
+
+/**
+ * Asks whether to approve a new device.
+ * @param {Client} client
+ * @param {Keyring} keyring
  * @param {Device} request
  */
-export function reviewRequest(client, e2e, { id, name, code = '' }) {
+export function reviewRequest(client, keyring, { id, name, code = '' }) {
+  const { e2e } = keyring;
   /** @type {(work: Promise<unknown>, outcome: string) => Promise<void>} */
   const decide = async (work, outcome) => {
-    await work;
+    await keyring.noting(work);
     box.close();
     client.on.notice(outcome);
   };
@@ -104,6 +123,13 @@ export function reviewRequest(client, e2e, { id, name, code = '' }) {
  * @param {boolean} isEverywhere
  */
 export async function confirmSignOut(e2e, isEverywhere) {
+  if (e2e.keyChanged) {
+    return confirmed('Sign out and delete your keys?', [
+      'Your keys were reset, so this device may have the only keys to your earlier messages. Signing out here '
+        + 'deletes them.',
+      'If someone else reset them, close this and select Review at the top of the page instead.',
+    ], 'Delete keys and sign out');
+  }
   if (e2e.status !== 'ready') return true;
   const isLast = !e2e.devices().some(({ current, revoked }) => !current && !revoked);
   return confirmed(isLast ? 'Sign out of your only device?' : 'Sign out and delete your keys?', [

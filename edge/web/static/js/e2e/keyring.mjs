@@ -26,6 +26,8 @@ export class Keyring {
   screens = /** @type {any} */ (null);
   /** Whether the server has confirmed the status of this device. */
   isCurrent = false;
+  /** Whether the server has refused a record for lack of room, and the user hasn't been told what to do. */
+  isFull = false;
   #client;
   #vault;
   #stop;
@@ -62,6 +64,11 @@ export class Keyring {
     if (client.connection.state === 'online') this.receive(client.connection.welcome);
   }
 
+  /** The status of this device, or `key_changed` until the user has said whether a reset was theirs. */
+  get status() {
+    return this.e2e.keyChanged ? 'key_changed' : this.e2e.status;
+  }
+
   /** @param {any} frame any from the server */
   receive(frame) {
     this.e2e.receive(frame);
@@ -86,6 +93,19 @@ export class Keyring {
   }
 
   /**
+   * Returns the result of a change that publishes records, and notes if there was no room for them.
+   * @template T
+   * @param {Promise<T>} change
+   */
+  noting(change) {
+    return change.catch((error) => {
+      this.isFull ||= error.code === 'set_full';
+      this.#client.on.changed();
+      throw error;
+    });
+  }
+
+  /**
    * Returns the `send` frame for an item of the outbox. The library returns the same ciphertext for the same key.
    * @param {any} item
    */
@@ -98,8 +118,8 @@ export class Keyring {
       files: kind === 'edit' ? target?.files : files, // pins show an edit in place of its message
       forwarded,
     };
-    const { frame } = await this.e2e.seal({ conv, key, kind, ref, target, thread, in_thread: inThread, ...content })
-      .catch(rethrow);
+    const sealing = this.e2e.seal({ conv, key, kind, ref, target, thread, in_thread: inThread, ...content });
+    const { frame } = await this.noting(sealing).catch(rethrow);
     this.reader.remember({ conv, key, kind, from: this.#client.me, data: frame.data }, content);
     return frame;
   }
@@ -118,7 +138,7 @@ export class Keyring {
    * @param {{t: string, conv: string, users?: string[], user?: string}} frame
    */
   async changeMembers({ t, conv, user = '', users = [user] }) {
-    if (t === 'add') await this.e2e.add(conv, users);
+    if (t === 'add') await this.noting(this.e2e.add(conv, users));
     else for (const member of users) await this.e2e.remove(conv, member, { ban: t === 'ban' });
   }
 
@@ -126,7 +146,7 @@ export class Keyring {
   async forget() {
     this.#stop.forEach((stop) => stop());
     await this.e2e.forget();
-    this.#client.encrypted.hasKeys = false;
+    this.#client.store.clear(`device.${this.#client.me}/`);
   }
 
   close() {

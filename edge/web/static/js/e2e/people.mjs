@@ -63,7 +63,7 @@ export function fillTab(client, keyring, el, c) {
           h('span', { class: 'meta' },
             h('span', { class: state === 'key_changed' && 'danger' }, ACCESS[state] ?? 'Can read messages'))),
         can.canCompare && action(label, name, compare),
-        can.canAdmit && action('Admit', name, () => e2e.admit(c.id, [user]), 'secondary'));
+        can.canAdmit && action('Admit', name, () => keyring.noting(e2e.admit(c.id, [user])), 'secondary'));
     },
   });
   const status = h('p', { class: 'hint', role: 'status' });
@@ -90,7 +90,8 @@ export function fillTab(client, keyring, el, c) {
  * @param {string} user
  * @param {() => void} [onVerified]
  */
-export async function compareSafetyNumber(client, { e2e }, c, user, onVerified = () => {}) {
+export async function compareSafetyNumber(client, keyring, c, user, onVerified = () => {}) {
+  const { e2e } = keyring;
   const { key, keyChanged, safetyNumber, verified } = await e2e.person(user);
   const who = h('strong', {}, h('bdi', {}, client.profiles.name(user, c.id)));
   const number = codeBlock(safetyNumber, 'Safety number');
@@ -100,7 +101,7 @@ export async function compareSafetyNumber(client, { e2e }, c, user, onVerified =
       const members = await e2e.members(c.id);
       const has = (/** @type {string} */ member, /** @type {string} */ state) => (
         members.some((other) => other.user === member && other.state === state));
-      if (has(user, 'pending') && has(client.me, 'member')) await e2e.admit(c.id, [user]);
+      if (has(user, 'pending') && has(client.me, 'member')) await keyring.noting(e2e.admit(c.id, [user]));
       box.close();
     };
     const box = dialog('Safety number changed',

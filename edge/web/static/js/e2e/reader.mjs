@@ -97,9 +97,9 @@ export class Reader {
       if (event.kind === 'edit') this.#client.get(event.conv)?.updateLast(event);
     } else if (!result.ok) {
       const isNew = result.code === 'no_device' && this.#e2e.status === 'none';
-      const unreadable = { message: isNew ? BEFORE_SETUP : result.message, isReplay: result.code === 'replay' };
       show(event, { data: event.data, mentions: event.mentions });
-      event.unreadable = unreadable;
+      const { code, message } = result;
+      event.unreadable = { code, message: isNew ? BEFORE_SETUP : message, isReplay: code === 'replay' };
     }
     if (!result.ok && result.retry) this.#waiting.push({ held: new WeakRef(event), isSummary });
     return this.#client.on.changed();

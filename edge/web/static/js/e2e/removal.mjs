@@ -61,7 +61,7 @@ export function removeMember(client, { roster }, c, user, isBan) {
  * @param {Device} device
  * @param {Device[]} devices the library's latest list, which must stay so until this resolves
  */
-export function removeDevice({ e2e }, { id, name }, devices) {
+export function removeDevice(keyring, { id, name }, devices) {
   const approved = descendants(id, devices, (device) => [device.id, device.approvedBy])
     .filter(({ revoked }) => !revoked);
   return confirmed('Remove this device?', [
@@ -72,5 +72,5 @@ export function removeDevice({ e2e }, { id, name }, devices) {
         [device.name, device.current ? 'This device' : `Added ${when(device.ts)}`]))),
     ],
     'If it was lost or stolen, also sign it out.',
-  ], 'Remove device', () => e2e.revoke(id));
+  ], 'Remove device', () => keyring.noting(keyring.e2e.revoke(id)));
 }

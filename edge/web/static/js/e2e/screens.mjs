@@ -1,13 +1,15 @@
 // The entry point of encryption in the page: what the chat shows of it, and the ways into its dialogs.
 
 import { h, loadStyles, setText } from '../shared/dom.mjs';
-import { ACCESS, adviceFor, MISMATCH } from './advice.mjs';
+import { ACCESS, adviceFor, LOCKED, MISMATCH } from './advice.mjs';
 import { confirmSignOut, manageDevices, reviewRequest } from './devices.mjs';
 import { Keyring } from './keyring.mjs';
+import { hasNote, setNote } from './notes.mjs';
 import { button } from './parts.mjs';
 import { compareSafetyNumber, fillTab } from './people.mjs';
 import { indexedDBStore } from './protocol.mjs';
 import { removeMember } from './removal.mjs';
+import { enterEarlierCode, explainFullStorage } from './rescue.mjs';
 import { Setup } from './setup.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
@@ -19,6 +21,7 @@ import { Setup } from './setup.mjs';
  * @property {HTMLElement} shell
  * @property {{outage: HTMLElement}} conversation
  * @property {(tab: string) => void} openDetails
+ * @property {() => Promise<void>} signOutEverywhere it keeps this device's keys
  */
 
 await loadStyles(new URL('e2e.css', import.meta.url));
@@ -34,25 +37,31 @@ export async function start(client, page) {
   return keyring;
 }
 
-/** A line with a sentence, and perhaps a button. */
+/** @typedef {{text: string, action?: string, run: () => void, dismiss?: () => void}} Line */
+
+/** A line with a sentence, and perhaps buttons. */
 class Banner {
   #text = h('span', {});
-  #button = button('', () => this.#run());
-  #run = () => {};
+  #button = button('', () => this.#line?.run());
+  #dismiss = button('Dismiss', () => this.#line?.dismiss?.(), 'link dismiss');
+  /** @type {Line | undefined} */
+  #line;
 
   /** @param {string} style */
   constructor(style) {
-    this.el = h('p', { class: `e2e-banner ${style}`, role: 'status', hidden: true }, this.#text, ' ', this.#button);
+    this.el = h('p', { class: `e2e-banner ${style}`, role: 'status', hidden: true },
+      this.#text, ' ', this.#button, ' ', this.#dismiss);
   }
 
-  /** @param {{text: string, action?: string, run: () => void} | null | undefined} content */
+  /** @param {Line | null | undefined} content */
   show(content) {
     this.el.hidden = !content;
     if (!content) return;
     setText(this.#text, content.text);
     setText(this.#button, content.action ?? '');
     this.#button.hidden = !content.action;
-    this.#run = content.run;
+    this.#dismiss.hidden = !content.dismiss;
+    this.#line = content;
   }
 }
 
@@ -64,6 +73,8 @@ export class Screens {
   #advice = new Banner('advice');
   /** What the conversations were last told. */
   #told = '';
+  /** Whether the user has come back from signing out an intruder, and hasn't been asked for the next step. */
+  #isResuming;
 
   /**
    * @param {Client} client
@@ -74,6 +85,7 @@ export class Screens {
     this.#client = client;
     this.#keyring = keyring;
     this.#page = page;
+    this.#isResuming = hasNote(client, 'disowned');
     page.shell.firstElementChild?.after(this.#request.el);
     page.conversation.outage.after(this.#advice.el);
     client.onChange(() => this.#update());
@@ -84,14 +96,18 @@ export class Screens {
     const { e2e } = this.#keyring;
     const isReady = () => e2e.status === 'ready';
     if (!isReady()) await e2e.refresh();
-    if (!isReady()) await new Setup(this.#client, e2e).ended;
+    if (!isReady()) await this.#setUp(false);
     return isReady();
   }
 
   /** Shows the user's devices. */
   async manage() {
-    const { e2e } = this.#keyring;
-    if (await this.prepare()) manageDevices(this.#client, this.#keyring, () => new Setup(this.#client, e2e, true));
+    if (await this.prepare()) manageDevices(this.#client, this.#keyring, () => this.#setUp(true));
+  }
+
+  /** @param {boolean} isReset */
+  #setUp(isReset) {
+    return new Setup(this.#client, this.#keyring, this.#page.signOutEverywhere, isReset).ended;
   }
 
   /**
@@ -118,18 +134,15 @@ export class Screens {
 
   #update() {
     const client = this.#client;
-    const { e2e, roster: { members } } = this.#keyring;
-    const request = e2e.status === 'ready' && client.connection.state === 'online' ? e2e.requests().at(-1) : undefined;
-    this.#request.show(request && {
-      text: 'A new device is asking to read your encrypted conversations.',
-      action: 'Review',
-      run: () => reviewRequest(client, e2e, request),
-    });
+    const { members } = this.#keyring.roster;
+    this.#attend();
+    this.#request.show(this.#headline());
     this.#advice.el.hidden ||= !client.get(client.open)?.isEncrypted;
     const all = [...client.conversations.values()].filter((c) => c.isEncrypted);
     for (const c of all) {
       const advice = this.#adviceFor(c);
-      const shown = advice && { ...advice, run: () => this.#follow(advice, c) };
+      const dismiss = advice === LOCKED ? () => setNote(client, 'unlock', true) : undefined;
+      const shown = advice && { ...advice, run: () => this.#follow(advice, c), dismiss };
       c.obstacle = advice?.isBlocking ? shown : null;
       c.access = new Map(members.get(c.id)?.map(({ user, state }) => [user, ACCESS[state]]));
       if (c.id === client.open) this.#advice.show(advice?.isBlocking ? null : shown);
@@ -139,14 +152,53 @@ export class Screens {
     this.#told = told;
   }
 
+  /** Takes the steps that the state of the user's keys calls for. */
+  #attend() {
+    const [client, keyring] = [this.#client, this.#keyring];
+    if (keyring.isFull) explainFullStorage(this.#page.signOutEverywhere);
+    keyring.isFull = false;
+    if (!keyring.isCurrent) return;
+    if (keyring.status !== 'key_changed') setNote(client, 'disowned', false);
+    else if (this.#isResuming) this.#setUp(false);
+    this.#isResuming = false;
+    if (keyring.status !== 'ready') setNote(client, 'unlock', false);
+  }
+
+  /** @returns {Line | undefined} what the top of the page says */
+  #headline() {
+    const [client, keyring] = [this.#client, this.#keyring];
+    if (client.connection.state !== 'online') return undefined;
+    if (keyring.status === 'key_changed') {
+      const text = 'Your encryption keys were reset. Was that you?';
+      return { text, action: 'Review', run: () => this.#setUp(false) };
+    }
+    if (keyring.status !== 'ready') return undefined;
+    const request = keyring.e2e.requests().at(-1);
+    if (request) {
+      const text = 'A new device is asking to read your encrypted conversations.';
+      return { text, action: 'Review', run: () => reviewRequest(client, keyring, request) };
+    }
+    return undefined;
+  }
+
+  /**
+   * Reports whether an earlier recovery code may open messages of a conversation.
+   * @param {Conversation} c
+   */
+  #hasLockedMessages(c) {
+    return this.#keyring.e2e.hasFormerKeys && !hasNote(this.#client, 'unlock')
+      && c.log.events.some((/** @type {any} */ { unreadable }) => unreadable?.code === 'not_recipient');
+  }
+
   /** @param {Conversation} c */
   #adviceFor(c) {
     const { me, profiles, open } = this.#client;
-    const { e2e, roster: { members, mismatched }, isCurrent } = this.#keyring;
+    const { status, roster: { members, mismatched }, isCurrent } = this.#keyring;
     if (mismatched.has(c)) return MISMATCH;
-    if (!c.member || (!isCurrent && e2e.status === 'none')) return null;
+    if (!c.member || (!isCurrent && status === 'none')) return null;
     const nameOf = (/** @type {string} */ user) => profiles.name(user, c.id);
-    return adviceFor(e2e.status, (c.id === open && members.get(c.id)) || [], { me, isDirect: c.direct, nameOf });
+    return adviceFor(status, (c.id === open && members.get(c.id)) || [], { me, isDirect: c.direct, nameOf })
+      ?? (c.id === open && this.#hasLockedMessages(c) ? LOCKED : null);
   }
 
   /**
@@ -157,6 +209,7 @@ export class Screens {
     try {
       if (opens === 'device') await this.prepare();
       else if (opens === 'person') await compareSafetyNumber(this.#client, this.#keyring, c, user);
+      else if (opens === 'code') enterEarlierCode(this.#client, this.#keyring);
       else this.#page.openDetails('encryption');
     } catch (error) {
       this.#client.on.notice(/** @type {Error} */ (error).message);

@@ -1,12 +1,15 @@
-// The steps that give this device keys: the first setup, an approval, the recovery code, or a reset.
+// The steps that give this device keys: the first setup, an approval, the recovery code, or a reset. After a reset
+// elsewhere, they begin by asking whether it was the user's.
 
 import { copy } from '../shared/clipboard.mjs';
 import { h, setText } from '../shared/dom.mjs';
-import { actionRow, dialog, field, form } from '../views/view_dialog.mjs';
+import { actionRow, dialog, form } from '../views/view_dialog.mjs';
+import { hasNote, setNote } from './notes.mjs';
 import { betaNote, button, codeBlock } from './parts.mjs';
+import { codeField, signOutForm } from './rescue.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
-/** @import { Encryption } from './protocol.mjs' */
+/** @import { Keyring } from './keyring.mjs' */
 
 /** @type {[RegExp, string][]} The first match counts. */
 const BROWSERS = [[/Edg/, 'Edge'], [/Firefox|FxiOS/, 'Firefox'], [/Chrome|CriOS/, 'Chrome'], [/Safari/, 'Safari']];
@@ -15,6 +18,13 @@ const SYSTEMS = [
   [/iPhone/, 'iPhone'], [/iPad/, 'iPad'], [/Android/, 'Android'], [/Mac/, 'macOS'], [/Windows/, 'Windows'],
   [/CrOS/, 'ChromeOS'], [/Linux/, 'Linux'],
 ];
+
+/** @type {Record<string, string>} What a reset keeps, by the status of a device that has had keys. */
+const HISTORY = {
+  ready: 'Your earlier messages stay readable.',
+  revoked: 'You keep only the messages that this device can read.',
+  key_changed: 'You keep the messages that this device can read.',
+};
 
 /** Returns what the list of devices calls this one. */
 function thisDevice() {
@@ -26,7 +36,9 @@ function thisDevice() {
 /** A dialog that leads through the steps, and closes once the device is ready. */
 export class Setup {
   #client;
+  #keyring;
   #e2e;
+  #signOut;
   #body = h('div', { class: 'e2e-step' });
   #box = dialog('Encryption', this.#body);
   /** The status for which the step was chosen. */
@@ -36,12 +48,15 @@ export class Setup {
 
   /**
    * @param {Client} client
-   * @param {Encryption} e2e
+   * @param {Keyring} keyring
+   * @param {() => Promise<void>} signOut ends all sessions, and keeps this device's keys
    * @param {boolean} [isReset] whether a device that is ready is to get new keys
    */
-  constructor(client, e2e, isReset = false) {
+  constructor(client, keyring, signOut, isReset = false) {
     this.#client = client;
-    this.#e2e = e2e;
+    this.#keyring = keyring;
+    this.#e2e = keyring.e2e;
+    this.#signOut = signOut;
     const closed = new AbortController();
     const stop = client.onChange(() => this.#follow());
     const { signal } = closed;
@@ -60,17 +75,19 @@ export class Setup {
       }, { capture: true });
     });
     if (isReset) {
-      this.#status = e2e.status;
+      this.#status = keyring.status;
       this.#reset();
     } else this.#follow();
   }
 
   /** Shows the step for the status, which another tab or device can change. */
   #follow() {
-    const { status } = this.#e2e;
+    const { status } = this.#keyring;
     if (status === this.#status || this.#isHeld) return;
     this.#status = status;
     if (status === 'none') this.#first();
+    else if (status === 'key_changed' && hasNote(this.#client, 'disowned')) this.#takeBack();
+    else if (status === 'key_changed') this.#ask();
     else if (status === 'waiting') this.#wait();
     else if (status !== 'ready') this.#choose();
     else {
@@ -98,9 +115,59 @@ export class Setup {
       betaNote()));
   }
 
+  /** The answer applies to the key that is shown, and fails if there is yet another by then. */
+  async #ask() {
+    const { me, on } = this.#client;
+    const own = await this.#e2e.person(me).catch((error) => { on.notice(error.message); });
+    if (!own) this.#box.close();
+    if (!own || this.#status !== 'key_changed') return;
+    const accept = () => this.#e2e.acceptKey(me, own.key).catch((error) => {
+      if (error.code !== 'key_changed') throw error;
+      this.#ask();
+      on.notice('Your keys were reset again. Compare the new fingerprint.');
+    });
+    this.#show('Did you reset your keys?',
+      h('p', {}, 'Your account has new encryption keys. If you reset them on another device, open ',
+        h('strong', {}, 'Settings > Account > Manage encryption'), ' there. Make sure that it shows this fingerprint:'),
+      codeBlock(own.fingerprint, 'Key fingerprint'),
+      actionRow('Yes', 'I reset my keys, and the fingerprints match.', accept),
+      actionRow('That wasn’t me', 'I didn’t reset them, or the fingerprints differ.', () => this.#disown(),
+        'destructive'),
+      h('p', { class: 'hint' }, 'Have the new recovery code? ', button('Use recovery code', () => this.#recover())));
+    this.#box.querySelector('.dialog-head button').focus(); // so that typing can't answer
+  }
+
+  #disown() {
+    const signOut = async () => {
+      setNote(this.#client, 'disowned', true);
+      await this.#signOut().catch((error) => {
+        setNote(this.#client, 'disowned', false);
+        throw error;
+      });
+    };
+    this.#show('Secure your account',
+      signOutForm(signOut,
+        h('p', {}, 'Someone else may be signed in as you. Their keys can’t read your earlier messages, but they can ',
+          'read new ones from contacts who accept those keys.'),
+        h('ol', { class: 'e2e-steps' },
+          h('li', {}, 'Sign out everywhere, which ends their access.'),
+          h('li', {}, 'Sign in again on this device.'),
+          h('li', {}, 'Reset your keys when Parley asks. Messages that this device can read stay readable.'))),
+      button('Back', () => this.#ask()));
+  }
+
+  #takeBack() {
+    const back = () => {
+      setNote(this.#client, 'disowned', false);
+      this.#ask();
+    };
+    this.#reset(h('p', {}, 'You signed out everywhere. Now replace the keys that someone else created.'));
+    this.#body.append(button('Back', back));
+  }
+
   #choose() {
     const request = async () => {
-      await this.#e2e.requestApproval(thisDevice());
+      await this.#keyring.noting(this.#e2e.requestApproval(thisDevice()));
       this.#status = 'waiting';
       this.#wait();
     };
@@ -122,16 +189,25 @@ export class Setup {
   }
 
   #recover() {
-    const code = field('Recovery code', '32 letters and numbers. Dashes and case don’t matter.', { required: true });
+    const code = codeField();
+    const outcome = h('p', { class: 'e2e-outcome', role: 'status' });
+    const recover = async () => {
+      setText(outcome, '');
+      await this.#keyring.noting(this.#e2e.recover(code.input.value, thisDevice())).catch((error) => {
+        if (error.code !== 'former_recovery_code') throw error;
+        setText(outcome, error.message); // it has done some good
+        code.input.value = '';
+      });
+    };
     this.#show('Enter your recovery code',
-      form('Continue', () => this.#e2e.recover(code.input.value, thisDevice()), code.el),
-      button('Try another way', () => this.#choose()));
+      form('Continue', recover, outcome, code.el),
+      button('Try another way', () => (this.#status === 'key_changed' ? this.#ask() : this.#choose())));
   }
 
-  #reset() {
-    const history = this.#status === 'ready' ? 'Your earlier messages stay readable.'
-      : 'You won’t be able to read your earlier encrypted messages.';
-    const el = form('Reset keys', () => this.#createKeys(() => this.#e2e.reset(thisDevice())),
+  /** @param {...HTMLElement} reason */
+  #reset(...reason) {
+    const history = HISTORY[this.#status] ?? 'You won’t be able to read your earlier encrypted messages.';
+    const el = form('Reset keys', () => this.#createKeys(() => this.#e2e.reset(thisDevice())), ...reason,
       h('p', {}, `You’ll get new keys and a new recovery code. ${history} This can’t be undone.`),
       h('p', {}, 'Your other devices will need approval again. Your contacts will see that your safety number ',
         'changed, and a member of each room will have to admit you.'));
@@ -144,7 +220,7 @@ export class Setup {
   async #createKeys(create) {
     this.#isHeld = true;
     try {
-      this.#save(await create());
+      this.#save(await this.#keyring.noting(create()));
     } catch (error) {
       this.#isHeld = false;
       throw error;
