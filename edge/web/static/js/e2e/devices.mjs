@@ -62,6 +62,7 @@ export function manageDevices(client, keyring, onReset) {
     list,
     h('p', { class: 'hint' }, 'To add a device, sign in on it and open an encrypted conversation.'),
     ownFingerprint(client, e2e),
+    evictionNote(),
     e2e.hasFormerKeys && h('p', { class: 'hint' }, 'Can’t read older messages? ',
       button('Enter an earlier recovery code', () => enterEarlierCode(client, keyring))),
     h('p', { class: 'hint' }, 'Recovery code lost or exposed? ', button('Reset your keys', reset)),
@@ -88,6 +89,14 @@ function ownFingerprint({ me, on }, e2e) {
     h('p', {}, h('strong', {}, 'Your key fingerprint. '), 'After a reset, your other devices ask you to compare it.'),
     codeBlock(fingerprint, 'Key fingerprint'),
   ), (error) => on.notice(error.message));
+  return el;
+}
+
+/** Returns a note that appears if the browser hasn't promised to keep the keys. */
+function evictionNote() {
+  const el = h('p', { class: 'hint', hidden: true }, 'This browser may delete its keys when it’s low on space, or ',
+    'after a week without a visit. Keep your recovery code.');
+  navigator.storage?.persisted?.().then((isPersisted) => { el.hidden = isPersisted; }, () => {});
   return el;
 }
 

@@ -75,6 +75,10 @@ export class Screens {
   #told = '';
   /** Whether the user has come back from signing out an intruder, and hasn't been asked for the next step. */
   #isResuming;
+  /** @type {Setup | null} while its dialog is open */
+  #setup = null;
+  #isReminded = false;
+  #hasAskedToPersist = false;
 
   /**
    * @param {Client} client
@@ -106,8 +110,11 @@ export class Screens {
   }
 
   /** @param {boolean} isReset */
-  #setUp(isReset) {
-    return new Setup(this.#client, this.#keyring, this.#page.signOutEverywhere, isReset).ended;
+  async #setUp(isReset) {
+    this.#setup = new Setup(this.#client, this.#keyring, this.#page.signOutEverywhere, isReset);
+    await this.#setup.ended;
+    this.#setup = null;
+    this.#client.on.changed();
   }
 
   /**
@@ -155,13 +162,20 @@ export class Screens {
   /** Takes the steps that the state of the user's keys calls for. */
   #attend() {
     const [client, keyring] = [this.#client, this.#keyring];
-    if (keyring.isFull) explainFullStorage(this.#page.signOutEverywhere);
-    keyring.isFull = false;
+    if (keyring.isFull && !this.#setup?.isHeld) { // a recovery code comes first
+      keyring.isFull = false;
+      explainFullStorage(this.#page.signOutEverywhere);
+    }
     if (!keyring.isCurrent) return;
     if (keyring.status !== 'key_changed') setNote(client, 'disowned', false);
     else if (this.#isResuming) this.#setUp(false);
     this.#isResuming = false;
     if (keyring.status !== 'ready') setNote(client, 'unlock', false);
+    if (keyring.status === 'waiting') setNote(client, 'unsaved', false); // it's joining keys with another code
+    if (keyring.status === 'ready' && !this.#hasAskedToPersist) {
+      this.#hasAskedToPersist = true; // Safari deletes the data of other sites after seven days without a visit
+      navigator.storage?.persist?.().catch(() => {});
+    }
   }
 
   /** @returns {Line | undefined} what the top of the page says */
@@ -178,7 +192,16 @@ export class Screens {
       const text = 'A new device is asking to read your encrypted conversations.';
       return { text, action: 'Review', run: () => reviewRequest(client, keyring, request) };
     }
-    return undefined;
+    if (!hasNote(client, 'unsaved') || this.#setup || this.#isReminded) return undefined;
+    return {
+      text: 'You haven’t saved a recovery code. Without one, you could lose your encrypted messages.',
+      action: 'Get a new code',
+      run: () => this.#setUp(true),
+      dismiss: () => {
+        this.#isReminded = true;
+        client.on.changed();
+      },
+    };
   }
 
   /**

@@ -80,6 +80,10 @@ export class Setup {
     } else this.#follow();
   }
 
+  get isHeld() {
+    return this.#isHeld;
+  }
+
   /** Shows the step for the status, which another tab or device can change. */
   #follow() {
     const { status } = this.#keyring;
@@ -193,11 +197,15 @@ export class Setup {
     const outcome = h('p', { class: 'e2e-outcome', role: 'status' });
     const recover = async () => {
       setText(outcome, '');
-      await this.#keyring.noting(this.#e2e.recover(code.input.value, thisDevice())).catch((error) => {
-        if (error.code !== 'former_recovery_code') throw error;
-        setText(outcome, error.message); // it has done some good
+      try {
+        await this.#keyring.noting(this.#e2e.recover(code.input.value, thisDevice()));
+        setNote(this.#client, 'unsaved', false);
+      } catch (error) {
+        const { code: reason, message } = /** @type {any} */ (error);
+        if (reason !== 'former_recovery_code') throw error;
+        setText(outcome, message); // it has done some good
         code.input.value = '';
-      });
+      }
     };
     this.#show('Enter your recovery code',
       form('Continue', recover, outcome, code.el),
@@ -218,11 +226,19 @@ export class Setup {
 
   /** @param {() => Promise<string>} create resolves with the recovery code */
   async #createKeys(create) {
+    const wasUnsaved = hasNote(this.#client, 'unsaved');
     this.#isHeld = true;
+    setNote(this.#client, 'unsaved', true); // the page may close at any point from here on
     try {
       this.#save(await this.#keyring.noting(create()));
     } catch (error) {
+      const { recoveryCode } = /** @type {{recoveryCode?: string}} */ (error);
+      if (recoveryCode) { // the keys are stored, and are uploaded once there is room
+        this.#save(recoveryCode);
+        return;
+      }
       this.#isHeld = false;
+      setNote(this.#client, 'unsaved', wasUnsaved);
       throw error;
     }
   }
@@ -239,6 +255,7 @@ export class Setup {
     const done = () => {
       if (!saved.checked) throw new Error('Save your recovery code, and then select the checkbox.');
       this.#isHeld = false;
+      setNote(this.#client, 'unsaved', false);
       this.#box.close();
     };
     this.#show('Save your recovery code',
