@@ -5,10 +5,14 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { adviceFor } from '../static/js/e2e/advice.mjs';
 import { shownFile } from '../static/js/e2e/files.mjs';
 import { Keyring } from '../static/js/e2e/keyring.mjs';
+import { descendants } from '../static/js/e2e/removal.mjs';
+import { Vault } from '../static/js/e2e/vault.mjs';
 import { open, seal } from '../static/js/peer/payloads.mjs';
+import { peerOf } from '../static/js/state/calls.mjs';
 import { itemsOf, lastWords } from '../static/js/state/items.mjs';
 import { idOf } from '../static/js/state/log.mjs';
-import { serve } from './e2e_server.mjs';
+import { Store } from '../static/js/state/store.mjs';
+import { refusal, serve, states } from './e2e_server.mjs';
 import { CONV, conversation, event, Tab, US } from './fake.mjs';
 
 async function until(f) {
@@ -21,14 +25,16 @@ async function room(t) {
   const [alice, bob] = await server.users('alice', 'bob');
   const { id } = await bob.createRoom({ members: ['alice'] });
   const listed = conversation({ id, kind: 'room', name: 'Plans', head: '', members: undefined });
-  const start = async ({ device = alice, store, isLate = false } = {}) => {
+  const start = async ({ device = alice, store, isLate = false, others = [] } = {}) => {
     let arrive;
     const arrived = new Promise((resolve) => { arrive = resolve; });
-    const loadEncryption = (client) => arrived.then(() => new Keyring(client, device));
+    const loadEncryption = (client) => arrived
+      .then(async () => new Keyring(client, device, await Vault.open(client, device.store)));
     if (!isLate) arrive();
-    const welcome = { encryption: true, conversations: [listed, conversation()] };
+    const welcome = { encryption: true, conversations: [listed, conversation(), ...others] };
     const tab = await Tab.start(welcome, { store, env: { loadEncryption } });
     const c = tab.client.get(id);
+    if (!isLate) await tab.client.encrypted.load();
     c.log.ask();
     c.log.page([], false);
     return Object.assign(tab, {
@@ -229,16 +235,185 @@ test('a decrypted file keeps its type only if that can’t run scripts', () => {
 });
 
 test('a conversation names the most urgent problem, and blocks writing if nobody could read it', () => {
-  const advise = (status, states, isDirect = false) => {
-    const members = Object.entries(states).map(([user, state]) => ({ user, state }));
+  const advise = (status, byUser, isDirect = false) => {
+    const members = Object.entries(byUser).map(([user, state]) => ({ user, state }));
     const advice = adviceFor(status, members, { me: 'alice', isDirect, nameOf: (user) => user });
     return advice && [advice.isBlocking, advice.opens];
   };
   assert.equal(advise('ready', { alice: 'member', bob: 'member' }), null);
   assert.deepEqual(advise('revoked', { bob: 'key_changed' }), [true, 'device']);
+  assert.deepEqual(advise('key_changed', { bob: 'member' }), [true, 'device']);
   assert.deepEqual(advise('ready', { bob: 'pending', carol: 'key_changed' }), [true, 'person']);
   assert.deepEqual(advise('ready', { alice: 'pending', bob: 'pending' }), [true, undefined]);
   assert.deepEqual(advise('ready', { bob: 'no_keys', carol: 'pending' }), [false, 'members']);
   assert.deepEqual(advise('ready', { bob: 'no_keys' }), [false, undefined]);
   assert.deepEqual(advise('ready', { bob: 'no_keys' }, true), [true, undefined]);
+});
+
+test('a message under an earlier key has its warning in the timeline, the list and a search', async (t) => {
+  const { server, alice, bob, id, start } = await room(t);
+  await alice.members(id);
+  const event = await bob.send(id, 'hello');
+  await bob.reset();
+  await alice.acceptKey('bob', (await alice.person('bob')).key);
+  const tab = await start();
+  await tab.deliver(event);
+  await tab.opened();
+  assert.deepEqual(tab.shown(), ['hello']);
+  assert.match(itemsOf(tab.c.log.events)[0].warning.text, /^[A-Z].*\.$/);
+  assert.equal(lastWords(tab.c.last, 'alice', true), '[Earlier key] hello');
+  assert.doesNotMatch(JSON.stringify(tab.c.record(100)), /Earlier key/);
+  const found = tab.client.request({ t: 'search', conv: id, query: 'hello', limit: 20 });
+  await tab.socket.frame({ t: 'page', re: (await tab.sent('history')).id, events: [event], more: false });
+  assert.equal((await found).results[0].event.warning.label, 'Earlier key');
+
+  await tab.deliver({ ...server.post('bob', { conv: id, kind: 'message', key: 'k' }), warning: { label: 'forged' } });
+  assert.equal(tab.c.last.warning, undefined);
+});
+
+test('an edit from a removed device marks its message, and its time doesn’t hold back a later edit', async (t) => {
+  const { server, bob, id, start } = await room(t);
+  const stolen = await server.approved(bob);
+  const first = await bob.send(id, 'original');
+  const change = { conv: id, kind: 'edit', ref: idOf(first), target: first };
+  const now = server.time;
+  server.time += 3_600_000;
+  const { frame } = await stolen.seal({ ...change, text: 'forged' });
+  server.time = now;
+  await bob.revoke(stolen.id);
+  const tab = await start();
+  const state = () => [...itemsOf(tab.c.log.events), tab.c.last].map(({ text, warning }) => [text, warning?.label]);
+  await tab.deliver(first, server.post('bob', frame));
+  await tab.opened();
+  assert.deepEqual(state(), Array(2).fill(['forged', 'Removed device']));
+  await tab.deliver(await bob.send(id, 'corrected', change));
+  await tab.opened();
+  assert.deepEqual(state(), Array(2).fill(['corrected', undefined]));
+});
+
+test('a message says when it was written if the server’s time differs', async (t) => {
+  const { server, bob, id, start } = await room(t);
+  const tab = await start();
+  const events = [await bob.send(id, 'on time')];
+  const { frame: held } = await bob.seal({ conv: id, text: 'held back' });
+  const now = server.time;
+  server.time = 9e15; // beyond the range of dates
+  const { frame: odd } = await bob.seal({ conv: id, text: 'odd' });
+  server.time = now + 11 * 60_000;
+  await tab.deliver(...events, server.post('bob', held), server.post('bob', odd));
+  await tab.opened();
+  assert.deepEqual(tab.c.log.events.map(({ written }) => written?.split(' ')[0]), [undefined, 'Written', 'Signed']);
+});
+
+test('an encrypted direct conversation is named only after the user whom its ID fits', async (t) => {
+  const { server, alice, start } = await room(t);
+  await server.users('mallory');
+  const { id } = await alice.createDirect('mallory');
+  const named = (...users) => conversation({ id, direct: true, members: users.map((user) => ({ user })) });
+  const claims = [
+    [named('alice', 'bob'), 'Encrypted conversation', ''],
+    [named('alice'), 'Encrypted conversation', ''],
+    [{ ...named('alice', 'bob', 'mallory'), kind: 'room', direct: false, name: 'bob' }, 'mallory (bob)', 'mallory'],
+  ];
+  for (const [claim, title, peer] of claims) {
+    const { client } = await start({ others: [claim] });
+    const c = client.get(id);
+    const { roster } = client.encrypted.keyring;
+    client.connection.welcome.calls = true;
+    client.profiles.known.set('mallory', { name: 'bob' });
+    await roster.identify(c);
+    assert.deepEqual([client.title(c), peerOf(client, c), roster.mismatched.has(c)], [title, peer, !peer]);
+    client.directory.take(named('alice', 'bob'));
+    await roster.identify(c);
+    assert.equal(client.title(c), title, 'whatever the server says later');
+  }
+});
+
+test('an encrypted room never passes for a direct conversation, and shows all of its signed members', async (t) => {
+  const { server, bob, id, start } = await room(t);
+  await server.users('mallory');
+  await bob.add(id, ['mallory']);
+  server.leave(id, 'mallory'); // until the next message
+  const { client, c } = await start();
+  client.directory.take(conversation({ id, name: 'Plans', direct: true }));
+  assert.deepEqual([c.direct, c.other('alice'), c.people], [false, null, []]);
+  const shown = await client.encrypted.keyring.roster.showing(c, async (members) => members.map(({ state }) => state));
+  assert.deepEqual(shown, ['member', 'member', 'unlisted']);
+  client.directory.take(conversation({ id }));
+  assert.deepEqual([c.people.map(({ user }) => user), c.count], [['alice', 'bob', 'mallory'], 3]);
+});
+
+test('a removal doesn’t keep someone who was added while its dialog was open', async (t) => {
+  const { server, alice, bob, start } = await room(t);
+  await server.users('carol', 'eve');
+  const { id } = await alice.createRoom({ members: ['bob'] });
+  await bob.add(id, ['carol']);
+  const tab = await start({ others: [conversation({ id, kind: 'room', members: undefined })] });
+  const { client } = tab;
+  const { roster } = client.encrypted.keyring;
+  const spy = t.mock.method(alice, 'members');
+  client.open = id;
+  await roster.showing(client.get(id), async (members) => {
+    const added = descendants('bob', members, ({ user, addedBy }) => [user, addedBy]);
+    assert.deepEqual(added.map(({ user }) => user), ['carol']);
+    await bob.add(id, ['eve']);
+    roster.invalidate();
+    roster.update();
+    await client.remove(id, ['bob']);
+    assert.equal(spy.mock.callCount(), 1);
+  });
+  assert.deepEqual(await states(alice, id), { alice: 'member', carol: 'member', eve: 'pending' });
+});
+
+test('drafts and unsent messages outlast a reload in order, and are stored only as ciphertext', async (t) => {
+  const { server, bob, id, start } = await room(t);
+  const store = new Store();
+  const draft = `draft.alice/${id}`;
+  const stored = () => JSON.stringify([...store.page]);
+  const item = { key: 'old', conv: id, kind: 'message', text: 'secret 0', at: 1, n: 1, state: 'queued' };
+  store.set(draft, { text: 'secret draft' }); // as released clients left them
+  store.set('unsent.alice/old', item);
+  store.set(`draft.alice/${CONV}`, { text: 'plain' });
+  const tab = await start({ store });
+  tab.client.send(id, { text: 'secret 1', files: [{ id: 'f', name: 'secret.txt', identity: 'secret key' }] });
+  tab.client.discard('key-1');
+  tab.client.send(id, { text: 'secret 2' });
+  assert.doesNotMatch(stored(), /secret/);
+  await until(() => tab.client.encrypted.secrets.unsaved.size === 0);
+  assert.doesNotMatch(stored(), /secret/);
+  assert.match(stored(), /plain/);
+
+  const reloaded = await start({ store, isLate: true });
+  reloaded.client.send(id, { text: 'secret 3' });
+  reloaded.arrive();
+  for (const text of ['secret 0', 'secret 2', 'secret 3']) {
+    const frame = await reloaded.sent();
+    const event = server.post('alice', frame);
+    assert.equal((await bob.open(event)).text, text);
+    await reloaded.socket.frame({ ...event, t: 'sent', re: frame.id });
+  }
+  assert.equal(reloaded.client.encrypted.storeOf(id).get(draft).text, 'secret draft');
+  assert.deepEqual(store.names('sealed.'), [`sealed.${draft}`]);
+  reloaded.client.forget();
+  assert.deepEqual(store.names('sealed.'), []);
+});
+
+test('a draft whose key the browser has deleted is dropped', async (t) => {
+  const { server, id, start } = await room(t);
+  const { client, store } = await start();
+  client.encrypted.storeOf(id).set(`draft.alice/${id}`, { text: 'secret' });
+  await until(() => store.names('sealed.').length > 0);
+  await start({ store, device: await server.device('alice') });
+  assert.deepEqual(store.names('sealed.'), []);
+});
+
+test('full key storage is noted, so that the page offers to sign out everywhere', async (t) => {
+  const { server, alice, start } = await room(t);
+  const second = await server.approved(alice);
+  const { keyring } = (await start()).client.encrypted;
+  server.intercept = ({ t: type }) => {
+    if (type === 'add_records') throw refusal('too_large');
+  };
+  await assert.rejects(keyring.noting(alice.revoke(second.id)), { code: 'set_full' });
+  assert.ok(keyring.isFull);
 });

@@ -1,6 +1,7 @@
 // End-to-end encryption in three real regions. Each test continues from the one before, and all text is "secret".
 
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 import { check, touch } from '../accessible.mjs';
@@ -22,8 +23,18 @@ after(async () => {
   }
 });
 
-async function open(name, options = { viewport: { width: 1280, height: 820 } }) {
-  const routes = (page) => {
+const WIDE = { viewport: { width: 1280, height: 820 } };
+
+/** Opens a new device. With `tamper`, its server is hostile, and passes each frame through that function. */
+async function open(name, options = WIDE, tamper = null) {
+  const routes = async (page) => {
+    await page.addInitScript(() => {
+      navigator.storage.persist = async () => { globalThis.hasAskedToPersist = true; };
+    });
+    if (tamper) {
+      await page.routeWebSocket(/./, (socket) => socket.connectToServer()
+        .onMessage((text) => socket.send(JSON.stringify(JSON.parse(text, (_, value) => tamper(value))))));
+    }
     page.on('websocket', (socket) => socket.on('framesent', ({ payload }) => traffic.push(String(payload))));
     page.on('request', (request) => {
       const metadata = request.headers()['upload-metadata']?.split(/[ ,]/).map((part) => Buffer.from(part, 'base64'));
@@ -71,6 +82,37 @@ async function setUp(person) {
   return saveCode(person);
 }
 
+async function recover(person, recoveryCode) {
+  await person.page.getByRole('textbox', { name: 'Recovery code' }).fill(recoveryCode);
+  await person.page.keyboard.press('Enter');
+}
+
+/** Resets the keys on a device that has none. */
+async function resetOn(person) {
+  await click(person, 'Approve this device');
+  await click(person, 'Reset your keys');
+  await click(person, 'Reset keys');
+}
+
+/** Opens the encrypted direct conversation with a user. */
+const chooseDirect = ({ page }, user) => page
+  .locator('.conv', { has: page.locator('.encrypted', { hasText: new RegExp(`^${user}`) }) }).click();
+
+/** Signs in with a new token. One from the second of a revocation is refused. */
+async function signInAgain({ name, page }) {
+  const { origin, hash } = new URL(LINKS[name]);
+  const { home } = JSON.parse(Buffer.from(hash.split('.')[1], 'base64url'));
+  const { PARLEY_PROGRAM: program, PARLEY_SECRET_FILE: secret } = process.env;
+  const token = await eventually(async () => {
+    const args = ['token', '--secret-file', secret, '--user', name, '--home', home];
+    const issued = execFileSync(program, args, { encoding: 'utf8' }).trim();
+    assert.ok((await fetch(`${origin}/v1/conversations`, { headers: { Authorization: `Bearer ${issued}` } })).ok);
+    return issued;
+  });
+  await page.goto(`${origin}/#token=${token}`);
+  await click({ page }, `Sign in as ${name}`);
+}
+
 async function create(person, to, room = '') {
   await click(person, 'New conversation');
   await person.page.getByRole('textbox', { name: 'To', exact: true }).fill(to);
@@ -102,6 +144,7 @@ step('the first encrypted room sets up keys, and a member without keys is admitt
   await inspect(alice, 'recovery-code');
   recoveryCode = await saveCode(alice);
   await sees(alice, /hasn’t set up encryption yet/);
+  await alice.page.waitForFunction(() => globalThis.hasAskedToPersist);
   await alice.send('secret before');
   await alice.receives('secret before');
 
@@ -145,6 +188,35 @@ step('edits, reactions, threads, pins and search work, also after a reload', asy
   await bob.page.locator('.side-link').click();
   await bob.page.locator('.activity-row', { hasText: 'secret reply' }).first().waitFor();
   await bob.page.reload();
+});
+
+step('drafts and unsent messages are stored encrypted, also those of an earlier version', async () => {
+  const stored = () => bob.page.evaluate(() => JSON.stringify({ ...localStorage }));
+  const hasDraft = (text) => eventually(async () => assert.equal(await bob.field.inputValue(), text));
+  await bob.choose('Plans');
+  await bob.field.fill('secret draft');
+  await eventually(async () => assert.match(await stored(), /sealed\.draft/));
+  assert.doesNotMatch(await stored(), /secret[ .]/);
+  await bob.page.reload();
+  await hasDraft('secret draft');
+
+  await bob.field.fill('');
+  await bob.page.evaluate(() => {
+    const conv = new URLSearchParams(location.hash.slice(1)).get('conv');
+    const item = { key: crypto.randomUUID(), conv, kind: 'message', text: 'secret unsent', at: Date.now(), n: 1 };
+    localStorage.setItem(`parley.draft.bob/${conv}`, JSON.stringify({ text: 'secret old draft', about: null }));
+    localStorage.setItem(`parley.unsent.bob/${item.key}`, JSON.stringify({ ...item, state: 'failed', error: '' }));
+  });
+  for (let loads = 0; loads < 2; loads++) {
+    await bob.page.reload();
+    await hasDraft('secret old draft');
+    await sees(bob, 'secret unsent');
+    assert.doesNotMatch(await stored(), /secret[ .]/);
+  }
+  await click(bob, 'Retry');
+  await alice.receives('secret unsent');
+  await bob.field.fill('');
+  await eventually(async () => assert.doesNotMatch(await stored(), /sealed/));
 });
 
 step('an image has a preview, and a web page can only be downloaded', async () => {
@@ -216,6 +288,7 @@ step('a second device reads the history once it is approved, and nothing new onc
   await sees(alice, /^This device$/);
   await inspect(alice, 'devices');
   await alice.page.getByRole('button', { name: /^Remove Chrome/ }).click();
+  await sees(alice, 'None of your other devices was approved by it.');
   await click(alice, 'Remove device');
   await sees(phone, 'This device is no longer approved');
   await alice.page.reload();
@@ -294,16 +367,65 @@ step('both see the same safety number, and a reset stops messages until it is ac
   await bob.receives('secret for the new key');
 });
 
+step('messages under an earlier key have a warning wherever they appear', async () => {
+  const warning = '.remark.warned';
+  await alice.page.reload();
+  await alice.message('secret greeting').locator(warning).waitFor();
+  assert.equal(await alice.message('secret for the new key').locator(warning).count(), 0);
+  await alice.details('Pins');
+  await alice.panel.locator(warning).waitFor();
+  await click(alice, 'Search this conversation');
+  await alice.page.keyboard.type('secret unsent');
+  await alice.page.locator('.result', { hasText: 'secret unsent' }).locator(warning).waitFor();
+  await inspect(alice, 'warnings');
+  await alice.page.keyboard.press('Escape');
+  await alice.page.reload();
+  await alice.closeDetails();
+});
+
+step('a server can’t pass off one person as another, or change a message’s time unnoticed', async () => {
+  let isSwapping = true;
+  const fooled = await open('alice', WIDE, (value) => {
+    const kind = value?.id?.[14];
+    const withCarol = { direct: true, members: [{ user: 'alice', home: '' }, { user: 'carol', home: '' }] };
+    if (kind === 'e' || (kind === 'd' && isSwapping)) return { ...value, ...withCarol };
+    if (Array.isArray(value?.users)) return { ...value, users: [{ user: 'bob', name: 'carol' }] };
+    if (value?.data && value.ts && value.conv?.[14] === 'e') return { ...value, ts: value.ts + 3_600_000 };
+    return value;
+  });
+  await fooled.choose('Encrypted conversation');
+  await sees(fooled, 'can’t verify who this conversation is with');
+  assert.equal(await fooled.field.isVisible(), false);
+  assert.deepEqual(await fooled.page.locator('.conv-title.encrypted', { hasText: /carol/ }).count(), 0);
+  await inspect(fooled, 'mismatch');
+
+  isSwapping = false;
+  await fooled.page.reload();
+  await fooled.choose('bob (carol)');
+  await click(fooled, 'Approve this device');
+  await click(fooled, 'Use recovery code');
+  await recover(fooled, recoveryCode);
+  await fooled.page.getByPlaceholder('Message bob (carol)').waitFor();
+  await inspect(fooled, 'display-name');
+  await fooled.choose('Plans');
+  await sees(fooled, 'Encrypted room');
+  await sees(fooled, 'You, bob (carol)');
+  await fooled.message('secret for the new key').getByText(/^Written on/).waitFor();
+  await fooled.message('secret from the phone').locator('.remark.warned').waitFor(); // now dated after its removal
+  await inspect(fooled, 'hostile-room');
+  await fooled.leave();
+});
+
 step('members are added and banned with signed records, and can leave', async () => {
   await carol.settings('Account');
   await click(carol, 'Manage encryption');
   await click(carol, 'Continue');
   await saveCode(carol);
   await carol.page.reload();
-  await alice.details('Members');
-  assert.equal(await alice.panel.getByRole('tab', { name: 'Integrations' }).count(), 0);
-  await alice.page.getByRole('textbox', { name: 'Add people' }).fill('carol');
-  await click(alice, 'Add');
+  await bob.details('Members');
+  assert.equal(await bob.panel.getByRole('tab', { name: 'Integrations' }).count(), 0);
+  await bob.page.getByRole('textbox', { name: 'Add people' }).fill('carol');
+  await click(bob, 'Add');
   await carol.choose('Plans');
   await carol.send('secret from carol');
   await alice.receives('secret from carol');
@@ -312,6 +434,11 @@ step('members are added and banned with signed records, and can leave', async ()
     .map((jws) => JSON.parse(Buffer.from(jws.split('.')[1], 'base64url')));
   const removes = (by, member) => eventually(() => assert.ok(
     records().some((record) => record.t === 'remove' && record.user === by && record.member.user === member)));
+  await alice.details('Members');
+  await alice.manage('bob', 'Remove from room…');
+  await alice.page.getByRole('list', { name: 'Members who stay' }).getByText(/^carol/).waitFor();
+  await inspect(alice, 'remove-member');
+  await alice.page.keyboard.press('Escape');
   await alice.manage('carol', 'Ban from room…');
   await alice.answer('Ban');
   await removes('alice', 'carol');
@@ -319,6 +446,74 @@ step('members are added and banned with signed records, and can leave', async ()
   await click(bob, 'Leave…');
   await bob.answer('Leave room');
   await removes('bob', 'bob');
+});
+
+step('after a reset on a new phone, the laptop asks, and the earlier code unlocks the history', async () => {
+  const newPhone = await open('alice', PHONE);
+  await chooseDirect(newPhone, 'bob');
+  await resetOn(newPhone);
+  await code(newPhone, 'Recovery code');
+  newPhone.page.once('dialog', (question) => question.accept());
+  await newPhone.page.reload();
+  await sees(newPhone, 'You haven’t saved a recovery code');
+  await sees(newPhone, 'sent to your earlier keys');
+  await inspect(newPhone, 'phone-reminders');
+  await click(newPhone, 'Enter an earlier recovery code');
+  await inspect(newPhone, 'phone-earlier-code');
+  await recover(newPhone, recoveryCode);
+  await newPhone.receives('secret direct');
+  await click(newPhone, 'Back to conversations');
+  await newPhone.settings('Account');
+  await click(newPhone, 'Manage encryption');
+  const fingerprint = await code(newPhone, 'Key fingerprint');
+  assert.match(fingerprint, /^\d{5}( \d{5}){5}$/);
+  await inspect(newPhone, 'phone-fingerprint');
+
+  await sees(alice, 'Was that you?');
+  await inspect(alice, 'was-that-you');
+  await click(alice, 'Review');
+  assert.equal(await code(alice, 'Key fingerprint'), fingerprint);
+  await inspect(alice, 'did-you-reset');
+  await click(alice, 'Yes');
+  await sees(alice, 'Your keys are on your other devices');
+  await click(alice, 'Use recovery code');
+  await recover(alice, recoveryCode);
+  await sees(alice, 'That code belongs to your earlier keys');
+  await inspect(alice, 'former-code');
+  await click(alice, 'Try another way');
+  await click(alice, 'Use another device');
+  await newPhone.page.getByRole('button', { name: /^Review Chrome/ }).click();
+  await click(newPhone, 'Codes match, approve');
+  await sees(alice, 'This device can now read');
+  await alice.page.reload();
+  await alice.receives('secret from carol');
+  await alice.closeDetails();
+  await newPhone.leave();
+});
+
+step('a user takes back keys that a thief has reset, and keeps the history', async () => {
+  const thief = await open('bob');
+  await chooseDirect(thief, 'alice');
+  await resetOn(thief);
+  await saveCode(thief);
+  await chooseDirect(bob, 'alice');
+  await sees(bob, 'Confirm whether that was you');
+  assert.equal(await bob.field.isVisible(), false);
+  await click(bob, 'Review');
+  await click(bob, 'That wasn’t me');
+  await inspect(bob, 'not-me');
+  await click(bob, 'Sign out everywhere');
+  await sees(thief, 'You’ve been signed out');
+  await sees(bob, 'Sign in again to finish');
+  await signInAgain(bob);
+  await sees(bob, 'replace the keys that someone else created');
+  await inspect(bob, 'take-back');
+  await click(bob, 'Reset keys');
+  await saveCode(bob);
+  await bob.page.reload();
+  await chooseDirect(bob, 'alice');
+  await bob.receives('secret direct');
+  assert.equal(await bob.page.getByText('Was that you?').isVisible(), false);
 });
 
 step('the server saw no text, until a report includes some', async () => {

@@ -4,6 +4,7 @@ package encryption
 import (
 	"encoding/json"
 	"flag"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -21,7 +22,8 @@ func TestEncryptedConversations(t *testing.T) {
 	slowtest.Mark(t, "check-e2e")
 	program, err := parleytest.Build(t.TempDir())
 	require.NoError(t, err)
-	output := parleytest.Start(t, "Ctrl-C", program, "dev", "--nodes", "1", "--port", "0", "--data", t.TempDir())
+	data := t.TempDir()
+	output := parleytest.Start(t, "Ctrl-C", program, "dev", "--nodes", "1", "--port", "0", "--data", data)
 	links := make(map[string]string)
 	signIn := regexp.MustCompile(`(?m)^(\S+) in \S+\n\s*(\S+/#token=\S+)`)
 	for _, match := range signIn.FindAllStringSubmatch(strings.Join(output, "\n"), -1) {
@@ -30,5 +32,6 @@ func TestEncryptedConversations(t *testing.T) {
 	require.Len(t, links, 3)
 	text, err := json.Marshal(links)
 	require.NoError(t, err)
-	browser.Run(t, "encryption.test.mjs", "PARLEY_LINKS="+string(text), "PARLEY_PICTURES="+*pictures)
+	browser.Run(t, "encryption.test.mjs", "PARLEY_LINKS="+string(text), "PARLEY_PICTURES="+*pictures,
+		"PARLEY_PROGRAM="+program, "PARLEY_SECRET_FILE="+filepath.Join(data, "secret"))
 }
