@@ -1180,7 +1180,7 @@ components:
         id: { $ref: '#/components/schemas/id' }
         conv: { $ref: '#/components/schemas/conv', description: Omit it for the user's own set. }
         records: { type: array, minItems: 1, maxItems: 100, items: { $ref: '#/components/schemas/signedRecord' }, description: Up to 192 KiB in all. }
-        replace: { type: boolean, description: 'Empties the user''s set first, if the records don''t fit otherwise.' }
+        replace: { type: boolean, description: 'Uses the reserve of the user''s set, if the records don''t fit otherwise. It removes nothing.' }
     client.records:
       type: object
       required: [t, id, sets]

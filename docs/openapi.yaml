@@ -758,7 +758,7 @@ paths:
               properties:
                 conv: { $ref: '#/components/schemas/conv' }
                 records: { type: array, minItems: 1, maxItems: 100, items: { $ref: '#/components/schemas/signedRecord' } }
-                replace: { type: boolean, description: 'Empties your set first, if the records don''t fit otherwise' }
+                replace: { type: boolean, description: 'Uses the reserve of your set, if the records don''t fit otherwise. It removes nothing' }
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }

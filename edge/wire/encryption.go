@@ -25,7 +25,7 @@ type AddRecords struct {
 	ID      uint64
 	Conv    event.Conv // zero for the user's set
 	Records []string   // see event.CheckRecord
-	// Replace empties the user's set first, if the records don't fit otherwise.
+	// Replace lets the records use the reserve of the user's set, if they don't fit otherwise. It removes nothing.
 	Replace bool
 }
 
@@ -66,7 +66,7 @@ func (f *AddRecords) decode(r reader) *Error {
 		r.fail("records", CodeTooLarge, "%d with %d bytes: want at most %d with %d bytes",
 			len(f.Records), size, MaxRecords, MaxRecordsBytes)
 	case f.Replace && !f.Conv.IsZero():
-		r.fail("replace", CodeBadRequest, "not allowed with conv: only your own set can be replaced")
+		r.fail("replace", CodeBadRequest, "not allowed with conv: only your own set has a reserve")
 	}
 	return r.err
 }

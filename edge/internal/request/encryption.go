@@ -46,7 +46,13 @@ func addRecords(ctx context.Context, s *Session, f *wire.AddRecords) (wire.Serve
 	if err := s.checkEncryption(ctx, s.User); err != nil {
 		return nil, err
 	}
-	add := &logpb.AddRecords{User: s.User, Replace: f.Replace}
+	add := &logpb.AddRecords{User: s.User}
+	if f.Replace { // never passed on as such: before entry version 5, it would empty the set
+		var err error
+		if add.Reserve, err = s.warrant(); err != nil {
+			return nil, err
+		}
+	}
 	for _, text := range f.Records {
 		record := &logpb.SignedRecord{Text: text, OutlastsErasure: f.Conv.IsZero() && outlastsErasure(text)}
 		add.Records = append(add.Records, record)

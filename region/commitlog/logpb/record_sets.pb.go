@@ -219,11 +219,14 @@ func (x *SignedRecord) GetOutlastsErasure() bool {
 
 // AddRecords adds records to the set of a conversation or, without conv, to that of the user.
 type AddRecords struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	Conv          []byte                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
-	Records       []*SignedRecord        `protobuf:"bytes,3,rep,name=records,proto3" json:"records,omitempty"`  // text and outlasts_erasure
-	Replace       bool                   `protobuf:"varint,4,opt,name=replace,proto3" json:"replace,omitempty"` // empties the user's set first, if they don't fit otherwise
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	User    string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Conv    []byte                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
+	Records []*SignedRecord        `protobuf:"bytes,3,rep,name=records,proto3" json:"records,omitempty"` // text and outlasts_erasure
+	// At version 4, replace empties the user's set first if the records don't fit otherwise. Later it is like reserve.
+	// Only nodes of earlier releases set it.
+	Replace       bool     `protobuf:"varint,4,opt,name=replace,proto3" json:"replace,omitempty"`
+	Reserve       *Warrant `protobuf:"bytes,2510,opt,name=reserve,proto3" json:"reserve,omitempty"` // from version 5 on: the records may use the user's reserve, unless this token is revoked
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -284,6 +287,13 @@ func (x *AddRecords) GetReplace() bool {
 		return x.Replace
 	}
 	return false
+}
+
+func (x *AddRecords) GetReserve() *Warrant {
+	if x != nil {
+		return x.Reserve
+	}
+	return nil
 }
 
 // RecordSets is a query for a page of each of some sets, or its answer. A set whose digest is that of the query has no
@@ -352,7 +362,7 @@ var File_region_commitlog_logpb_record_sets_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_record_sets_proto_rawDesc = "" +
 	"\n" +
-	"(region/commitlog/logpb/record_sets.proto\x12\rparley.log.v1\"\xfa\x01\n" +
+	"(region/commitlog/logpb/record_sets.proto\x12\rparley.log.v1\x1a%region/commitlog/logpb/decision.proto\"\xfa\x01\n" +
 	"\tRecordSet\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\fR\x04conv\x125\n" +
@@ -369,13 +379,14 @@ const file_region_commitlog_logpb_record_sets_proto_rawDesc = "" +
 	"\x04size\x18\x03 \x01(\rR\x04size\x12\x0e\n" +
 	"\x02by\x18\x04 \x01(\tR\x02by\x12\x0e\n" +
 	"\x02ts\x18\x05 \x01(\x03R\x02ts\x12)\n" +
-	"\x10outlasts_erasure\x18\x06 \x01(\bR\x0foutlastsErasure\"\x85\x01\n" +
+	"\x10outlasts_erasure\x18\x06 \x01(\bR\x0foutlastsErasure\"\xb8\x01\n" +
 	"\n" +
 	"AddRecords\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\fR\x04conv\x125\n" +
 	"\arecords\x18\x03 \x03(\v2\x1b.parley.log.v1.SignedRecordR\arecords\x12\x18\n" +
-	"\areplace\x18\x04 \x01(\bR\areplace\"h\n" +
+	"\areplace\x18\x04 \x01(\bR\areplace\x121\n" +
+	"\areserve\x18\xce\x13 \x01(\v2\x16.parley.log.v1.WarrantR\areserve\"h\n" +
 	"\n" +
 	"RecordSets\x12,\n" +
 	"\x04sets\x18\x01 \x03(\v2\x18.parley.log.v1.RecordSetR\x04sets\x12\x16\n" +
@@ -400,16 +411,18 @@ var file_region_commitlog_logpb_record_sets_proto_goTypes = []any{
 	(*SignedRecord)(nil), // 1: parley.log.v1.SignedRecord
 	(*AddRecords)(nil),   // 2: parley.log.v1.AddRecords
 	(*RecordSets)(nil),   // 3: parley.log.v1.RecordSets
+	(*Warrant)(nil),      // 4: parley.log.v1.Warrant
 }
 var file_region_commitlog_logpb_record_sets_proto_depIdxs = []int32{
 	1, // 0: parley.log.v1.RecordSet.records:type_name -> parley.log.v1.SignedRecord
 	1, // 1: parley.log.v1.AddRecords.records:type_name -> parley.log.v1.SignedRecord
-	0, // 2: parley.log.v1.RecordSets.sets:type_name -> parley.log.v1.RecordSet
-	3, // [3:3] is the sub-list for method output_type
-	3, // [3:3] is the sub-list for method input_type
-	3, // [3:3] is the sub-list for extension type_name
-	3, // [3:3] is the sub-list for extension extendee
-	0, // [0:3] is the sub-list for field type_name
+	4, // 2: parley.log.v1.AddRecords.reserve:type_name -> parley.log.v1.Warrant
+	0, // 3: parley.log.v1.RecordSets.sets:type_name -> parley.log.v1.RecordSet
+	4, // [4:4] is the sub-list for method output_type
+	4, // [4:4] is the sub-list for method input_type
+	4, // [4:4] is the sub-list for extension type_name
+	4, // [4:4] is the sub-list for extension extendee
+	0, // [0:4] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_record_sets_proto_init() }
@@ -417,6 +430,7 @@ func file_region_commitlog_logpb_record_sets_proto_init() {
 	if File_region_commitlog_logpb_record_sets_proto != nil {
 		return
 	}
+	file_region_commitlog_logpb_decision_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

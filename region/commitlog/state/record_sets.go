@@ -16,7 +16,7 @@ import (
 //
 // A conversation's set only grows, until its room is deleted. Each uploader has a quota of their own there, so nobody
 // can crowd out a removal. A user's set can't be divided like that, because the server can't tell a stolen device from
-// the others. So the user may replace a full set, and their devices upload again what still counts.
+// the others. It has a reserve instead: see record_reserve.go.
 
 // quota limits the records that one user has added to a set.
 type quota struct{ records, bytes int }
@@ -135,12 +135,17 @@ func (t *txn) addRecords(m *logpb.AddRecords) (Result, error) {
 	if x.Records = newRecords(m, stored); len(x.GetRecords()) == 0 {
 		return Result{}, nil
 	}
-	if !limit.allows(by, stored, x.GetRecords()) {
-		if !m.GetReplace() || len(m.GetConv()) > 0 {
-			return refuse(TooLarge, "records: the set is full: want at most %d records with %d bytes from one user",
-				limit.records, limit.bytes), nil
+	switch isOwn := len(m.GetConv()) == 0; {
+	case limit.allows(by, stored, x.GetRecords()):
+	case isOwn && t.version >= versionReserve && (m.GetReplace() || m.GetReserve() != nil):
+		if result, err := t.checkReserve(m, stored, x.GetRecords()); err != nil || result.Refusal != nil {
+			return result, err
 		}
+	case isOwn && m.GetReplace():
 		x.Replaced, x.Records = t.timeAfter(set, stored), newRecords(m, nil)
+	default:
+		return refuse(TooLarge, "records: the set is full: want at most %d records with %d bytes from one user",
+			limit.records, limit.bytes), nil
 	}
 	for _, record := range x.GetRecords() {
 		record.By, record.Ts = by, max(t.now, x.GetReplaced()+1, set.GetReplaced()+1, set.GetErased()+1)

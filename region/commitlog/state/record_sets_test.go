@@ -111,8 +111,9 @@ func TestMemberCannotCrowdOutTheRecordsOfOthers(t *testing.T) {
 	aa.do(upload("a0", room[:], "removal"))
 }
 
-func TestFullSetOfAUserCanBeReplaced(t *testing.T) {
+func TestFullSetIsReplacedAtVersion4InAllRegions(t *testing.T) {
 	aa, bb, cc := newRoomRegions(t)
+	aa.version, aa.meta.Version = 4, 4
 	set := &logpb.RecordSet{User: "a0"}
 	replace := func(texts ...string) {
 		command := upload("a0", nil, texts...)

@@ -28,6 +28,8 @@ const (
 	maxApprovers = 8
 
 	fieldSignOutIn = "sign-out:" // and the origin of a log
+	// fieldFullSignOut has the stamp of the latest sign-out that kept no device: see record_reserve.go.
+	fieldFullSignOut = "full-sign-out"
 )
 
 // sumOfSignOuts returns the sum of the stamps of each log's latest sign-out of all devices.
@@ -55,6 +57,9 @@ func (t *txn) trackDevices(l *logpb.Login, c *logpb.LoginChange, stamp int64) (R
 			return Result{}, err
 		}
 		signOut := &logpb.LoginField{Name: fieldSignOutIn + t.origin(), Stamp: stamp, Rows: rows}
+		if c.GetKeepsDevice() == "" {
+			l.Fields = append(l.Fields, &logpb.LoginField{Name: fieldFullSignOut, Stamp: stamp})
+		}
 		l.Fields = latestLoginFields(append(l.Fields, signOut))
 	}
 	for _, f := range LoginFields(l, FieldDevice) {
