@@ -266,3 +266,30 @@ func TestFullSetIsNotReplacedBeforeTheUpgrade(t *testing.T) {
 	ann, _ := startAtVersion(t, 4).connect("ann")
 	require.Equal(t, 32, ann.fillRecords("junk", true))
 }
+
+func TestOnlyTheirUserGetsTheNamesOfDevices(t *testing.T) {
+	t.Parallel()
+	n := start(t, nil)
+	ann, _ := n.connect("ann")
+	ben, _ := n.connect("ben")
+	record := func(payload string) string {
+		return "h." + base64.RawURLEncoding.EncodeToString([]byte(payload)) + ".s"
+	}
+	public := []string{record(`{"t":"root"}`), record(`{"t":"approve","T":"request"}`), "malformed"}
+	ann.addRecords(event.Conv{}, public...)
+	const requests = 12 // several pages
+	for i := range requests {
+		ann.addRecords(event.Conv{}, record(fmt.Sprintf(`{"t":"request","name":"%045000d"}`, i)))
+	}
+	readAll := func(reader *peer) (all []string) {
+		for page := (wire.RecordSet{More: true}); page.More; {
+			page = reader.watchRecords(wire.RecordQuery{User: "ann", After: page.After})[0]
+			all = append(all, page.Records...)
+		}
+		return all
+	}
+	require.Equal(t, len(public)+requests, len(readAll(ann)))
+	ofOthers := readAll(ben)
+	require.Equal(t, len(public), len(ofOthers))
+	require.ElementsMatch(t, public, ofOthers)
+}

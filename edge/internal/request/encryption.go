@@ -3,14 +3,12 @@ package request
 import (
 	"context"
 	"encoding/base64"
-	"encoding/json"
-	"slices"
-	"strings"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -54,8 +52,8 @@ func addRecords(ctx context.Context, s *Session, f *wire.AddRecords) (wire.Serve
 		}
 	}
 	for _, text := range f.Records {
-		record := &logpb.SignedRecord{Text: text, OutlastsErasure: f.Conv.IsZero() && outlastsErasure(text)}
-		add.Records = append(add.Records, record)
+		mayOutlast := f.Conv.IsZero() && accounts.MayOutlastErasure(text)
+		add.Records = append(add.Records, &logpb.SignedRecord{Text: text, OutlastsErasure: mayOutlast})
 	}
 	if f.Conv.IsZero() {
 		_, err := s.Region.UserShard(s.User).Execute(ctx, &logpb.Command{AddRecords: add})
@@ -68,20 +66,8 @@ func addRecords(ctx context.Context, s *Session, f *wire.AddRecords) (wire.Serve
 	return s.execute(ctx, f.ID, f.Conv, &logpb.Command{AddRecords: add})
 }
 
-// outlastsErasure reports whether a user's record says which keys were theirs. Without those records, nobody could
-// verify the members whom the user has added to a room. This is all that the server reads of a record.
-func outlastsErasure(record string) bool {
-	_, rest, _ := strings.Cut(record, ".")
-	encoded, _, _ := strings.Cut(rest, ".")
-	payload, err := base64.RawURLEncoding.DecodeString(encoded)
-	var fields struct {
-		Type string `json:"t"`
-	}
-	return err == nil && json.Unmarshal(payload, &fields) == nil &&
-		slices.Contains([]string{"root", "approve", "revoke"}, fields.Type)
-}
-
-// getRecords responds with a page of each set that differs from the client's copy.
+// getRecords responds with a page of each set that differs from the client's copy. It leaves out the private
+// records of other users, so a page may be empty although more follow.
 func getRecords(ctx context.Context, s *Session, f *wire.GetRecords) (wire.ServerFrame, error) {
 	if err := s.checkEncryption(ctx, s.User); err != nil {
 		return nil, err
@@ -112,8 +98,10 @@ func getRecords(ctx context.Context, s *Session, f *wire.GetRecords) (wire.Serve
 				break
 			}
 			room -= record.PageBytes()
-			set.Records = append(set.Records, record.GetText())
 			after = base64.RawURLEncoding.EncodeToString(record.GetHash())
+			if set.User == "" || set.User == s.User || !accounts.IsPrivateRecord(record.GetText()) {
+				set.Records = append(set.Records, record.GetText())
+			}
 		}
 		if set.More {
 			set.After = after
