@@ -3,6 +3,7 @@ package accounts
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/shard"
@@ -31,11 +32,26 @@ func (d *Directory) SignedRecords(ctx context.Context, user string) (all []*logp
 	}
 }
 
-// EraseSignedRecords removes a user's signed records in all regions, except those that outlast an erasure.
+// EraseSignedRecords removes a user's signed records in all regions, except those that others need: see
+// kept_records.go. If too many remain until the upgrade is finalized, the error is a refusal with state.Unsupported.
 func (d *Directory) EraseSignedRecords(ctx context.Context, user string) error {
 	records, err := d.SignedRecords(ctx, user)
-	if len(records) > 0 {
-		_, err = d.shards.OfUser(user).Execute(ctx, &logpb.Command{EraseRecords: user})
+	if len(records) == 0 {
+		return err
 	}
-	return err
+	sh := d.shards.OfUser(user)
+	if _, err := sh.Execute(ctx, &logpb.Command{EraseRecords: user}); err != nil {
+		return err
+	}
+	if records, err = d.SignedRecords(ctx, user); err != nil {
+		return err
+	}
+	kept := &logpb.RecordSet{User: user, Records: chooseKept(user, records)}
+	if len(kept.GetRecords()) == len(records) {
+		return nil
+	}
+	if _, err := sh.Execute(ctx, &logpb.Command{KeepRecords: kept}); err != nil {
+		return fmt.Errorf("erase signed records: %w", err)
+	}
+	return nil
 }

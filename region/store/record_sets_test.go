@@ -1,6 +1,9 @@
 package store
 
 import (
+	"crypto/ed25519"
+	"encoding/base64"
+	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -9,6 +12,14 @@ import (
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/store/storetest"
 )
+
+// signedRoot returns a root record of a user.
+func signedRoot(user string) string {
+	encode, key := base64.RawURLEncoding.EncodeToString, ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+	payload := fmt.Appendf(nil, `{"t":"root","user":%q,"root":%[2]q,"by":%[2]q}`, user, encode(key[ed25519.SeedSize:]))
+	signed := encode([]byte(`{"alg":"EdDSA"}`)) + "." + encode(payload)
+	return signed + "." + encode(ed25519.Sign(key, []byte(signed)))
+}
 
 func TestSignedRecordsReturnFromTheDatabaseUnlessErasedOrDeleted(t *testing.T) {
 	t.Parallel()
@@ -24,7 +35,9 @@ func TestSignedRecordsReturnFromTheDatabaseUnlessErasedOrDeleted(t *testing.T) {
 		add := &logpb.AddRecords{User: "ann", Conv: room[:], Records: []*logpb.SignedRecord{{Text: text}}}
 		us.do(room, &logpb.Command{AddRecords: add})
 	}
-	records := []*logpb.SignedRecord{{Text: "root", OutlastsErasure: true}, {Text: "laptop"}}
+	records := []*logpb.SignedRecord{
+		{Text: signedRoot("eve"), OutlastsErasure: true}, {Text: "diary", OutlastsErasure: true}, {Text: "laptop"},
+	}
 	us.run("eve", &logpb.Command{AddRecords: &logpb.AddRecords{User: "eve", Records: records}})
 	us.written(st)
 	require.True(t, hasInRecords(t, url, "laptop") && hasInRecords(t, url, "of-deleted-room"))
@@ -34,7 +47,9 @@ func TestSignedRecordsReturnFromTheDatabaseUnlessErasedOrDeleted(t *testing.T) {
 	deletion := &logpb.ConversationChange{Conv: deleted[:], By: "ann", Settings: []string{event.SettingDeleted}}
 	us.do(deleted, &logpb.Command{ConfigureRoom: deletion})
 	us.written(st)
-	require.False(t, hasInRecords(t, url, "laptop") || hasInRecords(t, url, "of-deleted-room"))
+	for _, text := range []string{"laptop", "diary", "of-deleted-room"} {
+		require.False(t, hasInRecords(t, url, text), text)
+	}
 
 	require.NoError(t, st.Close())
 	us.restartEmpty()

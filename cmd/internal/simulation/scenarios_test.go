@@ -81,6 +81,7 @@ var excludedCommands = map[string]string{
 	"mail_quota":      "needs a mail server",
 	"notices":         "needs a push service, a mail server or a webhook",
 	"set_keys_in_use": "needs a rotation of the keys for encryption at rest",
+	"keep_records":    "needs records in the format of end-to-end encryption, which the simulation leaves out",
 	"set_placement":   "needs log.replicas, and more voters than a region has here",
 
 	"remove_region":  "changes the links of all regions, which cmd/internal/scenarios tests",

@@ -204,8 +204,9 @@ func deleteBot(ctx context.Context, s *Session, id uint64, bot *logpb.Bot) (wire
 	if err := s.Region.Directory.SetProfile(ctx, &logpb.Profile{User: user}); err != nil {
 		return nil, err
 	}
-	if err := s.Region.Directory.EraseSignedRecords(ctx, user); err != nil {
-		return nil, err
+	err := s.Region.Directory.EraseSignedRecords(ctx, user)
+	if r, ok := errors.AsType[*state.Refusal](err); err != nil && (!ok || r.Code != state.Unsupported) {
+		return nil, err // an unfinished upgrade must not keep the bot in its rooms
 	}
 	for _, shard := range s.Region.Shards() {
 		views, err := shard.StoredConversations(ctx, user)

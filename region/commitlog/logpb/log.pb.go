@@ -2083,6 +2083,7 @@ type Command struct {
 	ReportMessage       *Report                `protobuf:"bytes,1600,opt,name=report_message,json=reportMessage,proto3" json:"report_message,omitempty"`                  // from version 4 on: conv, message, author, reporter and reason
 	AddRecords          *AddRecords            `protobuf:"bytes,2000,opt,name=add_records,json=addRecords,proto3" json:"add_records,omitempty"`                           // from version 4 on
 	EraseRecords        string                 `protobuf:"bytes,2001,opt,name=erase_records,json=eraseRecords,proto3" json:"erase_records,omitempty"`                     // from version 4 on: the signed records of this user
+	KeepRecords         *RecordSet             `protobuf:"bytes,2510,opt,name=keep_records,json=keepRecords,proto3" json:"keep_records,omitempty"`                        // from version 5 on: the hashes of those that stay after erase_records
 	ResolveReports      *Report                `protobuf:"bytes,1601,opt,name=resolve_reports,json=resolveReports,proto3" json:"resolve_reports,omitempty"`               // from version 4 on: conv, message, outcome and resolved_by
 	DeleteMessage       *ConversationChange    `protobuf:"bytes,1602,opt,name=delete_message,json=deleteMessage,proto3" json:"delete_message,omitempty"`                  // from version 4 on: an administrator deletes an event
 	SetRetention        *Retention             `protobuf:"bytes,1550,opt,name=set_retention,json=setRetention,proto3" json:"set_retention,omitempty"`                     // from version 4 on
@@ -2272,6 +2273,13 @@ func (x *Command) GetEraseRecords() string {
 		return x.EraseRecords
 	}
 	return ""
+}
+
+func (x *Command) GetKeepRecords() *RecordSet {
+	if x != nil {
+		return x.KeepRecords
+	}
+	return nil
 }
 
 func (x *Command) GetResolveReports() *Report {
@@ -7064,7 +7072,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\x12(\n" +
 	"\x0fawaits_database\x18\xe6\x10 \x01(\bR\x0eawaitsDatabase\x12<\n" +
 	"\fsign_up_rule\x18\xca\x11 \x01(\v2\x19.parley.log.v1.SignUpRuleR\n" +
-	"signUpRule\"\xd8\x1e\n" +
+	"signUpRule\"\x96\x1f\n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
@@ -7084,7 +7092,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x0ereport_message\x18\xc0\f \x01(\v2\x15.parley.log.v1.ReportR\rreportMessage\x12;\n" +
 	"\vadd_records\x18\xd0\x0f \x01(\v2\x19.parley.log.v1.AddRecordsR\n" +
 	"addRecords\x12$\n" +
-	"\rerase_records\x18\xd1\x0f \x01(\tR\feraseRecords\x12?\n" +
+	"\rerase_records\x18\xd1\x0f \x01(\tR\feraseRecords\x12<\n" +
+	"\fkeep_records\x18\xce\x13 \x01(\v2\x18.parley.log.v1.RecordSetR\vkeepRecords\x12?\n" +
 	"\x0fresolve_reports\x18\xc1\f \x01(\v2\x15.parley.log.v1.ReportR\x0eresolveReports\x12I\n" +
 	"\x0edelete_message\x18\xc2\f \x01(\v2!.parley.log.v1.ConversationChangeR\rdeleteMessage\x12>\n" +
 	"\rset_retention\x18\x8e\f \x01(\v2\x18.parley.log.v1.RetentionR\fsetRetention\x12,\n" +
@@ -7677,21 +7686,21 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*SignUpRule)(nil),           // 75: parley.log.v1.SignUpRule
 	(*Report)(nil),               // 76: parley.log.v1.Report
 	(*AddRecords)(nil),           // 77: parley.log.v1.AddRecords
-	(*Retention)(nil),            // 78: parley.log.v1.Retention
-	(*Measurements)(nil),         // 79: parley.log.v1.Measurements
-	(*AuditEntry)(nil),           // 80: parley.log.v1.AuditEntry
-	(*Seen)(nil),                 // 81: parley.log.v1.Seen
-	(*Binding)(nil),              // 82: parley.log.v1.Binding
-	(*Reservation)(nil),          // 83: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 84: parley.log.v1.LoginChange
-	(*Login)(nil),                // 85: parley.log.v1.Login
-	(*HiddenRoom)(nil),           // 86: parley.log.v1.HiddenRoom
-	(*Newcomers)(nil),            // 87: parley.log.v1.Newcomers
-	(*Account)(nil),              // 88: parley.log.v1.Account
-	(*KeysInUse)(nil),            // 89: parley.log.v1.KeysInUse
-	(*Placement)(nil),            // 90: parley.log.v1.Placement
-	(*Warrant)(nil),              // 91: parley.log.v1.Warrant
-	(*RecordSet)(nil),            // 92: parley.log.v1.RecordSet
+	(*RecordSet)(nil),            // 78: parley.log.v1.RecordSet
+	(*Retention)(nil),            // 79: parley.log.v1.Retention
+	(*Measurements)(nil),         // 80: parley.log.v1.Measurements
+	(*AuditEntry)(nil),           // 81: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 82: parley.log.v1.Seen
+	(*Binding)(nil),              // 83: parley.log.v1.Binding
+	(*Reservation)(nil),          // 84: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 85: parley.log.v1.LoginChange
+	(*Login)(nil),                // 86: parley.log.v1.Login
+	(*HiddenRoom)(nil),           // 87: parley.log.v1.HiddenRoom
+	(*Newcomers)(nil),            // 88: parley.log.v1.Newcomers
+	(*Account)(nil),              // 89: parley.log.v1.Account
+	(*KeysInUse)(nil),            // 90: parley.log.v1.KeysInUse
+	(*Placement)(nil),            // 91: parley.log.v1.Placement
+	(*Warrant)(nil),              // 92: parley.log.v1.Warrant
 	(*DeliveryTrace)(nil),        // 93: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
@@ -7747,139 +7756,140 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	34,  // 49: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
 	76,  // 50: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
 	77,  // 51: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
-	76,  // 52: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
-	38,  // 53: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
-	78,  // 54: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
-	79,  // 55: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	80,  // 56: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	81,  // 57: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
-	22,  // 58: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	82,  // 59: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	82,  // 60: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	83,  // 61: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	83,  // 62: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	84,  // 63: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	85,  // 64: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
-	12,  // 65: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
-	14,  // 66: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
-	38,  // 67: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	38,  // 68: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
-	38,  // 69: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	86,  // 70: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
-	53,  // 71: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	87,  // 72: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
-	27,  // 73: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	32,  // 74: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
-	28,  // 75: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
-	29,  // 76: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
-	30,  // 77: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	88,  // 78: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
-	24,  // 79: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
-	33,  // 80: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	40,  // 81: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	42,  // 82: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
-	54,  // 83: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	48,  // 84: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	50,  // 85: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	39,  // 86: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	31,  // 87: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	52,  // 88: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	45,  // 89: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	53,  // 90: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	75,  // 91: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	89,  // 92: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
-	90,  // 93: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
-	23,  // 94: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
-	68,  // 95: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
-	91,  // 96: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
-	39,  // 97: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	39,  // 98: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	68,  // 99: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	9,   // 100: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	68,  // 101: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	2,   // 102: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	68,  // 103: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	5,   // 104: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	68,  // 105: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	73,  // 106: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	22,  // 107: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	40,  // 108: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	82,  // 109: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	85,  // 110: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
-	43,  // 111: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	24,  // 112: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	80,  // 113: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
-	78,  // 114: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
-	76,  // 115: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
-	92,  // 116: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
-	88,  // 117: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	50,  // 118: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	74,  // 119: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	41,  // 120: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	40,  // 121: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	41,  // 122: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	46,  // 123: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	47,  // 124: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	44,  // 125: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	74,  // 126: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	46,  // 127: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	47,  // 128: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	44,  // 129: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	68,  // 130: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	68,  // 131: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	68,  // 132: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	49,  // 133: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	49,  // 134: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	49,  // 135: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	49,  // 136: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	91,  // 137: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
-	51,  // 138: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	5,   // 139: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	51,  // 140: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	5,   // 141: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	1,   // 142: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
-	57,  // 143: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	56,  // 144: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 145: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
-	2,   // 146: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	7,   // 147: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	58,  // 148: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	12,  // 149: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	93,  // 150: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	39,  // 151: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	68,  // 152: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	68,  // 153: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	68,  // 154: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	62,  // 155: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	61,  // 156: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	11,  // 157: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	68,  // 158: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	68,  // 159: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	9,   // 160: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	72,  // 161: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	73,  // 162: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	68,  // 163: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	20,  // 164: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	26,  // 165: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	68,  // 166: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	31,  // 167: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	75,  // 168: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	67,  // 169: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	7,   // 170: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	12,  // 171: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	93,  // 172: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	39,  // 173: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	12,  // 174: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	68,  // 175: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	5,   // 176: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	12,  // 177: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	72,  // 178: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	73,  // 179: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	180, // [180:180] is the sub-list for method output_type
-	180, // [180:180] is the sub-list for method input_type
-	180, // [180:180] is the sub-list for extension type_name
-	180, // [180:180] is the sub-list for extension extendee
-	0,   // [0:180] is the sub-list for field type_name
+	78,  // 52: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.RecordSet
+	76,  // 53: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
+	38,  // 54: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
+	79,  // 55: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	80,  // 56: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	81,  // 57: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	82,  // 58: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	22,  // 59: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
+	83,  // 60: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	83,  // 61: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	84,  // 62: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	84,  // 63: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	85,  // 64: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	86,  // 65: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	12,  // 66: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
+	14,  // 67: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
+	38,  // 68: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	38,  // 69: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
+	38,  // 70: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
+	87,  // 71: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
+	53,  // 72: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	88,  // 73: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	27,  // 74: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
+	32,  // 75: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	28,  // 76: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
+	29,  // 77: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
+	30,  // 78: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
+	89,  // 79: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	24,  // 80: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
+	33,  // 81: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	40,  // 82: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	42,  // 83: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
+	54,  // 84: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	48,  // 85: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	50,  // 86: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	39,  // 87: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	31,  // 88: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
+	52,  // 89: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	45,  // 90: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	53,  // 91: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	75,  // 92: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	90,  // 93: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
+	91,  // 94: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	23,  // 95: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
+	68,  // 96: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
+	92,  // 97: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
+	39,  // 98: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	39,  // 99: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	68,  // 100: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	9,   // 101: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	68,  // 102: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	2,   // 103: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	68,  // 104: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	5,   // 105: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	68,  // 106: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	73,  // 107: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	22,  // 108: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	40,  // 109: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	83,  // 110: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	86,  // 111: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
+	43,  // 112: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	24,  // 113: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	81,  // 114: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
+	79,  // 115: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
+	76,  // 116: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
+	78,  // 117: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
+	89,  // 118: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	50,  // 119: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	74,  // 120: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	41,  // 121: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	40,  // 122: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	41,  // 123: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	46,  // 124: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	47,  // 125: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	44,  // 126: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	74,  // 127: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	46,  // 128: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	47,  // 129: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	44,  // 130: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	68,  // 131: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	68,  // 132: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	68,  // 133: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	49,  // 134: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	49,  // 135: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	49,  // 136: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	49,  // 137: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	92,  // 138: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
+	51,  // 139: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	5,   // 140: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	51,  // 141: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	5,   // 142: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	1,   // 143: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
+	57,  // 144: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	56,  // 145: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 146: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
+	2,   // 147: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	7,   // 148: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	58,  // 149: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	12,  // 150: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	93,  // 151: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	39,  // 152: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	68,  // 153: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	68,  // 154: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	68,  // 155: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	62,  // 156: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	61,  // 157: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	11,  // 158: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	68,  // 159: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	68,  // 160: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	9,   // 161: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	72,  // 162: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	73,  // 163: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	68,  // 164: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	20,  // 165: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	26,  // 166: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	68,  // 167: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	31,  // 168: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	75,  // 169: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	67,  // 170: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	7,   // 171: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	12,  // 172: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	93,  // 173: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	39,  // 174: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	12,  // 175: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	68,  // 176: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	5,   // 177: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	12,  // 178: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	72,  // 179: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	73,  // 180: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	181, // [181:181] is the sub-list for method output_type
+	181, // [181:181] is the sub-list for method input_type
+	181, // [181:181] is the sub-list for extension type_name
+	181, // [181:181] is the sub-list for extension extendee
+	0,   // [0:181] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }

@@ -1970,6 +1970,20 @@ func (m *Command) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.KeepRecords != nil {
+		size, err := m.KeepRecords.MarshalToSizedBufferVT(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(size))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x9c
+		i--
+		dAtA[i] = 0xf2
+	}
 	if m.FinalizeDeletion != nil {
 		size, err := m.FinalizeDeletion.MarshalToSizedBufferVT(dAtA[:i])
 		if err != nil {
@@ -8043,6 +8057,10 @@ func (m *Command) SizeVT() (n int) {
 	}
 	if m.FinalizeDeletion != nil {
 		l = m.FinalizeDeletion.SizeVT()
+		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	if m.KeepRecords != nil {
+		l = m.KeepRecords.SizeVT()
 		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
 	n += len(m.unknownFields)
@@ -17331,6 +17349,42 @@ func (m *Command) UnmarshalVT(dAtA []byte) error {
 				m.FinalizeDeletion = &HiddenRoom{}
 			}
 			if err := m.FinalizeDeletion.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 2510:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field KeepRecords", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if m.KeepRecords == nil {
+				m.KeepRecords = &RecordSet{}
+			}
+			if err := m.KeepRecords.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
 				return err
 			}
 			iNdEx = postIndex

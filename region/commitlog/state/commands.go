@@ -53,6 +53,7 @@ var commands = []command{
 	field(versionFields, (*logpb.Command).GetChangeProfile, (*txn).changeProfile),
 	field(VersionEncryption, (*logpb.Command).GetAddRecords, (*txn).addRecords),
 	field(VersionEncryption, (*logpb.Command).GetEraseRecords, (*txn).eraseRecords),
+	field(versionKeptRecords, (*logpb.Command).GetKeepRecords, (*txn).keepRecords),
 	field(3, (*logpb.Command).GetInvitation, (*txn).changeInvitation),
 	field(3, (*logpb.Command).GetChangeNotifications, (*txn).changeNotifications),
 	field(3, (*logpb.Command).GetNotices, (*txn).changeNotices),

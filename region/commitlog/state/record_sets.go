@@ -18,6 +18,13 @@ import (
 // can crowd out a removal. A user's set can't be divided like that, because the server can't tell a stolen device from
 // the others. It has a reserve instead: see record_reserve.go.
 
+const (
+	// versionKeptRecords is the first version of entries that can limit what outlasts an erasure.
+	versionKeptRecords = 5
+	// MaxKeptBytes is that limit.
+	MaxKeptBytes = 128 << 10
+)
+
 // quota limits the records that one user has added to a set.
 type quota struct{ records, bytes int }
 
@@ -206,6 +213,40 @@ func (t *txn) eraseRecords(user string) (Result, error) {
 	}
 	x.Erased = t.timeAfter(nil, stored)
 	return Result{}, cmp.Or(t.mergeRecordSet(x, ""), t.updateDigest(x))
+}
+
+// keepRecords removes the records that have outlasted a user's erasure in all regions, except those in m.
+//
+// It replaces the set up to the latest unwanted record, and adds the wanted ones again after that time. Regions of
+// earlier versions merge that too, and no old copy brings a record back.
+func (t *txn) keepRecords(m *logpb.RecordSet) (Result, error) {
+	x := &logpb.RecordSet{User: m.GetUser()}
+	if err := checkRecordSet(x); err != nil {
+		return refuse(BadRequest, "keep: %v", err), nil
+	}
+	set, setErr := t.recordSet(x)
+	stored, err := t.signedRecords(x)
+	if err = cmp.Or(err, setErr); err != nil {
+		return Result{}, err
+	}
+	isWanted, size := make(map[string]bool), 0
+	for _, record := range m.GetRecords() {
+		isWanted[string(record.GetHash())] = true
+	}
+	for _, record := range stored {
+		if isWanted[string(record.GetHash())] {
+			x.Records, size = append(x.Records, record), size+int(record.GetSize())
+		} else if record.GetTs() <= set.GetErased() {
+			x.Replaced = max(x.GetReplaced(), record.GetTs())
+		}
+	}
+	if size > MaxKeptBytes {
+		return refuse(TooLarge, "keep: records with %d bytes: want at most %d", size, MaxKeptBytes), nil
+	}
+	for _, record := range x.GetRecords() {
+		record.Ts = max(record.GetTs(), x.GetReplaced()+1)
+	}
+	return Result{}, cmp.Or(t.addTexts(x), t.mergeRecordSet(x, ""), t.updateDigest(x))
 }
 
 // deleteRecordSet removes the set of a deleted room.

@@ -158,3 +158,28 @@ func TestErasureKeepsOnlyWhatOthersNeedToVerifyRooms(t *testing.T) {
 	aa.w.replicateAll(false)
 	requireSet(t, set, []string{"root", "after-reactivation"}, aa, bb, cc)
 }
+
+func TestRecordsThatAnErasureDoesNotKeepNeverReturn(t *testing.T) {
+	aa, bb, cc := newRoomRegions(t)
+	bb.version, bb.meta.Version = 4, 4
+	aa.do(upload("a0", nil, "root-early"))
+	aa.w.tick()
+	aa.do(upload("a0", nil, "root-junk"))
+	aa.w.tick()
+	aa.do(upload("a0", nil, "root-late"))
+	aa.do(&logpb.Command{EraseRecords: "a0"})
+	aa.do(upload("a0", nil, "after-reactivation"))
+	aa.w.replicateAll(false)
+	cc.save()
+
+	keep := &logpb.Command{KeepRecords: &logpb.RecordSet{User: "a0", Records: []*logpb.SignedRecord{
+		{Hash: logpb.HashRecord("root-early")}, {Hash: logpb.HashRecord("root-late")},
+	}}}
+	require.True(t, aa.recordsDeletion(func() { aa.do(keep) }))
+	cc.do(keep)
+	aa.w.replicateAll(false)
+	cc.lose(0) // its backup has the junk
+	aa.w.replicateAll(false)
+	requireSet(t, &logpb.RecordSet{User: "a0"}, []string{"root-early", "root-late", "after-reactivation"}, aa, bb, cc)
+	aa.w.requireNowhere("root-junk")
+}
