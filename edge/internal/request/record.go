@@ -53,6 +53,8 @@ type record struct {
 	handle handler[wire.ClientFrame]
 	// extraCost returns what a frame costs beyond Policy.Cost. It may be nil.
 	extraCost func(wire.ClientFrame) int
+	// isChange reports whether a frame counts toward policy.Changes instead of Policy.Bucket. It may be nil.
+	isChange func(wire.ClientFrame) bool
 	// load returns the priority of a frame and the room that it loads, if these are not Policy.Priority and its field
 	// Conv. It may be nil.
 	load func(*Session, wire.ClientFrame) (policy.Priority, event.Conv)
@@ -130,6 +132,12 @@ func (b builder[F]) extraCost(cost func(F) int) builder[F] {
 	return b
 }
 
+// changesIf declares a frame that reads, but writes to the log if it has certain fields.
+func (b builder[F]) changesIf(isChange func(F) bool) builder[F] {
+	b.record.isChange = func(f wire.ClientFrame) bool { return isChange(f.(F)) }
+	return b
+}
+
 // load sets record.load.
 func (b builder[F]) load(load func(*Session, F) (policy.Priority, event.Conv)) builder[F] {
 	b.record.load = func(s *Session, f wire.ClientFrame) (policy.Priority, event.Conv) { return load(s, f.(F)) }
@@ -171,6 +179,9 @@ func (r *record) request(s *Session, f wire.ClientFrame) request {
 	}
 	if r.extraCost != nil {
 		q.Cost += r.extraCost(f)
+	}
+	if r.isChange != nil && r.isChange(f) {
+		q.Bucket = policy.Changes
 	}
 	return q
 }

@@ -85,6 +85,17 @@ func TestChangesHaveTheirOwnBucket(t *testing.T) {
 	}
 }
 
+func TestThreadCountsAsAChangeOnlyIfItWrites(t *testing.T) {
+	t.Parallel()
+	for f, want := range map[*wire.UpdateThread]policy.Bucket{
+		{}:                   policy.Requests,
+		{Follow: new(false)}: policy.Changes,
+		{Upto: event.Cursor{}.With("us-east.1", 1)}: policy.Changes,
+	} {
+		require.Equal(t, want, records[f.Type()].request(nil, f).Bucket, "%+v", f)
+	}
+}
+
 func BenchmarkAdmit(b *testing.B) {
 	n := &Node{Overload: limits.NewOverload(1)}
 	f, limit, now := &wire.Send{Conv: event.NewRoom()}, &limits.User{}, time.Now()

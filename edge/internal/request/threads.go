@@ -19,6 +19,7 @@ import (
 
 var threadRecords = []declaration{
 	declare(updateThread, parallel, readPolicy).
+		changesIf(marksThread).
 		fixedRoute("GET /v1/conversations/{conv}/threads/{origin}/{seq}", `{"follow":null,"upto":null}`).
 		route("PUT /v1/conversations/{conv}/threads/{origin}/{seq}"),
 	declare(listThreads, parallel, readPolicy.Costing(ListCost)).route("GET /v1/threads"),
@@ -27,13 +28,16 @@ var threadRecords = []declaration{
 // olderThreadTimeout is how long a response waits for the region that has the beginning of a thread.
 const olderThreadTimeout = time.Second
 
+// marksThread reports whether a frame changes the user's mark.
+func marksThread(f *wire.UpdateThread) bool { return f.Follow != nil || len(f.Upto) > 0 }
+
 // updateThread changes the user's mark in a thread, and describes the thread.
 func updateThread(ctx context.Context, s *Session, f *wire.UpdateThread) (wire.ServerFrame, error) {
 	if err := s.checkKnownMember(f.Conv); err != nil {
 		return nil, err
 	}
 	sh, id := s.Region.ShardOf(f.Conv), logpb.FromID(f.Root)
-	if f.Follow != nil || len(f.Upto) > 0 {
+	if marksThread(f) {
 		x := &logpb.MarkThread{Conv: f.Conv[:], User: s.User, Event: id, Follow: f.Follow}
 		x.Upto = logpb.FromCursor(f.Upto)
 		if _, err := sh.Execute(ctx, &logpb.Command{MarkThread: x}); err != nil {
