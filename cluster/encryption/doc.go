@@ -7,6 +7,8 @@
 //
 //   - Nothing is encrypted until every linked region has confirmed that its upgrade is finalized.
 //   - A key becomes primary only while all running nodes list it first, so nodes can get a new file in any order.
+//   - A node that may have missed a change of the primary key stops writing before any count is settled. The loss of
+//     shard 0 alone stops no writes.
 //   - A node that lacks a key in use doesn't start, and changes nothing. A running node doesn't give one up.
 //   - A key stays in use until every store has a settled count without it, or a backup is restored without it.
 //

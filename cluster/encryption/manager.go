@@ -39,6 +39,8 @@ type Config struct {
 	Keyring *keyring.Keyring
 	Shards  shard.Set
 	Members Members
+	// Placement returns the latest known placement table, or nil.
+	Placement func() *logpb.Placement
 	// IsRestored means that this start has restored the commit log from a backup.
 	IsRestored bool
 	// VersionErrors returns the other regions that don't confirm an entry version, with the reasons.
@@ -61,6 +63,7 @@ type Manager struct {
 func Start(ctx context.Context, cfg Config) (*Manager, error) {
 	m := &Manager{cfg: cfg, keysChanged: make(chan struct{}, 1), isOutdated: cfg.IsRestored}
 	m.waiting.Store(new(string))
+	cfg.Keyring.Confirm(time.Now()) // starts the lease; a node with keys has no primary one yet
 	err := m.sync(ctx)
 	if errors.Is(err, keyring.ErrMissingKey) {
 		return nil, err
@@ -152,7 +155,11 @@ func (m *Manager) Status() report.NodeEncryption {
 func (m *Manager) sync(ctx context.Context) error {
 	read, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
+	began := time.Now()
 	inUse, err := m.cfg.Shards[0].KeysInUse(read)
+	if errors.Is(err, shard.ErrLost) && m.isUnopposed() {
+		m.cfg.Keyring.Confirm(began)
+	}
 	if err == nil && m.isOutdated {
 		inUse, err = m.dropRetired(read, inUse)
 	}
@@ -161,6 +168,7 @@ func (m *Manager) sync(ctx context.Context) error {
 	}
 	m.isOutdated = false
 	m.apply(inUse)
+	m.cfg.Keyring.Confirm(began)
 	keys := m.cfg.Keyring.Keys()
 	for _, id := range idsOf(inUse) {
 		if !keys.Has(id) && !slices.Contains(m.cfg.Keyring.Lost(), id) {
@@ -178,6 +186,36 @@ func (m *Manager) sync(ctx context.Context) error {
 	m.cfg.Keyring.SetDisabled() // unless apply has set a primary key
 	m.waiting.Store(&waiting)
 	return nil
+}
+
+// isUnopposed reports whether all running nodes list this node's primary key first. While shard 0 is lost, that proves
+// that the key is still primary: this node then reaches half of the voters, and a change needs more than half.
+func (m *Manager) isUnopposed() bool {
+	keys := m.cfg.Keyring.Keys()
+	return uint32(keys.First()) == m.inUse.Load().GetPrimary() && len(m.nodesWithOtherKey()) == 0
+}
+
+// nodesWithOtherKey returns the running nodes whose first key differs from this node's, sorted.
+func (m *Manager) nodesWithOtherKey() (others []string) {
+	for _, n := range m.cfg.Members.Nodes() {
+		if n.Name != m.cfg.Node && n.Key != Announcement(m.cfg.Keyring.Keys()) {
+			others = append(others, n.Name)
+		}
+	}
+	slices.Sort(others)
+	return others
+}
+
+// hasMostVoters reports whether more than half of the pool is running. Without a pool, shard 0 is on all voters, so a
+// change can't be committed otherwise.
+func (m *Manager) hasMostVoters() bool {
+	pool, running := m.cfg.Placement().GetVoters(), 0
+	for _, n := range m.cfg.Members.Nodes() {
+		if slices.ContainsFunc(pool, func(v *logpb.PoolVoter) bool { return v.GetName() == n.Name }) {
+			running++
+		}
+	}
+	return len(pool) == 0 || 2*running > len(pool)
 }
 
 // dropRetired removes the keys that this node lacks from those in use, and returns the result. A backup names the keys
@@ -216,14 +254,10 @@ func (m *Manager) apply(inUse *logpb.KeysInUse) {
 
 // findObstacle returns why this node's first key can't become primary, or "".
 func (m *Manager) findObstacle(ctx context.Context, isFirstKey bool) string {
-	var others []string
-	for _, n := range m.cfg.Members.Nodes() {
-		if n.Name != m.cfg.Node && n.Key != Announcement(m.cfg.Keyring.Keys()) {
-			others = append(others, n.Name)
-		}
+	if !m.hasMostVoters() {
+		return "half of the voters or more are unreachable"
 	}
-	if len(others) > 0 {
-		slices.Sort(others)
+	if others := m.nodesWithOtherKey(); len(others) > 0 {
 		return fmt.Sprintf("encryption.key_file differs between %s and %s. "+
 			"Give all nodes in the region the same file, and send them SIGHUP", m.cfg.Node, strings.Join(others, ", "))
 	}

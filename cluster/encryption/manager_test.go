@@ -6,12 +6,14 @@ import (
 	"log/slog"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/cluster/report"
+	"github.com/parley-chat/parley/region/clock/clocktest"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -29,6 +31,7 @@ type testRegion struct {
 	nodes   map[string]*gossip.Node
 	others  map[string]error // the regions that haven't finalized
 	status  *report.Encryption
+	pool    *logpb.Placement
 
 	isRestored bool // from a backup, by the next node that starts
 }
@@ -64,6 +67,7 @@ func (r *testRegion) start(node string, keys *keyring.Keyring) (*Manager, error)
 		Keyring:       keys,
 		Shards:        r.shards,
 		Members:       testMembers{r, node},
+		Placement:     func() *logpb.Placement { return r.pool },
 		IsRestored:    r.isRestored,
 		VersionErrors: func(context.Context, uint32) map[string]error { return r.others },
 		Report:        func(context.Context) report.Region { return report.Region{Encryption: r.status} },
@@ -175,4 +179,52 @@ func TestRegionGoesOnWithoutAKeyThatIsDeclaredLost(t *testing.T) {
 	a, err := r.start("a", keyring.New(keyringtest.Keys(2), keyringtest.ID(1)))
 	require.NoError(t, err)
 	r.requirePrimary(2, a)
+}
+
+// failingShard is shard 0 as a node sees it that can't reach its leader.
+type failingShard struct {
+	shard.Client
+
+	err error
+}
+
+func (s failingShard) Query(context.Context, shard.Query) error { return s.err }
+
+// writesAfterAMinute reports whether a node still writes after its requests to shard 0 have failed for a minute.
+func (r *testRegion) writesAfterAMinute(m *Manager, failure error) bool {
+	m.cfg.Shards = shard.Set{{Client: failingShard{err: failure}}}
+	defer func() { m.cfg.Shards = r.shards }()
+	for range time.Minute / pollInterval {
+		time.Sleep(pollInterval) // virtual time
+		require.ErrorIs(r.t, m.sync(r.t.Context()), failure)
+	}
+	_, err := m.cfg.Keyring.Primary()
+	return err == nil
+}
+
+func TestNodeThatMayHaveMissedARotationStopsWriting(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		r := newTestRegion(t, state.VersionEncryption)
+		require.True(t, r.writesAfterAMinute(r.mustStart("a"), shard.ErrUnavailable), "it has no keys")
+		a, b := r.mustStart("a", 1), r.mustStart("b", 1)
+		require.False(t, r.writesAfterAMinute(a, shard.ErrUnavailable))
+		require.True(t, r.writesAfterAMinute(a, shard.ErrLost), "nobody can have changed the key")
+
+		require.NoError(t, b.SetKeys(keyringtest.Keys(2, 1), nil))
+		require.False(t, r.writesAfterAMinute(a, shard.ErrLost))
+		require.NoError(t, a.SetKeys(keyringtest.Keys(2, 1), nil))
+		require.False(t, r.writesAfterAMinute(a, shard.ErrLost))
+		r.requirePrimary(2, b, a)
+	})
+}
+
+// The other half would keep writing with the previous key.
+func TestHalfOfASplitRegionDoesNotChangeTheKey(t *testing.T) {
+	r := newTestRegion(t, state.VersionEncryption)
+	a := r.mustStart("a", 1)
+	r.pool = &logpb.Placement{Voters: []*logpb.PoolVoter{{Name: "a"}, {Name: "b"}}}
+	require.NoError(t, a.SetKeys(keyringtest.Keys(2, 1), nil))
+	r.requirePrimary(1, a)
+	assert.Contains(t, a.Status().Waiting, "half of the voters or more are unreachable")
+	r.requirePrimary(2, r.mustStart("b", 2, 1), a)
 }

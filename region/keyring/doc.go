@@ -8,7 +8,7 @@
 //
 //   - A key's ID is derived from the key, so a wrong key is a missing key, and is never mistaken for damaged data.
 //   - The region chooses the primary key, not the node. A node that lacks it, or doesn't know it yet, gets an error
-//     from Primary, never Plaintext.
+//     from Primary, never Plaintext. So does a node with keys that hasn't confirmed it for 30 seconds.
 //   - A rotation reports its counts as settled only if it began to count after all writes with the previous key.
 //
 // # Left to others

@@ -17,7 +17,11 @@ var (
 	ErrCorrupt = errors.New("the encrypted data is damaged or was moved")
 
 	errPrimaryUnknown = errors.New("this node doesn't know the region's encryption key yet")
+	errPrimaryStale   = errors.New("this node can't confirm the region's encryption key: shard 0 is unreachable")
 )
+
+// leaseTime is how long a node writes with a primary key after it has last confirmed it.
+const leaseTime = 30 * time.Second
 
 // MissingKeyError means that the keyring lacks a key.
 type MissingKeyError struct {
@@ -46,7 +50,8 @@ func IsLost(err error) bool {
 // and its primary key is Plaintext.
 type Keyring struct {
 	state            atomic.Pointer[state]
-	missing, corrupt atomic.Uint64 // failed decryptions
+	confirmed        atomic.Pointer[time.Time] // see Confirm; nil outside a region
+	missing, corrupt atomic.Uint64             // failed decryptions
 
 	mu        sync.Mutex // serializes changes of state, and guards the rotations
 	rotations []*Rotation
@@ -129,13 +134,28 @@ func (k *Keyring) SetDisabled() {
 	}
 }
 
+// Confirm records that the region had no other primary key at a time. From the first call on, a keyring with keys stops
+// writing unless the calls continue. Otherwise a cut-off node could write with a key that a rotation has released.
+func (k *Keyring) Confirm(at time.Time) { k.confirmed.Store(&at) }
+
 // IsEnabled reports whether the region is known to encrypt, or to have done so.
 func (k *Keyring) IsEnabled() bool { return k.load().isEnabled }
 
 // Primary returns the key to write with, which may be Plaintext. After an error, the caller must write nothing.
-func (k *Keyring) Primary() (ID, error) { return k.load().writeKey() }
+func (k *Keyring) Primary() (ID, error) {
+	if k == nil {
+		return Plaintext, nil
+	}
+	confirmed := k.confirmed.Load() // before the state, which a later confirmation may follow
+	s := k.load()
+	id, err := s.writeKey()
+	if err == nil && len(s.keys) > 0 && confirmed != nil && time.Since(*confirmed) > leaseTime {
+		err = errPrimaryStale
+	}
+	return id, err
+}
 
-// WaitPrimary is like Primary, but waits until that succeeds or ctx ends.
+// WaitPrimary waits until the node knows the primary key and has it, or ctx ends.
 func (k *Keyring) WaitPrimary(ctx context.Context) (ID, error) {
 	for {
 		s := k.load()

@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	// settleTime is how long after a change of the primary key a write with the previous one may still land: the time
-	// that nodes take to notice, and a transaction's timeout.
-	settleTime = 45 * time.Second
+	// settleTime is how long after a change of the primary key a write with the previous one may still land: the
+	// lease of a node that doesn't notice, and a transaction's timeout.
+	settleTime = leaseTime + 30*time.Second
 	// recountInterval is the pause between passes that have nothing to do. They find what an operator has restored.
 	recountInterval = 24 * time.Hour
 )

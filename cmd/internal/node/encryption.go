@@ -21,6 +21,7 @@ func encryptionPart(n *Node) part {
 				Keyring:       n.keyring,
 				Shards:        n.region.Shards(),
 				Members:       n.members,
+				Placement:     n.cluster.Placement,
 				IsRestored:    n.recovery.Requested && n.recovery.Backup != "",
 				VersionErrors: n.links.VersionErrors,
 				Report:        n.report.Region,
