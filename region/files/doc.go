@@ -26,7 +26,8 @@
 //   - With a primary key, all content and descriptions are written encrypted, and tied to their names (see vault.go).
 //     Regions send each other plaintext, so each has its own keys.
 //   - An object that is damaged or needs a missing key is an error, and never counts as missing or as kept.
-//   - A rotation replaces one object at a time, and brings no removed file back (see rotate.go).
+//   - A rotation replaces one object at a time, and brings no removed file back (see rotate.go). A region never
+//     confirms a file that a rotation is about to remove.
 //   - Thumbnails are never stored. A node serves one only while it can open the file.
 //
 // # Left to others

@@ -294,6 +294,39 @@ func TestRotationRevivesNoFile(t *testing.T) {
 	}
 }
 
+// eu gives a file up while it is rewritten, and takes it again just before the rotation takes its write back.
+func TestRotationLosesNoFileThatIsStoredAgain(t *testing.T) {
+	for object, suffix := range map[string]string{"description": infoSuffix, "content": ""} {
+		t.Run(object, func(t *testing.T) {
+			w, content := newWorld(t), secretText(100)
+			site, file := w.sites[eu], w.sites[us].upload(content)
+			site.cfg.Keys = keyringtest.New(t, 1)
+			w.room(ap).send(file)
+			w.setHomes(eu, "")
+			w.work()
+
+			name := fileDir + file.ID + suffix
+			spied := &spiedBucket{Bucket: site.store, beforePut: func(written string) {
+				if written == name {
+					w.setHomes(us, "")
+					w.work()
+				}
+			}}
+			rotating := newEncrypted(t, &interruptedBucket{spied, name, func() {
+				w.setHomes(eu, "")
+				_ = w.sweepers[us].sweep(t.Context()) // eu doesn't confirm the file
+			}})
+			keyringtest.Use(t, site.cfg.Keys, 2, 1)
+			_, err := reencrypt(t, rotating, 2, 1)
+			require.NoError(t, err)
+			w.work()
+			w.requireKept(file, eu)
+			requireContent(t, site.Files, file.ID, content)
+			require.Empty(t, site.list(leavingDir))
+		})
+	}
+}
+
 func TestALongWriteEndsWithItsKey(t *testing.T) {
 	f := newEncrypted(t, newFolder(t), 1)
 	from, to := io.Pipe()

@@ -4,8 +4,11 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"strings"
 	"time"
+
+	"github.com/parley-chat/parley/region/shard"
 )
 
 // Two regions can each find that only the other one should keep a file, for example while its owner's homes change. So
@@ -21,24 +24,49 @@ const (
 )
 
 // giveUp removes a kept file from this region if all keepers confirm that they keep it.
-func (f *Files) giveUp(ctx context.Context, x *findings, keepers []string) (err error) {
+func (f *Files) giveUp(ctx context.Context, x *findings, keepers []string) error {
 	ctx, cancel := context.WithTimeout(ctx, giveUpTimeout)
 	defer cancel()
-	mark := leavingDir + x.id + "." + rand.Text() // several nodes may try
+	failure, err := whileLeaving(ctx, f.cfg.Bucket, x.id, func() error {
+		for _, name := range keepers {
+			if err := f.askToKeep(ctx, name, x); err != nil {
+				return err
+			}
+		}
+		return f.removeFrom(ctx, fileDir, x.id)
+	})
+	return errors.Join(failure, f.bucketError(err))
+}
+
+// whileLeaving calls remove while a file is marked as leaving. It returns the error of remove, and that of the mark.
+func whileLeaving(ctx context.Context, b Bucket, id string, remove func() error) (failure, err error) {
+	mark := leavingDir + id + "." + rand.Text() // several nodes may try
 	defer func() {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), smallTimeout)
 		defer cancel()
-		err = errors.Join(err, f.bucketError(f.cfg.Bucket.Remove(ctx, mark)))
+		err = errors.Join(err, b.Remove(ctx, mark))
 	}()
-	if err := f.cfg.Bucket.Put(ctx, mark, newBytes(nil), 0); err != nil {
-		return f.bucketError(err)
+	if err := b.Put(ctx, mark, newBytes(nil), 0); err != nil {
+		return nil, err
 	}
-	for _, name := range keepers {
-		if err := f.askToKeep(ctx, name, x); err != nil {
-			return err
-		}
+	return remove(), nil
+}
+
+// checkStays returns an error unless a kept file is whole, and no removal of it is under way. A removal that has ended
+// before the look at the marks shows in the file.
+func (f *Files) checkStays(ctx context.Context, id string) error {
+	isLeaving, err := f.isLeaving(ctx, id)
+	if err != nil {
+		return err
 	}
-	return f.removeFrom(ctx, fileDir, x.id)
+	_, content, err := f.openIn(ctx, fileDir, id)
+	if err == nil {
+		err = content.Close()
+	}
+	if isLeaving || errors.Is(err, ErrNotFound) {
+		return fmt.Errorf("%w: %s is being removed from the file storage", shard.ErrUnavailable, id)
+	}
+	return err
 }
 
 // isLeaving reports whether this region is giving a file up. It removes the marks of interrupted attempts.

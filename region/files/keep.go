@@ -166,7 +166,11 @@ func (f *Files) answerSettle(ctx context.Context, id string) (isKeeper bool, err
 	if err != nil {
 		return false, err
 	}
-	return f.settleHere(ctx, found[0], owner)
+	isKeeper, err = f.settleHere(ctx, found[0], owner)
+	if isKeeper && found[0].holdings[f.cfg.Region].GetIsKept() { // otherwise keep has checked it
+		err = f.checkStays(ctx, id)
+	}
+	return isKeeper && err == nil, err
 }
 
 // settleHere fetches a file that is not deleted if this region is a keeper, and reports whether the region keeps it.
@@ -229,6 +233,9 @@ func (f *Files) keep(ctx context.Context, x *findings) error {
 	now := f.locateUses(ctx, x.id)
 	if !now.isUsed() && !slices.ContainsFunc(d.Convs, func(c event.Conv) bool { return !now.deleted[c] }) {
 		return errors.Join(ErrNotFound, f.remove(context.WithoutCancel(ctx), x.id))
+	}
+	if err := f.checkStays(ctx, x.id); err != nil { // a rotation may be taking back an earlier copy
+		return err
 	}
 	return f.removeFrom(ctx, copyDir, x.id)
 }

@@ -8,6 +8,7 @@ import (
 	"hash/maphash"
 	"io/fs"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -23,6 +24,10 @@ import (
 // A removal takes its content, its description and its content again. A rewrite replaces the description and then the
 // content, and takes each back if the other is missing afterward. In no order of these steps does an object survive.
 // After a crash between two of them, half a file may remain, which can't be opened and goes with the next sweep.
+//
+// A removed file can also be stored again, just as the rewrite takes an object back. So the rewrite marks the file as
+// leaving first (see give_up.go). A region that stores or confirms a file checks afterward that it has no mark and is
+// whole. Otherwise the copy that it came from stays, and the region fetches the file again.
 
 // Reencrypt is one pass of a rotation: it rewrites all files that aren't stored with the primary key. See
 // keyring.Rotation. Only the leader of shard 0 calls it, one pass at a time.
@@ -236,14 +241,31 @@ func (p *Pass) replace(ctx context.Context, name string, content plaintext, othe
 	// Also after an error, because the write may have taken effect.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), pieceTimeout)
 	defer cancel()
-	object, missing := v.bucket.Open(ctx, other)
-	switch {
-	case errors.Is(missing, fs.ErrNotExist):
-		return cmp.Or(v.bucket.Remove(ctx, name), missing)
-	case missing != nil:
-		return cmp.Or(err, missing)
-	case err == nil:
+	missing := v.checkExists(ctx, other)
+	if errors.Is(missing, fs.ErrNotExist) && other != name {
+		return cmp.Or(v.takeBack(ctx, name, other), missing)
+	}
+	if err = cmp.Or(err, missing); err == nil {
 		done(content.key)
 	}
-	return errors.Join(err, object.Close())
+	return err
+}
+
+// takeBack removes one object of a file, unless its other one exists.
+func (v vault) takeBack(ctx context.Context, name, other string) error {
+	return cmp.Or(whileLeaving(ctx, v.bucket, path.Base(contentName(name)), func() error {
+		if err := v.checkExists(ctx, other); !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		return v.bucket.Remove(ctx, name)
+	}))
+}
+
+// checkExists returns fs.ErrNotExist if an object is missing.
+func (v vault) checkExists(ctx context.Context, name string) error {
+	object, err := v.bucket.Open(ctx, name)
+	if err != nil {
+		return err
+	}
+	return object.Close()
 }
