@@ -93,7 +93,8 @@ func startOn(t testing.TB, l net.Listener, dialer *websocket.Dialer, change func
 	n.server = New(cfg)
 	cfg.Presence.Start(nil, nil, n.server)
 	t.Cleanup(cfg.Presence.Close)
-	n.http = &httptest.Server{Listener: l, Config: &http.Server{Handler: n.server.Handler(nil), ReadHeaderTimeout: time.Minute}}
+	handler := CloseUnread(n.server.Handler(nil))
+	n.http = &httptest.Server{Listener: l, Config: &http.Server{Handler: handler, ReadHeaderTimeout: time.Minute}}
 	if _, ok := l.(secure); ok {
 		n.http.StartTLS()
 	} else {

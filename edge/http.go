@@ -16,7 +16,7 @@ import (
 )
 
 // Handler serves the WebSocket, the HTTP API, the list of regions, and the health checks. All other requests go to
-// page, unless it is nil.
+// page, unless it is nil. The handler belongs behind CloseUnread.
 func (s *Server) Handler(page http.Handler) http.Handler {
 	files := api.Files{Files: s.cfg.Files, URL: s.cfg.FilesURL, Downloads: s.cfg.Downloads, Logger: s.log}
 	routes := append([]api.Route{

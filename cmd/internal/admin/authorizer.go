@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"golang.org/x/time/rate"
 
@@ -73,6 +74,8 @@ func (a *Authorizer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	r.Body = io.NopCloser(bytes.NewReader(request))
+	// An operator's command, such as a backup, may take any time. This fails only as the next write does.
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Time{})
 	switch {
 	case isReadOnly(r.URL.Path, request):
 		a.next.ServeHTTP(w, r)

@@ -129,10 +129,14 @@ func (h *httpServers) close() error {
 	return errors.Join(errs...)
 }
 
+// newHTTPServer returns a server that waits for no client without a deadline, even where no handler runs. A handler
+// that needs more time for a body or a response sets its own.
 func newHTTPServer(h http.Handler, log *slog.Logger) *http.Server {
 	return &http.Server{
-		Handler:           h,
+		Handler:           edge.CloseUnread(h),
 		ReadHeaderTimeout: 5 * time.Second,
+		ReadTimeout:       10 * time.Second,
+		WriteTimeout:      30 * time.Second,
 		IdleTimeout:       time.Minute,
 		MaxHeaderBytes:    16 << 10,
 		ErrorLog:          slog.NewLogLogger(log.Handler(), slog.LevelDebug),

@@ -74,7 +74,7 @@ func (h *handler) enforce(route *Route, w http.ResponseWriter, r *http.Request) 
 	if hasBody || route.IsLongLived { // the others end without waiting for their client
 		release, err := h.server.Admit(r, route.belongsToStream)
 		if err != nil {
-			refuseUnread(w, r, &wire.Error{
+			writeError(w, &wire.Error{
 				Code:    wire.CodeRateLimited,
 				Message: "too many connections from your address",
 				RetryMS: addressRetryMS,
@@ -87,13 +87,13 @@ func (h *handler) enforce(route *Route, w http.ResponseWriter, r *http.Request) 
 	defer cancel()
 	c := &call{}
 	if failure := h.authorize(ctx, route, r, c); failure != nil {
-		refuseUnread(w, r, failure)
+		writeError(w, failure)
 		return
 	}
 	limit := h.bodyLimit(route.Policy)
 	if limit > 0 && (r.ContentLength < 0 || r.ContentLength > smallBody && r.ContentLength <= int64(limit)) {
 		if h.largeBodies.Acquire(ctx, c.user) != nil {
-			refuseUnread(w, r, &wire.Error{
+			writeError(w, &wire.Error{
 				Code:    wire.CodeRateLimited,
 				Message: "body: too many concurrent large requests",
 				RetryMS: 1000,
@@ -103,7 +103,7 @@ func (h *handler) enforce(route *Route, w http.ResponseWriter, r *http.Request) 
 		defer h.largeBodies.Release(c.user)
 	}
 	if failure := readBody(limit, r, c); failure != nil {
-		refuseUnread(w, r, failure)
+		writeError(w, failure)
 		return
 	}
 	if route.IsLongLived {
@@ -111,20 +111,6 @@ func (h *handler) enforce(route *Route, w http.ResponseWriter, r *http.Request) 
 	}
 	route.Serve(w, r.WithContext(context.WithValue(ctx, callKey{}, c)))
 }
-
-// refuseUnread answers a request whose body was not read. The HTTP server would otherwise wait for the rest of it, to
-// use the connection again.
-func refuseUnread(w http.ResponseWriter, r *http.Request, e *wire.Error) {
-	if r.ContentLength != 0 && r.ProtoMajor == 1 {
-		w.Header().Set("Connection", "close")
-		defer func() { _ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(lingerTime)) }()
-	}
-	writeError(w, e)
-}
-
-// lingerTime is how long the body of a refused request is still discarded. Closing a connection with unread data resets
-// it, and the client might not get the answer.
-const lingerTime = time.Second
 
 // authorize checks the token of a request, and whether its holder may send the request now.
 func (h *handler) authorize(ctx context.Context, route *Route, r *http.Request, c *call) (failure *wire.Error) {
@@ -201,7 +187,7 @@ func (h *handler) checkOrigin(w http.ResponseWriter, r *http.Request) bool {
 	}
 	header.Add("Vary", "Origin")
 	if !h.server.IsAllowedOrigin(r) {
-		refuseUnread(w, r, &wire.Error{
+		writeError(w, &wire.Error{
 			Code:    wire.CodeForbidden,
 			Message: "Origin: not allowed: an operator can add it to edge.origins",
 		})

@@ -91,7 +91,7 @@ func (h *handler) serveUpload(w http.ResponseWriter, r *http.Request) {
 		failure = s.checkUploadRoom(r)
 		h.sessions.release(s)
 		if failure != nil {
-			refuseUnread(w, r, failure)
+			writeError(w, failure)
 			return
 		}
 		by := uploader{user: s.user, home: s.home, connection: http.NewResponseController(w), request: r.Context()}
@@ -101,7 +101,7 @@ func (h *handler) serveUpload(w http.ResponseWriter, r *http.Request) {
 		by, _ := r.Context().Value(uploaderKey{}).(uploader)
 		end, err := h.files.BeginUpload(by.user)
 		if err != nil {
-			refuseUnread(w, r, &wire.Error{Code: wire.CodeRateLimited, Message: err.Error(), RetryMS: 1000})
+			writeError(w, &wire.Error{Code: wire.CodeRateLimited, Message: err.Error(), RetryMS: 1000})
 			return
 		}
 		defer end()
