@@ -13,13 +13,14 @@ import (
 const (
 	// allocateWithin is how long a TCP connection may be without an allocation.
 	allocateWithin = 10 * time.Second
-	// waitingPerAddress bounds the TCP connections of one address that have no allocation.
+	// waitingPerAddress bounds the TCP connections of one address, or one IPv6 /64, that have no allocation.
 	waitingPerAddress = 32
 	// acceptPause is the pause after a listener fails, such as for lack of file descriptors.
 	acceptPause = 100 * time.Millisecond
 )
 
-// connections bounds the TCP connections of clients, which pion would keep forever and in any number.
+// connections bounds the TCP connections of clients, which pion would keep forever and in any number. Anyone can
+// open one, so a full relay makes room for a newcomer by closing a connection that has no allocation.
 type connections struct {
 	max     int
 	metrics *metrics
@@ -27,13 +28,14 @@ type connections struct {
 	mu       sync.Mutex
 	isClosed bool
 	open     map[client]*clientConn
-	waiting  map[netip.Addr]int // connections without an allocation
+	waiting  map[netip.Prefix][]*clientConn // those without an allocation, the oldest first
+	turns    uint64                         // the latest clientConn.turn
 }
 
 func newConnections(ports int, m *metrics) *connections {
 	return &connections{
 		max: ports + waitingPerAddress, metrics: m,
-		open: make(map[client]*clientConn), waiting: make(map[netip.Addr]int),
+		open: make(map[client]*clientConn), waiting: make(map[netip.Prefix][]*clientConn),
 	}
 }
 
@@ -66,17 +68,61 @@ func (l limitedListener) Accept() (net.Conn, error) {
 
 // admit returns nil if there are too many connections.
 func (c *connections) admit(conn net.Conn) *clientConn {
+	admitted, evicted := c.add(conn)
+	if evicted != nil {
+		c.metrics.refuse(tooManyConnections)
+		_ = evicted.Close() // its client may have closed it
+	}
+	return admitted
+}
+
+// add registers a connection, unless it returns nil. The caller closes the evicted one, if there is any.
+func (c *connections) add(conn net.Conn) (admitted, evicted *clientConn) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	key, from := clientAt(conn.RemoteAddr()), addrPortOf(conn.RemoteAddr()).Addr()
-	if c.isClosed || len(c.open) >= c.max || c.waiting[from] >= waitingPerAddress || c.open[key] != nil {
-		return nil
+	key, from := clientAt(conn.RemoteAddr()), networkOf(conn.RemoteAddr())
+	if c.isClosed || len(c.waiting[from]) >= waitingPerAddress || c.open[key] != nil {
+		return nil, nil
 	}
-	admitted := &clientConn{Conn: conn, clients: c, key: key, from: from}
-	admitted.expiry = time.AfterFunc(allocateWithin, func() { _ = admitted.Close() })
-	c.open[key] = admitted
-	c.setWaiting(admitted, true)
-	return admitted
+	if len(c.open) >= c.max {
+		if evicted = c.nextToEvict(); evicted == nil {
+			return nil, nil
+		}
+		c.remove(evicted)
+	}
+	added := &clientConn{Conn: conn, clients: c, key: key, from: from}
+	added.expiry = time.AfterFunc(allocateWithin, func() { _ = added.Close() })
+	c.open[key] = added
+	c.setWaiting(added, true)
+	return added, evicted
+}
+
+// nextToEvict returns the oldest waiting connection of the addresses that have the most, or nil if none is waiting.
+// The caller holds c.mu.
+func (c *connections) nextToEvict() (oldest *clientConn) {
+	most := 0
+	for _, conns := range c.waiting {
+		if len(conns) > most || len(conns) == most && conns[0].turn < oldest.turn {
+			most, oldest = len(conns), conns[0]
+		}
+	}
+	return oldest
+}
+
+// remove frees the place of a connection, if it still has one. The caller holds c.mu.
+func (c *connections) remove(conn *clientConn) {
+	if c.open[conn.key] == conn {
+		conn.expiry.Stop()
+		c.setWaiting(conn, false)
+		delete(c.open, conn.key)
+	}
+}
+
+// networkOf returns the addresses that share a limit. For IPv6 that is a /64, the least that a customer gets.
+func networkOf(a net.Addr) netip.Prefix {
+	address := addrPortOf(a).Addr()
+	network, _ := address.Prefix(min(address.BitLen(), 64)) // the length is valid
+	return network
 }
 
 // keep lets the connection from an address stay, because it has an allocation. It ignores UDP addresses.
@@ -101,16 +147,14 @@ func (c *connections) release(from net.Addr) {
 
 // setWaiting records whether a connection lacks an allocation. The caller holds c.mu.
 func (c *connections) setWaiting(conn *clientConn, isWaiting bool) {
-	switch {
-	case conn.isWaiting == isWaiting:
-	case isWaiting:
-		c.waiting[conn.from]++
-	case c.waiting[conn.from] == 1:
-		delete(c.waiting, conn.from)
-	default:
-		c.waiting[conn.from]--
+	conns := slices.DeleteFunc(c.waiting[conn.from], func(other *clientConn) bool { return other == conn })
+	if isWaiting {
+		c.turns++
+		conn.turn, conns = c.turns, append(conns, conn)
 	}
-	conn.isWaiting = isWaiting
+	if c.waiting[conn.from] = conns; len(conns) == 0 {
+		delete(c.waiting, conn.from)
+	}
 }
 
 func (c *connections) closeConnections() {
@@ -124,21 +168,17 @@ func (c *connections) closeConnections() {
 // clientConn is a client's TCP connection.
 type clientConn struct {
 	net.Conn
-	clients   *connections
-	key       client
-	from      netip.Addr
-	expiry    *time.Timer // guarded by clients.mu
-	isWaiting bool        // likewise
+	clients *connections
+	key     client
+	from    netip.Prefix
+	expiry  *time.Timer // guarded by clients.mu
+	turn    uint64      // orders the waiting connections by age; guarded likewise
 }
 
 // Close implements net.Conn.
 func (c *clientConn) Close() error {
 	c.clients.mu.Lock()
-	if c.clients.open[c.key] == c {
-		c.expiry.Stop()
-		c.clients.setWaiting(c, false)
-		delete(c.clients.open, c.key)
-	}
+	c.clients.remove(c)
 	c.clients.mu.Unlock()
 	return c.Conn.Close()
 }

@@ -10,7 +10,7 @@
 //     ignore ports, so each packet is checked.
 //   - The relay never opens or accepts a TCP connection for a client. Clients may reach it over TCP or TLS.
 //   - A user's allocations and bandwidth are limited, on each relay separately. Packets above the limit are dropped.
-//   - TCP connections are limited, and closed unless they have an allocation.
+//   - TCP connections are limited, and closed unless they have an allocation. Those without one yield to newcomers.
 //   - Credentials contain a pseudonym instead of the username, because TURN sends them unencrypted.
 //
 // # Locks
