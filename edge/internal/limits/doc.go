@@ -1,6 +1,7 @@
 // Package limits decides how much a node accepts from its clients.
 //
 //   - Users has the rate limits of each user, and Addresses the number of connections from each address.
+//   - Throttle has the rate limits of those who are not signed in.
 //   - Overload refuses requests by priority while the node is late, beginning with the rooms that cause the load.
 //   - BadFrames and FloodDetector recognize clients that must be disconnected.
 //   - ReconnectPace, Outage and DrainSlot spread clients over time when many reconnect at once.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hashicorp/golang-lru/simplelru"
 
+	"github.com/parley-chat/parley/edge/internal/limits"
 	"github.com/parley-chat/parley/edge/wire"
 )
 
@@ -18,16 +19,17 @@ const (
 	guessMemory          = 24 * time.Hour
 	// burstTime is for how long attempts at a limited rate can be saved up.
 	burstTime = 5 * time.Minute
-	// maxThrottled bounds the accounts and the addresses that a node remembers. It forgets the least recent.
+	// maxThrottled bounds the accounts that a node remembers. It forgets the least recent.
 	maxThrottled = 100_000
 )
 
 // throttle limits the attempts at this node. An attempt counts when it begins, so parallel ones gain nothing, and is
 // forgiven if it succeeds.
 type throttle struct {
+	rates *limits.Throttle
+
 	mu       sync.Mutex
 	accounts *simplelru.LRU // of guesses
-	rates    *simplelru.LRU // of the time.Time at which a key has all of its attempts again
 }
 
 // guesses are the attempts on an account since the last success.
@@ -38,8 +40,7 @@ type guesses struct {
 
 func newThrottle() *throttle {
 	accounts, _ := simplelru.NewLRU(maxThrottled, nil) // the size is valid
-	rates, _ := simplelru.NewLRU(maxThrottled, nil)
-	return &throttle{accounts: accounts, rates: rates}
+	return &throttle{accounts: accounts, rates: limits.NewThrottle(burstTime)}
 }
 
 // admitGuess counts an attempt on an account, whether or not it exists, or returns how long it has to wait.
@@ -73,29 +74,14 @@ func (t *throttle) admit(key string, perMinute int, now time.Time) (wait time.Du
 	if perMinute == 0 {
 		return 0
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	value, _ := t.rates.Get(key)
-	full, _ := value.(time.Time)
-	if full.Before(now) {
-		full = now
-	}
-	full = full.Add(time.Minute / time.Duration(perMinute))
-	if wait = full.Sub(now) - burstTime; wait > 0 {
-		return wait
-	}
-	t.rates.Add(key, full)
-	return 0
+	return t.rates.Take(key, time.Minute/time.Duration(perMinute), now)
 }
 
 // forgive takes back one admitted attempt. The others stay, or an attacker could reset the count by signing in
 // to an account of their own.
 func (t *throttle) forgive(key string, perMinute int) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	value, _ := t.rates.Get(key)
-	if full, ok := value.(time.Time); ok && perMinute > 0 {
-		t.rates.Add(key, full.Add(-time.Minute/time.Duration(perMinute)))
+	if perMinute > 0 {
+		t.rates.Refund(key, time.Minute/time.Duration(perMinute))
 	}
 }
 
