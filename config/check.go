@@ -96,6 +96,7 @@ func (r *reader) check(c *Config) {
 	}
 	checkRange(r, "limits.connections_per_user", c.Limits.ConnectionsPerUser, 0, 1_000_000)
 	checkRange(r, "limits.connections_per_address", c.Limits.ConnectionsPerAddress, 0, 1_000_000)
+	checkRange(r, "limits.requests_per_address", c.Limits.RequestsPerAddress, 0, 1_000_000)
 }
 
 func checkRange[T int | time.Duration](r *reader, key string, v, low, high T) {

@@ -278,6 +278,8 @@ type Limits struct {
 	// Simultaneous connections to this node; 0 means no limit.
 	ConnectionsPerUser    int `yaml:"connections_per_user"`
 	ConnectionsPerAddress int `yaml:"connections_per_address"`
+	// RequestsPerAddress is the rate per second from one address on each route that needs no token; 0 means no limit.
+	RequestsPerAddress int `yaml:"requests_per_address"`
 	// Changes create rooms or change their members. All other frames except messages are requests. A large one counts as several.
 	RequestsPerSecond int `yaml:"requests_per_second"`
 	RequestBurst      int `yaml:"request_burst"`
@@ -319,8 +321,20 @@ func Defaults() *Config {
 
 			Accounts: Accounts{Inviters: "everyone", SessionLife: 30 * 24 * time.Hour, AttemptsPerAddress: 20},
 		},
-		Users:  Users{Directory: "contacts"},
-		Limits: Limits{FrameBytes: 256 << 10, SendsPerSecond: 50, SendBurst: 200, ConnectionsPerUser: 50, RequestsPerSecond: 500, RequestBurst: 20_000, ChangesPerSecond: 20, ChangeBurst: 1000, ReconnectsPerSecond: 1000, QueueDelay: 500 * time.Millisecond},
+		Users: Users{Directory: "contacts"},
+		Limits: Limits{
+			FrameBytes:          256 << 10,
+			SendsPerSecond:      50,
+			SendBurst:           200,
+			ConnectionsPerUser:  50,
+			RequestsPerAddress:  2000,
+			RequestsPerSecond:   500,
+			RequestBurst:        20_000,
+			ChangesPerSecond:    20,
+			ChangeBurst:         1000,
+			ReconnectsPerSecond: 1000,
+			QueueDelay:          500 * time.Millisecond,
+		},
 	}
 }
 

@@ -49,7 +49,7 @@ func TestMinimalConfigurationHasDefaults(t *testing.T) {
 			Accounts: Accounts{Inviters: "everyone", SessionLife: 720 * time.Hour, AttemptsPerAddress: 20}},
 		Notifications: Notifications{Content: true, SMTP: SMTP{After: 15 * time.Minute}},
 		Users:         Users{Directory: "contacts"},
-		Limits:        Limits{FrameBytes: 262144, SendsPerSecond: 50, SendBurst: 200, ConnectionsPerUser: 50, RequestsPerSecond: 500, RequestBurst: 20000, ChangesPerSecond: 20, ChangeBurst: 1000, ReconnectsPerSecond: 1000, QueueDelay: 500 * time.Millisecond},
+		Limits:        Limits{FrameBytes: 262144, SendsPerSecond: 50, SendBurst: 200, ConnectionsPerUser: 50, RequestsPerAddress: 2000, RequestsPerSecond: 500, RequestBurst: 20000, ChangesPerSecond: 20, ChangeBurst: 1000, ReconnectsPerSecond: 1000, QueueDelay: 500 * time.Millisecond},
 	}, c)
 	require.False(t, c.Gossip.Enabled())
 }
@@ -86,7 +86,8 @@ auth:   { keys: [ { id: k1, alg: HS256, secret_file: /secret } ], leeway: 1m, oi
   accounts: { enabled: true, sign_up: true, inviters: admins, passkey_domain: example.net, session_life: 48h,
     attempts_per_address: 5, registration_only: true } }
 users:  { directory: all }
-limits: { frame_bytes: 300000, sends_per_second: 5, send_burst: 20, connections_per_user: 7, connections_per_address: 70 }
+limits: { frame_bytes: 300000, sends_per_second: 5, send_burst: 20, connections_per_user: 7, connections_per_address: 70,
+  requests_per_address: 80 }
 `
 
 func TestEveryKey(t *testing.T) {
@@ -136,7 +137,7 @@ func TestEveryKey(t *testing.T) {
 			AttemptsPerAddress: 5, RegistrationOnly: true,
 		}},
 		Users:  Users{Directory: "all"},
-		Limits: Limits{FrameBytes: 300000, SendsPerSecond: 5, SendBurst: 20, ConnectionsPerUser: 7, ConnectionsPerAddress: 70, RequestsPerSecond: 500, RequestBurst: 20000, ChangesPerSecond: 20, ChangeBurst: 1000, ReconnectsPerSecond: 1000, QueueDelay: 500 * time.Millisecond},
+		Limits: Limits{FrameBytes: 300000, SendsPerSecond: 5, SendBurst: 20, ConnectionsPerUser: 7, ConnectionsPerAddress: 70, RequestsPerAddress: 80, RequestsPerSecond: 500, RequestBurst: 20000, ChangesPerSecond: 20, ChangeBurst: 1000, ReconnectsPerSecond: 1000, QueueDelay: 500 * time.Millisecond},
 	}
 	require.Equal(t, want, c)
 
@@ -155,7 +156,7 @@ func TestVariablesOverrideTheFile(t *testing.T) {
 		"PARLEY_EDGE_SERVICE_HOST=10.0.0.1", "PARLEY_EDGE_PORT_8080_TCP=tcp://10.0.0.1:8080", "PARLEY_VERSION=1", "OTHER=1",
 	)
 	require.NoError(t, err)
-	require.Equal(t, Limits{FrameBytes: 300000, SendsPerSecond: 1000, SendBurst: 20, ConnectionsPerUser: 7, ConnectionsPerAddress: 70, RequestsPerSecond: 500, RequestBurst: 20000, ChangesPerSecond: 20, ChangeBurst: 1000, ReconnectsPerSecond: 1000, QueueDelay: 500 * time.Millisecond}, c.Limits)
+	require.Equal(t, Limits{FrameBytes: 300000, SendsPerSecond: 1000, SendBurst: 20, ConnectionsPerUser: 7, ConnectionsPerAddress: 70, RequestsPerAddress: 80, RequestsPerSecond: 500, RequestBurst: 20000, ChangesPerSecond: 20, ChangeBurst: 1000, ReconnectsPerSecond: 1000, QueueDelay: 500 * time.Millisecond}, c.Limits)
 	require.Equal(t, 5*time.Second, c.Auth.Leeway)
 	require.Equal(t, filepath.Join(dir, "edge.pem"), c.Edge.TLS.CertFile, "an empty variable is not set")
 	require.True(t, c.Peer.Insecure)

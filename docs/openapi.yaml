@@ -6,6 +6,7 @@ info:
   description: >-
     Most requests map to one frame of the client protocol, and the response body is the response frame without `re`.
     The protocol's limits, permissions and errors apply. Clients must ignore unknown fields.
+    Requests that need no token have a rate limit for each address, and return 429 above it.
   license:
     name: Apache 2.0
     identifier: Apache-2.0
@@ -1250,6 +1251,7 @@ paths:
     delete:
       operationId: endSession
       summary: Revoke the current token
+      description: A valid token is accepted even if its address is over the rate limit.
       tags: [users]
       responses:
         '202': { $ref: '#/components/responses/pending' }
@@ -1259,7 +1261,7 @@ paths:
     delete:
       operationId: endSessions
       summary: Revoke all of your tokens
-      description: Your bots' tokens remain valid.
+      description: Your bots' tokens remain valid. A valid token is accepted even if its address is over the rate limit.
       tags: [users]
       responses:
         '202': { $ref: '#/components/responses/pending' }

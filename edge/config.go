@@ -33,6 +33,9 @@ type Limits struct {
 	// many connections may come from one address. 0 means no limit.
 	ConnectionsPerUser    int
 	ConnectionsPerAddress int
+	// RequestsPerAddress is how many requests a second one address may send to each route that needs no token. Some
+	// count more than once. 0 means no limit.
+	RequestsPerAddress int
 	// RequestsPerSecond is for reads, watches, read marks, typing and signals. ChangesPerSecond is for changes and
 	// uploads. Some requests count more than once, see the records in package request. 0 means no limit.
 	RequestsPerSecond int
@@ -54,6 +57,7 @@ func DefaultLimits() Limits {
 		SendsPerSecond:      50,
 		SendBurst:           200,
 		ConnectionsPerUser:  50,
+		RequestsPerAddress:  2000,
 		RequestsPerSecond:   500,
 		RequestBurst:        20_000,
 		ChangesPerSecond:    20,

@@ -18,6 +18,15 @@ import (
 // Handler serves the WebSocket, the HTTP API, the list of regions, and the health checks. All other requests go to
 // page, unless it is nil. The handler belongs behind CloseUnread.
 func (s *Server) Handler(page http.Handler) http.Handler {
+	gate := s.newGate(page)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		signin.Authorize(w, r)
+		gate.ServeHTTP(w, r)
+	})
+}
+
+// newGate collects the routes of all packages.
+func (s *Server) newGate(page http.Handler) *api.Gate {
 	files := api.Files{Files: s.cfg.Files, URL: s.cfg.FilesURL, Downloads: s.cfg.Downloads, Logger: s.log}
 	routes := append([]api.Route{
 		// The hello has the token.
@@ -28,8 +37,8 @@ func (s *Server) Handler(page http.Handler) http.Handler {
 			Policy:  policy.Public,
 			Serve:   s.requests.ServePicture,
 		},
-		{Pattern: "GET /livez", Policy: policy.Public, Serve: serveLiveness},
-		{Pattern: "GET /readyz", Policy: policy.Public, Serve: s.serveReadiness},
+		{Pattern: "GET /livez", Policy: policy.HealthCheck, Serve: serveLiveness},
+		{Pattern: "GET /readyz", Policy: policy.HealthCheck, Serve: s.serveReadiness},
 	}, signin.NewHandler(signInNode{s}, s.cfg.Metrics, s.log).Routes()...)
 	routes = append(routes, recipients.Routes(s.region.Recipients, s.cfg.Notifier, s.log)...)
 	routes = append(routes, s.login.Routes()...)
@@ -46,11 +55,7 @@ func (s *Server) Handler(page http.Handler) http.Handler {
 	if s.cfg.Streams != nil {
 		streams = &s.cfg.Streams.streams
 	}
-	gate := api.New(s, streams, files, request.Routes(), routes...)
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		signin.Authorize(w, r)
-		gate.ServeHTTP(w, r)
-	})
+	return api.New(s, streams, files, request.Routes(), routes...)
 }
 
 func serveLiveness(w http.ResponseWriter, _ *http.Request) { writeStatus(w, http.StatusOK, "alive") }

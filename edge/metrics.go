@@ -57,7 +57,7 @@ func newMetrics(to prometheus.Registerer) *metrics {
 		calls: counters("parley_calls_total", "Starts and ends of calls that clients of this node have reported.",
 			"state", wire.CallStarted, wire.CallMissed, wire.CallDeclined, wire.CallEnded),
 		refusedConnections: counters("parley_connections_refused_total",
-			"Refused connections.", "reason", "origin", "address"),
+			"Refused connections.", "reason", "origin", "address", "rate"),
 	}
 	m.traffic = connection.Metrics{
 		BytesRead:    counter("parley_received_bytes_total", "Message bytes received from clients of this node."),

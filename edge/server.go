@@ -47,6 +47,7 @@ type Server struct {
 	overload   *limits.Overload
 	userLimits limits.Users
 	addresses  limits.Addresses
+	anonymous  *limits.Throttle
 	reconnects limits.ReconnectPace
 	nearest    *nearest.Tracker
 
@@ -61,16 +62,17 @@ type Server struct {
 func New(cfg Config) *Server {
 	cfg.setDefaults()
 	s := &Server{
-		cfg:      cfg,
-		log:      cfg.Logger,
-		metrics:  newMetrics(cfg.Metrics),
-		region:   cfg.Region,
-		leaders:  make([]leaderCheck, len(cfg.Region.Shards())),
-		tokens:   tokens.NewRegistry(cfg.Region),
-		overload: limits.NewOverload(len(cfg.Region.Shards())),
-		nearest:  nearest.NewTracker(cfg.Region.Name(), cfg.RegionURLs, cfg.Now),
-		conns:    newConnectionSet(),
-		sessions: make(map[*session]struct{}),
+		cfg:       cfg,
+		log:       cfg.Logger,
+		metrics:   newMetrics(cfg.Metrics),
+		region:    cfg.Region,
+		leaders:   make([]leaderCheck, len(cfg.Region.Shards())),
+		tokens:    tokens.NewRegistry(cfg.Region),
+		overload:  limits.NewOverload(len(cfg.Region.Shards())),
+		nearest:   nearest.NewTracker(cfg.Region.Name(), cfg.RegionURLs, cfg.Now),
+		anonymous: limits.NewThrottle(anonymousBurst),
+		conns:     newConnectionSet(),
+		sessions:  make(map[*session]struct{}),
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.connectParts()

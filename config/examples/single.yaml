@@ -55,5 +55,6 @@ limits:               # per user and node; these are the defaults
   change_burst: 1000
   connections_per_user: 50
   connections_per_address: 0   # unlimited. Behind a load balancer, also set edge.proxies
+  requests_per_address: 2000   # per second, on each route that needs no token
   reconnects_per_second: 1000  # across all users
   queue_delay: 500ms           # the node sheds load when messages wait longer than this

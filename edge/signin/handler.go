@@ -81,23 +81,24 @@ func NewHandler(node Node, metrics prometheus.Registerer, log *slog.Logger) *Han
 
 // Routes returns the handler's routes. They read no body, and check cookies, tickets and tokens themselves: signing out
 // succeeds with a token that is no longer valid.
-func (h *Handler) Routes() (routes []api.Route) {
-	for pattern, serve := range map[string]http.HandlerFunc{
-		"GET " + Path:                 h.begin,
-		"GET " + callbackPath:         h.finish,
-		"GET " + sessionPath:          h.whoami,
-		"GET /v1/session/copy":        h.copy,
-		"GET " + acceptPath:           h.accept,
-		"DELETE " + sessionPath:       h.signOut,
-		"DELETE " + sessionPath + "s": h.signOutEverywhere,
-	} {
-		routes = append(routes, api.Route{Pattern: pattern, Policy: policy.Public, Serve: func(w http.ResponseWriter, r *http.Request) {
+func (h *Handler) Routes() []api.Route {
+	route := func(pattern string, cost int, serve http.HandlerFunc) api.Route {
+		private := func(w http.ResponseWriter, r *http.Request) {
 			w.Header().Set("Cache-Control", "no-store")
 			w.Header().Set("Referrer-Policy", "no-referrer")
 			serve(w, r)
-		}})
+		}
+		return api.Route{Pattern: pattern, Policy: policy.Public.Costing(cost), Serve: private}
 	}
-	return routes
+	return []api.Route{
+		route("GET "+Path, policy.SignInCost, h.begin),
+		route("GET "+callbackPath, policy.SignInCost, h.finish),
+		route("GET "+sessionPath, policy.SignInCost, h.whoami),
+		route("GET /v1/session/copy", policy.SignInCost, h.copy),
+		route("GET "+acceptPath, policy.SignInCost, h.accept),
+		route("DELETE "+sessionPath, policy.CrossRegionCost, h.signOut),
+		route("DELETE "+sessionPath+"s", policy.CrossRegionCost, h.signOutEverywhere),
+	}
 }
 
 // fail answers a sign-in with the page that explains the failure.

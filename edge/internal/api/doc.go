@@ -9,6 +9,7 @@
 // # Guarantees
 //
 //   - No body is read before its sender is authenticated, and no request waits for its client without a deadline.
+//   - Every route that needs no token has a rate limit for each address, apart from the health checks.
 //   - A request on a route with FrameRoute.IsKeyed, or to a webhook, is idempotent if it has an Idempotency-Key. Other
 //     routes ignore that header.
 //   - Errors of the API are problems as in RFC 9457, with the protocol's code.

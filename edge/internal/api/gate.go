@@ -112,9 +112,12 @@ func (h *handler) enforce(route *Route, w http.ResponseWriter, r *http.Request) 
 	route.Serve(w, r.WithContext(context.WithValue(ctx, callKey{}, c)))
 }
 
-// authorize checks the token of a request, and whether its holder may send the request now.
+// authorize checks the token of a request, if its route needs one, and whether the sender may send the request now.
 func (h *handler) authorize(ctx context.Context, route *Route, r *http.Request, c *call) (failure *wire.Error) {
-	if route.Policy.Access == policy.Anyone {
+	if route.Policy.Bucket == policy.Address {
+		return h.server.AdmitAnonymous(ctx, r, bearerToken(r), route.Policy.Cost)
+	}
+	if !route.Policy.NeedsToken() {
 		return nil
 	}
 	if c.token = bearerToken(r); route.token != nil {

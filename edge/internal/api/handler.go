@@ -2,6 +2,7 @@ package api
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 
 	tus "github.com/tus/tusd/v2/pkg/handler"
@@ -11,9 +12,20 @@ import (
 	"github.com/parley-chat/parley/region/share"
 )
 
+// Gate is the handler of all routes.
+type Gate struct {
+	Routes []Route // changing them has no effect
+	mux    *http.ServeMux
+}
+
+// ServeHTTP implements http.Handler.
+func (g *Gate) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	g.mux.ServeHTTP(w, withOverriddenMethod(r))
+}
+
 // New returns the handler of the API, including the requests that become frames, and of more routes. It panics if a
 // route's policy is incomplete.
-func New(server Server, streams *Streams, files Files, frames []FrameRoute, more ...Route) http.Handler {
+func New(server Server, streams *Streams, files Files, frames []FrameRoute, more ...Route) *Gate {
 	h := &handler{
 		server:      server,
 		streams:     streams,
@@ -25,16 +37,15 @@ func New(server Server, streams *Streams, files Files, frames []FrameRoute, more
 		sessions:    tokenSessions{server: server, byToken: make(map[string]*tokenSession)},
 	}
 	own := append(h.routes(frames), Route{Pattern: "/v1/", Policy: policy.Public, Serve: h.refusePath})
-	for i, route := range append(own, more...) {
+	all := slices.Concat(own, more)
+	for i, route := range all {
 		if err := route.Policy.Check(); err != nil {
 			panic("route " + route.Pattern + ": " + err.Error())
 		}
 		route.checksOrigin = route.checksOrigin || i < len(own)
 		h.mux.HandleFunc(route.Pattern, func(w http.ResponseWriter, r *http.Request) { h.enforce(&route, w, r) })
 	}
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		h.mux.ServeHTTP(w, withOverriddenMethod(r))
-	})
+	return &Gate{Routes: all, mux: h.mux}
 }
 
 type handler struct {

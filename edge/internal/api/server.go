@@ -20,6 +20,9 @@ type Server interface {
 	// Admit counts the connection from the request's address until release is called. It fails if there are too many:
 	// with isDoubled, twice the limit.
 	Admit(r *http.Request, isDoubled bool) (release func(), err error)
+	// AdmitAnonymous charges a request that needs no token to its address, or returns an error if it has to wait. token
+	// is the one that it has anyway, or "".
+	AdmitAnonymous(ctx context.Context, r *http.Request, token string, cost int) *wire.Error
 	// Authenticate checks that a token is valid and not revoked.
 	Authenticate(ctx context.Context, token string) (Caller, *wire.Error)
 	// ResolveUser returns the user whom a typed username means, or else the name itself. It also finds users whom the

@@ -123,7 +123,7 @@ type action func(c *call) (any, error)
 
 // public returns a route that needs no session.
 func (h *Handler) public(pattern string, serve action) api.Route {
-	return h.route(pattern, policy.Public.NotRepeated(), serve)
+	return h.route(pattern, policy.Public.NotRepeated().Costing(policy.SignInCost), serve)
 }
 
 // signedIn returns a route for people with a valid token of any kind. It sets call.identity.

@@ -25,6 +25,7 @@ type Access int
 const (
 	_             Access = iota
 	Anyone               // needs no token; the handler may check a cookie or a signature
+	Monitors             // needs no token and has no limit: only for health checks, which must work during a flood
 	ByFrame              // an HTTP route that becomes frames, whose policies then apply
 	AllBots              // also every bot
 	Readers              // also bots that may read
@@ -43,6 +44,7 @@ const (
 	Sends           // limits.sends_per_second
 	Requests        // limits.requests_per_second
 	Changes         // limits.changes_per_second: what is stored, or copied to other regions
+	Address         // limits.requests_per_address: of the sender's address on this route, instead of a user
 )
 
 // Priority is the order in which an overloaded node refuses requests: the lowest first.
@@ -99,6 +101,9 @@ func (p Policy) NotRepeated() Policy {
 	return p
 }
 
+// NeedsToken reports whether a request must have a token.
+func (p Policy) NeedsToken() bool { return p.Access != Anyone && p.Access != Monitors }
+
 // Check returns an error that names a field which was left out or contradicts another.
 func (p Policy) Check() error {
 	switch {
@@ -110,14 +115,18 @@ func (p Policy) Check() error {
 		return errors.New("policy: want a Cost with every Bucket but Free")
 	case p.Priority == 0:
 		return errors.New("policy: want a Priority")
-	case (p.Access == Anyone || p.Access == ByFrame) && (p.Bucket != Free || p.Priority != Always):
-		return errors.New("policy: want Free and Always with Anyone and ByFrame: there is no user to charge")
+	case (p.Access == Anyone) != (p.Bucket == Address):
+		return errors.New("policy: want the Bucket Address with Anyone, and only then: there is no user to charge")
+	case (p.Access == Monitors || p.Access == ByFrame) && p.Bucket != Free:
+		return errors.New("policy: want Free with Monitors and ByFrame: there is no user to charge")
+	case (!p.NeedsToken() || p.Access == ByFrame) && p.Priority != Always:
+		return errors.New("policy: want Always with Anyone, Monitors and ByFrame: only users' requests are shed")
 	case p.Repeat == 0:
 		return errors.New("policy: want a Repeat")
 	case p.Body == 0:
 		return errors.New("policy: want a Body limit, or NoBody")
-	case p.Access == Anyone && p.Body != NoBody:
-		return errors.New("policy: want NoBody with Anyone: a body is read only after authentication")
+	case !p.NeedsToken() && p.Body != NoBody:
+		return errors.New("policy: want NoBody without a token: a body is read only after authentication")
 	case p.Deadline == 0:
 		return errors.New("policy: want a Deadline")
 	}
@@ -127,9 +136,26 @@ func (p Policy) Check() error {
 // Public is the policy of a short HTTP request that needs no token.
 var Public = Policy{
 	Access:   Anyone,
-	Bucket:   Free,
+	Bucket:   Address,
+	Cost:     1,
 	Priority: Always,
 	Repeat:   Idempotent,
 	Body:     NoBody,
 	Deadline: 30 * time.Second,
+}
+
+// The costs of requests without a token that are dearer than Public.
+const (
+	SignInCost      = 10  // verifies a credential
+	CrossRegionCost = 100 // may involve all regions
+)
+
+// HealthCheck is the policy of the requests by which load balancers and supervisors check a node.
+var HealthCheck = Policy{
+	Access:   Monitors,
+	Bucket:   Free,
+	Priority: Always,
+	Repeat:   Idempotent,
+	Body:     NoBody,
+	Deadline: Public.Deadline,
 }

@@ -19,3 +19,12 @@ func TestNoFieldHasADefault(t *testing.T) {
 	}
 	require.ErrorContains(t, whole.For(Anyone).Check(), "no user to charge")
 }
+
+func TestRequestWithoutATokenCannotBeFree(t *testing.T) {
+	free := Public.Costing(0)
+	require.ErrorContains(t, free.Check(), "want a Cost")
+	free.Bucket = Free
+	require.ErrorContains(t, free.Check(), "want the Bucket Address")
+	require.ErrorContains(t, Public.For(People).Check(), "want the Bucket Address")
+	require.NoError(t, HealthCheck.Check())
+}

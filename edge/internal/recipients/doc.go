@@ -6,7 +6,7 @@
 //   - Any region serves any user, and never redirects.
 //   - GET changes nothing, since mail scanners follow links.
 //   - No body is read before the secret is checked. An unknown user and a wrong secret get the same response.
-//   - A node handles at most maxRequests at once, and maxUserRequests for one user.
+//   - A node handles at most maxRequests at once, and maxUserRequests for one user. Each address has a rate limit.
 //
 // # Left to others
 //

@@ -30,7 +30,7 @@ func Routes(recipients *accounts.Recipients, notifier *notify.Notifier, log *slo
 		requests:   share.NewPool(maxRequests, maxUserRequests),
 		log:        log,
 	}
-	bySecret := policy.Public
+	bySecret := policy.Public.Costing(policy.CrossRegionCost)
 	bySecret.Deadline = policy.Timeout
 	return []api.Route{
 		{Pattern: "GET " + notify.UnsubscribePath, Policy: policy.Public, Serve: confirmUnsubscribe},

@@ -1,0 +1,47 @@
+package edge
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/netip"
+	"time"
+
+	"github.com/parley-chat/parley/edge/internal/limits"
+	"github.com/parley-chat/parley/edge/wire"
+)
+
+// anonymousBurst is for how long an address can save up Limits.RequestsPerAddress.
+const anonymousBurst = time.Minute
+
+// AdmitAnonymous implements api.Server.
+//
+// Many people can share an address, so each route has its own allowance, and a signed-in person has another one for
+// when that is used up. It belongs to the token, so that someone who has stolen one can't keep the user from signing
+// out with another.
+func (s *Server) AdmitAnonymous(ctx context.Context, r *http.Request, token string, cost int) *wire.Error {
+	perSecond := s.rules.Load().Limits.RequestsPerAddress
+	if perSecond == 0 {
+		return nil
+	}
+	take := func(sender string) (wait time.Duration) {
+		price := time.Duration(cost) * time.Second / time.Duration(perSecond)
+		return s.anonymous.Take(r.Pattern+" "+sender, price, time.Now())
+	}
+	from, _ := netip.ParseAddrPort(r.RemoteAddr) // clients without an address have one allowance
+	wait := take(limits.AddressGroup(from.Addr()).String())
+	if wait > 0 && token != "" {
+		if id, err := s.verifier.VerifyPerson(ctx, token); err == nil { // revocations are left to the route
+			wait = take(fmt.Sprintf("%q %q %d", id.User, id.TokenID, id.Issued.Unix()))
+		}
+	}
+	if wait == 0 {
+		return nil
+	}
+	s.metrics.refusedConnections.WithLabelValues("rate").Inc()
+	return &wire.Error{
+		Code:    wire.CodeRateLimited,
+		Message: "Too many requests from your network. Try again in a moment.",
+		RetryMS: max(wait, time.Second).Milliseconds(),
+	}
+}
