@@ -65,6 +65,28 @@ test('each way in which a call is not answered has its sentence and its record',
   }
 });
 
+test('a third unanswered call is a redial, until one connects or five minutes pass', async () => {
+  const world = await setUp();
+  const { network, alice, bob } = world;
+  const isRedial = async (answers = false) => {
+    alice.dial();
+    await network.until(() => bob.state === 'incoming');
+    const { call } = bob;
+    if (answers) {
+      call.join(false);
+      await connected(world);
+    }
+    alice.call.hangUp();
+    await network.until(() => alice.state === 'idle' && bob.state === 'idle');
+    return call.isRedial;
+  };
+  assert.deepEqual([await isRedial(), await isRedial(), await isRedial(), await isRedial(true)],
+    [false, false, true, true]);
+  assert.deepEqual([await isRedial(), await isRedial(), await isRedial()], [false, false, true]);
+  await network.pass(5 * 60_000);
+  assert.equal(await isRedial(), false);
+});
+
 test('a user who is in a call is busy', async () => {
   const { network, bob } = await talking();
   const second = await network.device('alice');

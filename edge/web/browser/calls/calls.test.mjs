@@ -209,6 +209,29 @@ test('two people who call each other at once get one call', async () => {
   await eventually(async () => assert.equal(await alice.page.locator('.call-event').count(), rows + 1));
 });
 
+test('a caller who keeps redialing leaves the page usable, and can be blocked from the call', async () => {
+  for (let calls = 0; calls < 2; calls++) {
+    await carol.press('Start voice call');
+    await bob.press('Decline');
+    await each([carol, bob], (p) => p.idle());
+  }
+  await bob.choose('alice');
+  await bob.page.locator('textarea').filter({ visible: true }).first().focus();
+  await carol.press('Start voice call');
+  await bob.incoming.waitFor();
+  assert.equal(await bob.page.evaluate(() => document.activeElement.tagName), 'TEXTAREA');
+  await bob.choose('carol');
+  await review(bob, 'redial');
+  await bob.press('Block caller');
+  await bob.sees('You blocked carol. You can unblock');
+  await each([carol, bob], (p) => p.idle());
+  await carol.press('Start voice call');
+  await carol.page.getByRole('dialog', { name: 'Call failed' }).waitFor();
+  await carol.press('OK');
+  assert.equal(await bob.incoming.count(), 0);
+  await bob.choose('alice');
+});
+
 test('closing the page or signing out ends the call', async () => {
   const second = await Caller.enter(browser, 'alice');
   await second.choose('bob');

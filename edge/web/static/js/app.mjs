@@ -560,7 +560,7 @@ function start(token) {
     }
     const m = event.shiftKey && openActivity;
     const act = isControl(event) ? { k: find, m, M: m, '/': shortcuts }[event.key] : event.altKey && { ArrowUp: () => openNeighbour(-1, event.shiftKey), ArrowDown: () => openNeighbour(1, event.shiftKey) }[event.key];
-    if (!act || document.querySelector('dialog[open]')) return;
+    if (!act || document.querySelector('dialog:modal')) return;
     event.preventDefault();
     act();
   });

@@ -23,6 +23,8 @@ export class Call {
   /** @type {Peer | null} */
   peer = null;
   isMuted = false;
+  /** Whether the other person keeps calling without an answer. */
+  isRedial = false;
   /** Why the call couldn't be started or accepted, for the user. */
   problem = '';
   /** @type {Partial<Record<Source, MediaStreamTrack>>} the other side's tracks */

@@ -16,7 +16,7 @@ export class IncomingView {
   #client;
   #call;
   #portrait;
-  #name = h('h2', { id: 'caller', dir: 'auto', tabindex: -1, autofocus: true });
+  #name = h('h2', { id: 'caller', dir: 'auto', tabindex: -1 });
   #problem = h('p', { id: 'call-problem', class: 'problem', role: 'alert' });
   #ringing = new AbortController();
   /** @type {HTMLDialogElement} */
@@ -24,6 +24,7 @@ export class IncomingView {
 
   /**
    * Opens the dialog. The focus isn't on a button, so that a user who is typing doesn't answer by accident.
+   * A redial leaves the page usable and the focus where it is, or a caller could lock the user out.
    * @param {Client} client
    * @param {Call} call
    */
@@ -42,14 +43,17 @@ export class IncomingView {
         answer('hangUp', 'Decline', 'end', () => call.hangUp()),
         call.isVideo && answer('videoOff', 'Audio only', '', () => call.join(false)),
         answer(call.isVideo ? 'video' : 'phone', 'Accept', 'accept', () => call.join(call.isVideo))),
+      h('button', { class: 'link', type: 'button', onclick: () => this.#block() }, 'Block caller'),
       iconButton('close', 'Ignore', ignore));
     this.#el.setAttribute('aria-describedby', 'call-problem');
     this.#el.addEventListener('close', () => {
       if (this.#el.isConnected) ignore(); // by Escape
     });
     this.update();
+    this.#name.autofocus = !call.isRedial;
     document.body.append(this.#el);
-    this.#el.showModal();
+    if (call.isRedial) this.#el.open = true;
+    else this.#el.showModal();
     if (!call.problem && !client.notify.isMuted(call.c) && !client.notify.isQuiet(new Date())) this.#ring(what);
   }
 
@@ -66,6 +70,18 @@ export class IncomingView {
     const worker = await navigator.serviceWorker?.getRegistration();
     for (const shown of await worker?.getNotifications({ tag: this.#call.c.id }) ?? []) {
       if (shown.data?.ringsUntil) shown.close(); // this page's, or a pushed one
+    }
+  }
+
+  async #block() {
+    const client = this.#client;
+    const name = client.profiles.name(this.#call.user);
+    this.#call.hangUp();
+    try {
+      await client.block(this.#call.c, true);
+      client.on.notice(`You blocked ${name}. You can unblock them in the conversation’s details.`);
+    } catch (failure) {
+      client.on.notice(`Couldn’t block ${name}. ${/** @type {Error} */ (failure).message}`);
     }
   }
 

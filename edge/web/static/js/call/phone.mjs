@@ -7,6 +7,10 @@ import { Call, PURPOSE } from './call.mjs';
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Conversation } from '../state/conversation.mjs' */
 
+// A call is a redial if this many from the same person have rung in vain within REDIAL_TIME.
+const MAX_UNANSWERED = 2;
+const REDIAL_TIME = 5 * 60_000; // ms
+
 export class Phone {
   /** @type {Call | null} */
   call = null;
@@ -14,6 +18,8 @@ export class Phone {
   #client;
   #media;
   #on;
+  /** @type {WeakMap<Conversation, number[]>} when its latest calls rang, since one last connected */
+  #rings = new WeakMap();
 
   /**
    * @param {Client} client
@@ -43,12 +49,23 @@ export class Phone {
   /** @param {Invitation} invitation */
   #onInvitation(invitation) {
     const { call } = this;
-    if (!call) this.#create(invitation.c, Boolean(invitation.details.video)).attach(invitation);
+    if (!call) this.#ring(invitation);
     else if (call.c === invitation.c && call.invitation === invitation.replaces) call.attach(invitation); // both call
     else if (call.c === invitation.c && call.state === 'incoming') { // they have redialed, and the end was lost
       call.invitation?.dismiss();
       this.#onInvitation(invitation);
     } else invitation.end('busy');
+  }
+
+  /** @param {Invitation} invitation */
+  #ring(invitation) {
+    const { c, details } = invitation;
+    const now = this.#client.now();
+    const recent = (this.#rings.get(c) ?? []).filter((at) => now - at < REDIAL_TIME);
+    this.#rings.set(c, [...recent, now].slice(-MAX_UNANSWERED));
+    const call = this.#create(c, Boolean(details.video));
+    call.isRedial = recent.length === MAX_UNANSWERED;
+    call.attach(invitation);
   }
 
   /**
@@ -59,6 +76,7 @@ export class Phone {
     const changed = () => {
       if (call.state === 'ended' && this.call === call) {
         this.call = null;
+        if (call.wasConnected) this.#rings.delete(c);
         this.#on.ended(call);
       }
       this.#on.changed();
