@@ -56,6 +56,7 @@ channels:
       client.add_bot: { $ref: '#/components/messages/client.add_bot' }
       client.list_bots: { $ref: '#/components/messages/client.list_bots' }
       client.remove_bot: { $ref: '#/components/messages/client.remove_bot' }
+      client.renew_bot: { $ref: '#/components/messages/client.renew_bot' }
       client.room_bots: { $ref: '#/components/messages/client.room_bots' }
       client.revoke_bot: { $ref: '#/components/messages/client.revoke_bot' }
       client.file: { $ref: '#/components/messages/client.file' }
@@ -344,6 +345,14 @@ operations:
     reply:
       channel: { $ref: '#/channels/socket' }
       messages: [{ $ref: '#/channels/socket/messages/server.ok' }, { $ref: '#/channels/socket/messages/server.error' }]
+  renew_bot:
+    action: receive
+    summary: Gives a suspended bot a new token.
+    channel: { $ref: '#/channels/socket' }
+    messages: [{ $ref: '#/channels/socket/messages/client.renew_bot' }]
+    reply:
+      channel: { $ref: '#/channels/socket' }
+      messages: [{ $ref: '#/channels/socket/messages/server.bot' }, { $ref: '#/channels/socket/messages/server.error' }]
   room_bots:
     action: receive
     summary: Lists the bots in a room.
@@ -687,6 +696,10 @@ components:
       name: remove_bot
       summary: Revokes a bot's access.
       payload: { $ref: '#/components/schemas/client.remove_bot' }
+    client.renew_bot:
+      name: renew_bot
+      summary: Gives a suspended bot a new token.
+      payload: { $ref: '#/components/schemas/client.renew_bot' }
     client.room_bots:
       name: room_bots
       summary: Lists the bots in a room.
@@ -869,7 +882,7 @@ components:
       payload: { $ref: '#/components/schemas/server.presence' }
     server.bot:
       name: bot
-      summary: Describes a bot. The response to `add_bot` includes its token.
+      summary: Describes a bot. The response to `add_bot` or `renew_bot` includes its token.
       payload: { $ref: '#/components/schemas/server.bot' }
     server.bots:
       name: bots
@@ -1308,6 +1321,13 @@ components:
       required: [t, id, name]
       properties:
         t: { const: remove_bot }
+        id: { $ref: '#/components/schemas/id' }
+        name: { $ref: '#/components/schemas/botName' }
+    client.renew_bot:
+      type: object
+      required: [t, id, name]
+      properties:
+        t: { const: renew_bot }
         id: { $ref: '#/components/schemas/id' }
         name: { $ref: '#/components/schemas/botName' }
     client.room_bots:
@@ -1822,11 +1842,12 @@ components:
         re: { $ref: '#/components/schemas/id' }
         name: { $ref: '#/components/schemas/botName' }
         user: { $ref: '#/components/schemas/user', description: 'The bot''s username, as `creator:name`.' }
-        token: { type: string, description: Only included in the response to `add_bot`. }
+        token: { type: string, description: Only included in the response to `add_bot` or `renew_bot`. }
         convs: { type: array, items: { $ref: '#/components/schemas/conv' } }
         access: { type: string, enum: [read, write] }
         created: { $ref: '#/components/schemas/ms' }
         shared: { type: boolean, description: 'In the response to `room_bots`, which omits `convs`: the token is not limited to this room.' }
+        suspended: { type: boolean, description: 'The token ended when the creator was signed out everywhere. `renew_bot` issues a new one.' }
     server.bots:
       type: object
       required: [t, re, bots]

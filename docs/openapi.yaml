@@ -531,6 +531,17 @@ paths:
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
+  /v1/bots/{name}/token:
+    parameters:
+      - { name: name, in: path, required: true, schema: { $ref: '#/components/schemas/botName' } }
+    post:
+      operationId: renewBot
+      summary: Give a suspended bot a new token
+      description: The bot keeps its conversations and its access.
+      tags: [bots]
+      responses:
+        '200': { description: 'The bot, including its new token', content: { application/json: { schema: { $ref: '#/components/schemas/server.bot' } } } }
+        default: { $ref: '#/components/responses/problem' }
   /v1/conversations/{conv}/bots:
     parameters:
       - { $ref: '#/components/parameters/conv' }
@@ -1261,7 +1272,9 @@ paths:
     delete:
       operationId: endSessions
       summary: Revoke all of your tokens
-      description: Your bots' tokens remain valid. A valid token is accepted even if its address is over the rate limit.
+      description: >-
+        Also suspends your bots, and ends your invitations, one-time links, push subscriptions and digests. A valid token
+        is accepted even if its address is over the rate limit.
       tags: [users]
       responses:
         '202': { $ref: '#/components/responses/pending' }
@@ -2206,7 +2219,16 @@ components:
         upto: { type: string, format: date-time, description: Later tokens are valid }
         pending: { $ref: '#/components/schemas/admin.pending' }
         unknown: { type: boolean, description: No region knows the user }
-        bots: { type: array, items: { type: string }, description: "The user's bots, which stay valid" }
+        bots: { type: array, items: { type: string }, description: "The user's bots whose tokens stay valid, before entry version 5" }
+        remains:
+          type: object
+          description: What is left of a person's access
+          properties:
+            suspended_bots: { type: array, items: { type: string }, description: They keep their rooms until the user gives them new tokens }
+            password: { type: boolean }
+            passkeys: { type: integer }
+            email: { type: boolean, description: The account has a recovery email address }
+            admin: { type: boolean }
     admin.erasure:
       type: object
       required: [events]

@@ -189,9 +189,8 @@ func TestSignOutEndsThePushesAndDigestsOfItsTokens(t *testing.T) {
 		require.Len(t, settings().GetSubscriptions(), len(devices)-i-1)
 		require.Equal(t, "https://push.example.net/"+devices[i+1], settings().GetSubscriptions()[0].GetEndpoint())
 	}
-	n.revoke(&logpb.Revocation{User: "ann", Upto: at.Unix() - 1})
 	require.Equal(t, "ann@example.net", settings().GetEmail())
-	n.revoke(&logpb.Revocation{User: "ann", Upto: at.Unix()})
+	n.revoke(&logpb.Revocation{User: "ann", Upto: at.Unix() - 1}) // whatever the issuer's clock says
 	require.Empty(t, settings().GetEmail())
 }
 

@@ -13,7 +13,7 @@ func newBind(api *admin.Client) *cobra.Command {
 		Short: "Bind an account to a single sign-on identity",
 		Long: `Bind an account to a single sign-on identity, in all regions. That person then signs in as USER,
 whatever their name at the provider. USER can be an existing account or a new name. If the account
-was bound to someone else, its tokens are revoked.
+was bound to someone else, its tokens are revoked, as by "parley admin revoke".
 
 When a sign-in is rejected, the person's ID appears on the error page and in the node's logs.
 
@@ -33,6 +33,7 @@ Run this against any node in any region. Unreachable regions catch up when they 
 				note = " (was bound to someone else: tokens revoked)"
 			}
 			warnPending(cmd, r.Pending)
+			noteRemains(cmd, req.User, r.Remains)
 			return printf(cmd, "bound: %s to %q at %s%s\n", req.User, req.Subject, r.Issuer, note)
 		},
 	}
@@ -64,6 +65,7 @@ Run this against any node in any region. Unreachable regions catch up when they 
 				return err
 			}
 			warnPending(cmd, r.Pending)
+			noteRemains(cmd, req.User, r.Remains)
 			return printf(cmd, "accounts unbound: %d\n", r.Accounts)
 		},
 	}

@@ -16,8 +16,9 @@ func newRevoke(api *admin.Client) *cobra.Command {
 		Use:   "revoke (--user USER | --token-id ID)",
 		Short: "Revoke a user's tokens and close their sessions",
 		Long: `Revoke all tokens issued to a user so far, and close the sessions that use them, in all regions.
-Tokens issued after the command returns are valid. The user's push subscriptions and email digests
-are canceled too. Their bots keep working: see "parley admin deactivate".
+Tokens issued after the command returns are valid. The user's push subscriptions, email digests,
+invite links and one-time links end too, and their bots are suspended until the user gives them new
+tokens. The command lists what remains, such as a password: see "parley admin reset-link".
 
 With --token-id, revoke only the token with that ID (jti) and its push subscriptions. --user is not
 needed in that case.
@@ -42,6 +43,7 @@ be open, because they are unreachable or split. They catch up when they are back
 				notef(cmd, "note: %s's bots keep their access: %s. To revoke them too, run parley admin deactivate",
 					req.User, strings.Join(r.Bots, ", "))
 			}
+			noteRemains(cmd, req.User, r.Remains)
 			return printRevocation(cmd, req, r)
 		},
 	}
@@ -49,6 +51,34 @@ be open, because they are unreachable or split. They catch up when they are back
 	c.Flags().StringVar(&req.TokenID, "token-id", "", "`ID` (jti) of a single token to revoke")
 	c.MarkFlagsOneRequired("user", "token-id")
 	return c
+}
+
+// noteRemains says what a revocation has left of a user's access. r may be nil.
+func noteRemains(cmd *cobra.Command, user string, r *admin.Remains) {
+	if r == nil {
+		return
+	}
+	if len(r.SuspendedBots) > 0 {
+		notef(cmd, "note: these bots are suspended, and keep their rooms until %s gives them new tokens: %s",
+			user, strings.Join(r.SuspendedBots, ", "))
+	}
+	var credentials []string
+	if r.HasPassword {
+		credentials = append(credentials, "password")
+	}
+	if r.Passkeys > 0 {
+		credentials = append(credentials, fmt.Sprintf("passkeys (%d)", r.Passkeys))
+	}
+	if r.HasEmail {
+		credentials = append(credentials, "recovery email")
+	}
+	if len(credentials) > 0 {
+		notef(cmd, "note: these still give access to %s's account: %s. To replace them, run parley admin reset-link",
+			user, strings.Join(credentials, ", "))
+	}
+	if r.IsAdministrator {
+		notef(cmd, "note: %s is still an administrator. To see what they did, run parley admin audit", user)
+	}
 }
 
 // printRevocation prints what was revoked. It returns an error if the command must be repeated.

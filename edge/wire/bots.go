@@ -13,6 +13,7 @@ const (
 	TypeListBots  = "list_bots"
 	TypeBots      = "bots"
 	TypeRemoveBot = "remove_bot"
+	TypeRenewBot  = "renew_bot"
 )
 
 // Limits of AddBot.
@@ -87,17 +88,19 @@ func (r *reader) access() string {
 	return access
 }
 
-// Bot describes a bot. It answers an add_bot, or is an item of Bots.
+// Bot describes a bot. It answers an add_bot or a renew_bot, or is an item of Bots.
 type Bot struct {
 	Re      uint64 // 0 within Bots
 	Name    string
 	User    string       // the bot's user name: that of its creator, a colon and Name
-	Token   string       // only in the answer to an add_bot
+	Token   string       // only in the answer to an add_bot or a renew_bot
 	Convs   []event.Conv // to which the token is limited
 	Access  string       // AccessRead, AccessWrite, or "" for both
 	Created int64        // Unix milliseconds
 	// IsShared says that the token isn't limited to the room of a RoomBots. It takes the place of Convs there.
 	IsShared bool
+	// IsSuspended says that the token ended when the creator was signed out everywhere. See RenewBot.
+	IsSuspended bool
 }
 
 // Type returns "bot".
@@ -118,6 +121,7 @@ func (f *Bot) appendTo(dst []byte) []byte {
 	dst = optStrField(dst, "access", f.Access)
 	dst = intField(dst, "created", f.Created)
 	dst = optBoolField(dst, "shared", f.IsShared)
+	dst = optBoolField(dst, "suspended", f.IsSuspended)
 	return append(dst, '}')
 }
 
@@ -130,6 +134,7 @@ func (f *Bot) decode(r reader) *Error {
 	f.Access = r.optStr("access", anySize)
 	f.Created = r.number("created")
 	f.IsShared = r.boolean("shared")
+	f.IsSuspended = r.boolean("suspended")
 	return r.err
 }
 
@@ -203,6 +208,31 @@ func (f *RemoveBot) appendTo(dst []byte) []byte {
 }
 
 func (f *RemoveBot) decode(r reader) *Error {
+	f.ID = r.positive("id")
+	f.Name = r.botName()
+	return r.err
+}
+
+// RenewBot gives a suspended bot a new token. The bot keeps its conversations and its scope.
+type RenewBot struct {
+	ID   uint64
+	Name string
+}
+
+// Type returns "renew_bot".
+func (*RenewBot) Type() string { return TypeRenewBot }
+
+// RequestID returns the id.
+func (f *RenewBot) RequestID() uint64 { return f.ID }
+
+func (f *RenewBot) appendTo(dst []byte) []byte {
+	dst = beginFrame(dst, TypeRenewBot)
+	dst = intField(dst, "id", f.ID)
+	dst = strField(dst, "name", f.Name)
+	return append(dst, '}')
+}
+
+func (f *RenewBot) decode(r reader) *Error {
 	f.ID = r.positive("id")
 	f.Name = r.botName()
 	return r.err

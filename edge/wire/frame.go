@@ -65,6 +65,7 @@ var clientTypes = map[string]func() ClientFrame{
 	TypeRoomBots:    func() ClientFrame { return new(RoomBots) },
 	TypeRevokeBot:   func() ClientFrame { return new(RevokeBot) },
 	TypeRemoveBot:   func() ClientFrame { return new(RemoveBot) },
+	TypeRenewBot:    func() ClientFrame { return new(RenewBot) },
 	TypeRename:      func() ClientFrame { return new(Rename) },
 	TypeReport:      func() ClientFrame { return new(Report) },
 	TypeRole:        func() ClientFrame { return new(Role) },

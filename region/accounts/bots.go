@@ -3,9 +3,11 @@ package accounts
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
 // Bots returns the bots that a user has created in any region, sorted by name. Those that have ended are included, with
@@ -18,10 +20,23 @@ func (a *Accounts) Bots(ctx context.Context, user string) ([]*logpb.Bot, error) 
 	return bots, nil
 }
 
-// IsBotRevoked reports whether the token of a bot, created at a time in Unix milliseconds, has been revoked.
+// Bot returns the record of a bot, as Bots does. For an unknown bot, it has only the name.
+func (a *Accounts) Bot(ctx context.Context, user string) (*logpb.Bot, error) {
+	bots, err := a.Bots(ctx, state.BotCreator(user))
+	if i := slices.IndexFunc(bots, func(b *logpb.Bot) bool { return b.GetUser() == user }); i >= 0 {
+		return bots[i], nil
+	}
+	return &logpb.Bot{User: user}, err
+}
+
+// IsBotRevoked reports whether the token of a bot, created at a time in Unix milliseconds, has been revoked. A
+// suspension doesn't count.
 func (a *Accounts) IsBotRevoked(ctx context.Context, user string, created int64) (bool, error) {
-	revoked, err := a.Revocations(ctx, user, "")
-	return len(revoked) > 0 && created/1000 <= revoked[0].GetUpto(), err
+	x, err := a.shards.OfUser(user).Revocation(ctx, &logpb.Revocation{User: user})
+	if err != nil {
+		return false, fmt.Errorf("look up revocations: %w", err)
+	}
+	return x != nil && created/1000 <= x.GetUpto(), nil
 }
 
 // BotRevocation returns the revocation of a bot's token. A bot that reuses a name may be dated a second after now.

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -24,10 +25,22 @@ func (a *Accounts) Notifications(ctx context.Context, users []string) (map[strin
 			return nil, err
 		}
 		for _, x := range found {
+			a.hideDeliveriesOfInactiveBot(ctx, x)
 			all[x.GetUser()] = x
 		}
 	}
 	return all, nil
+}
+
+// hideDeliveriesOfInactiveBot takes the push subscriptions and the digest address out of a bot's settings, unless the
+// bot is known to be active. The shard that suspends a bot doesn't have its settings.
+func (a *Accounts) hideDeliveriesOfInactiveBot(ctx context.Context, x *logpb.NotificationSettings) {
+	if !state.IsBot(x.GetUser()) || len(x.GetSubscriptions()) == 0 && x.GetEmail() == "" {
+		return
+	}
+	if bot, err := a.Bot(ctx, x.GetUser()); err != nil || bot.GetSuspended() || bot.GetRemoved() {
+		x.Subscriptions, x.Email = nil, ""
+	}
 }
 
 // ChangeNotifications changes the settings for notifications of a user whom this region serves.

@@ -80,7 +80,8 @@ func revokeIn(ctx context.Context, sh shard.Shard, x *logpb.Revocation) error {
 	return nil
 }
 
-// Revocations returns the revocations for a user, and for a token ID unless that is empty.
+// Revocations returns the revocations for a user, and for a token ID unless that is empty. The suspension of a bot
+// counts as one.
 func (a *Accounts) Revocations(ctx context.Context, user, tokenID string) ([]*logpb.Revocation, error) {
 	questions := []*logpb.Revocation{{User: user}}
 	if tokenID != "" {
@@ -96,7 +97,14 @@ func (a *Accounts) Revocations(ctx context.Context, user, tokenID string) ([]*lo
 			found = append(found, x)
 		}
 	}
-	return found, nil
+	if !state.IsBot(user) {
+		return found, nil
+	}
+	bot, err := a.Bot(ctx, user)
+	if bot.GetSuspended() {
+		found = append(found, state.BotTokenRevocation(bot))
+	}
+	return found, err
 }
 
 // revocationShard returns the shard that stores revocations of the user or the token ID in x.

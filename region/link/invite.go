@@ -54,7 +54,7 @@ func (s *Service) Invite(ctx context.Context, q *linkpb.InviteRequest) (*linkpb.
 	if err != nil {
 		return nil, status.Error(codes.InvalidArgument, err.Error())
 	}
-	all, err := s.region.ShardOf(conv).Invitations(ctx, conv)
+	all, err := s.region.Invitations.Own(ctx, conv)
 	return &linkpb.InviteReply{Invitations: all}, toStatus(err)
 }
 

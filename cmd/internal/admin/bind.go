@@ -26,6 +26,7 @@ type BindResult struct {
 	Replaced bool   `json:"replaced,omitempty"` // the account was bound to another person
 	// Pending has the regions in which the previous person's sessions may still be open.
 	Pending []PendingRegion `json:"pending,omitempty"`
+	Remains *Remains        `json:"remains,omitempty"` // with Replaced
 }
 
 // Bind links an account to a single sign-on identity.
@@ -58,7 +59,7 @@ func (b *Backend) bind(ctx context.Context, req BindRequest) (BindResult, error)
 		return result, err
 	}
 	revoked, err := b.revoke(ctx, RevokeRequest{User: req.User}) // the binding has revoked the tokens in one shard only
-	result.Pending = revoked.Pending
+	result.Pending, result.Remains = revoked.Pending, revoked.Remains
 	return result, err
 }
 
@@ -73,6 +74,7 @@ type UnbindResult struct {
 	Accounts int `json:"accounts"`
 	// Pending has the regions in which the user's sessions may still be open.
 	Pending []PendingRegion `json:"pending,omitempty"`
+	Remains *Remains        `json:"remains,omitempty"` // for one user
 }
 
 // Unbind removes the link between accounts and their single sign-on identities.
@@ -110,7 +112,8 @@ func (b *Backend) unbind(ctx context.Context, req UnbindRequest) (result UnbindR
 	if err != nil {
 		return result, err
 	}
-	return UnbindResult{Accounts: 1, Pending: revoked.Pending}, b.Region.Bindings.Unbind(ctx, req.User)
+	result = UnbindResult{Accounts: 1, Pending: revoked.Pending, Remains: revoked.Remains}
+	return result, b.Region.Bindings.Unbind(ctx, req.User)
 }
 
 // checkPerson returns an error unless user is a valid name for a person.

@@ -45,7 +45,7 @@ func (b *Backend) bots(ctx context.Context, req userRequest) (BotList, error) {
 	}
 	list.Unknown = len(bots) == 0 && b.isUnknown(ctx, req.User)
 	for _, bot := range bots {
-		if bot.GetRemoved() {
+		if bot.GetRemoved() || bot.GetSuspended() {
 			continue
 		}
 		if list.Bots, err = b.appendUnlessRevoked(ctx, list.Bots, bot); err != nil {

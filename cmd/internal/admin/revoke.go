@@ -27,7 +27,8 @@ type RevokeResult struct {
 	Upto    *time.Time      `json:"upto,omitempty"` // tokens issued to the user after this time are valid
 	Pending []PendingRegion `json:"pending,omitempty"`
 	Unknown bool            `json:"unknown,omitempty"` // no region knows the user, who may still sign up
-	Bots    []string        `json:"bots,omitempty"`    // the user's bots, whose tokens stay valid
+	Bots    []string        `json:"bots,omitempty"`    // whose tokens stay valid, before entry version 5
+	Remains *Remains        `json:"remains,omitempty"` // absent for a token, a bot, or if it couldn't be read
 }
 
 // PendingRegion is a region in which a change has not taken effect yet.
@@ -92,6 +93,7 @@ func (b *Backend) revoke(ctx context.Context, req RevokeRequest) (result RevokeR
 	for _, bot := range bots.Bots {
 		result.Bots = append(result.Bots, bot.User)
 	}
+	result.Remains = b.remains(ctx, req.User)
 	// A token's issue time has whole seconds. After this wait, new tokens are later than the revocation.
 	retry.Sleep(ctx, time.Until(nextSecond))
 	return result, nil

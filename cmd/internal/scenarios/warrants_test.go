@@ -230,6 +230,10 @@ func TestBotsAndInvitationsOfARevokedTokenAreVoid(t *testing.T) {
 				_, err = w.aa.user("abe").Join(w.ctx, invitation)
 				require.Error(t, err)
 				_, err = w.aa.user("abe").Join(w.ctx, known)
+				if req.User != "" { // that ends all of her invitations
+					require.Error(t, err)
+					return
+				}
 				require.NoError(t, err)
 				w.aa.waitForRole(tea, "abe", event.RoleMember)
 			})

@@ -71,6 +71,9 @@ var personalVerbs = []verb{
 		}
 		return c.overHTTP(http.MethodDelete, "/v1/bots/bot", c.token(c.actor()), nil, nil)
 	}},
+	{"renew-bot", topicPersonal, 1, byUser, nil, func(c *call) error {
+		return c.overHTTP(http.MethodPost, "/v1/bots/bot/token", c.token(c.actor()), object{}, nil)
+	}},
 	{"direct", topicPersonal, 2, byUser, args(argNewDirect, argNewMember), openDirect},
 	{"block", topicPersonal, 1, byMember, args(argDirect, argOnOff), func(c *call) error {
 		c.uses(active(c.actor()))

@@ -2,7 +2,6 @@ package processtest
 
 import (
 	"net/http"
-	"strings"
 	"testing"
 	"time"
 
@@ -62,20 +61,15 @@ func testDeactivatedUserIsRefusedInAllRegions(t *testing.T, d *devProcess) {
 	out, errors = admin("bots", "dan")
 	require.Equal(t, "dan has no bots\n", out+errors)
 
-	// Revoking leaves bots alone, and says so. Erasing ends everything that deactivating does.
+	// Revoking suspends bots, and says so. Erasing ends everything that deactivating does.
 	status, room := d.api(1, newToken(), "POST", "conversations", `{"members":[]}`)
 	require.Equal(t, http.StatusOK, status, room)
 	_, invitation := d.api(1, newToken(), "POST", "conversations/"+room["id"].(string)+"/invitations", `{}`)
 	status, bot = d.api(1, newToken(), "POST", "bots", `{"name":"alerts"}`)
 	require.Equal(t, http.StatusOK, status, bot)
 	atHome := []string{"--admin", d.Regions[1].Nodes[0].Admin, "--user", "dan"}
-	until(t, func() string { // the note is left out if the other regions were slow to answer
-		note := parley(t, append([]string{"admin", "revoke"}, atHome...)...).Errors
-		if !strings.Contains(note, "keep their access: dan:alerts.") {
-			return "the note does not name the bot: " + note
-		}
-		return ""
-	})
+	note := parley(t, append([]string{"admin", "revoke"}, atHome...)...).Errors
+	require.Contains(t, note, "until dan gives them new tokens: dan:alerts")
 	erased := parley(t, append([]string{"admin", "erase"}, atHome...)...)
 	require.Equal(t, exitDone, erased.Code, erased.Errors)
 	expect(bot["token"].(string), http.StatusUnauthorized)

@@ -23,6 +23,8 @@ var botRecords = []declaration{
 		route("POST /v1/bots"),
 	declare(listBots, parallel, readPolicy.For(policy.People)).route("GET /v1/bots"),
 	declare(removeBot, serial, changePolicy.For(policy.People)).route("DELETE /v1/bots/{name}"),
+	declare(renewBot, serial, changePolicy.For(policy.People).Costing(5).NotRepeated()).
+		route("POST /v1/bots/{name}/token"),
 }
 
 // addBot creates a bot: a user that another user owns, for an integration. All regions store the hash of its token.
@@ -43,7 +45,7 @@ func addBot(ctx context.Context, s *Session, f *wire.AddBot) (wire.ServerFrame, 
 			return nil, refusal(state.Forbidden, "Webhooks can't post in an end-to-end encrypted room.")
 		}
 	}
-	warrant, err := s.warrant()
+	warrant, err := s.grantWarrant(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -161,27 +163,54 @@ func listBots(ctx context.Context, s *Session, f *wire.ListBots) (wire.ServerFra
 	return response, nil
 }
 
-// findBot returns the record of a bot. For an unknown bot, it has only the name.
-func (n *Node) findBot(ctx context.Context, user string) (*logpb.Bot, error) {
-	bots, err := n.Region.Accounts.Bots(ctx, state.BotCreator(user))
-	if i := slices.IndexFunc(bots, func(b *logpb.Bot) bool { return b.GetUser() == user }); i >= 0 {
-		return bots[i], nil
+// renewBot gives a suspended bot a new token.
+func renewBot(ctx context.Context, s *Session, f *wire.RenewBot) (wire.ServerFrame, error) {
+	warrant, err := s.grantWarrant(ctx)
+	if err != nil {
+		return nil, err
 	}
-	return &logpb.Bot{User: user}, err
+	all, err := s.Region.Accounts.Bots(ctx, s.User)
+	if err != nil {
+		return nil, err
+	}
+	bot, refused := state.FindSuspendedBot(all, state.BotUser(s.User, f.Name))
+	if refused != nil {
+		return nil, refused
+	}
+	former := state.BotTokenRevocation(bot)
+	earliest := (former.GetUpto() + 1) * 1000 // for the new token
+	if isRevoked, err := s.Region.Accounts.IsBotRevoked(ctx, bot.GetUser(), earliest); err != nil {
+		return nil, err
+	} else if isRevoked {
+		return nil, refusal(state.Forbidden, "An administrator has revoked this bot. Delete it, and create a new one.")
+	}
+	// The pushes and digests that the former token has set up must not resume.
+	if err := s.Region.Accounts.Revoke(ctx, former); err != nil && !errors.Is(err, accounts.ErrPending) {
+		return nil, err
+	}
+	token, hash := tokens.NewBotToken(s.Region.Name(), bot.GetUser())
+	bot.Hash, bot.Created, bot.Warrant, bot.Suspended = hash, max(time.Now().UnixMilli(), earliest), warrant, false
+	if _, err := s.Region.UserShard(s.User).Execute(ctx, &logpb.Command{RenewBot: bot}); err != nil {
+		return nil, err
+	}
+	response := wireBot(bot)
+	response.Re, response.Token = f.ID, token
+	return response, nil
 }
 
 func wireBot(b *logpb.Bot) *wire.Bot {
 	return &wire.Bot{
-		Name:    strings.TrimPrefix(b.GetUser(), state.BotUser(state.BotCreator(b.GetUser()), "")),
-		User:    b.GetUser(),
-		Convs:   tokens.BotScope(b).Convs,
-		Access:  b.GetAccess(),
-		Created: b.GetCreated(),
+		Name:        strings.TrimPrefix(b.GetUser(), state.BotUser(state.BotCreator(b.GetUser()), "")),
+		User:        b.GetUser(),
+		Convs:       tokens.BotScope(b).Convs,
+		Access:      b.GetAccess(),
+		Created:     b.GetCreated(),
+		IsSuspended: b.GetSuspended(),
 	}
 }
 
 func removeBot(ctx context.Context, s *Session, f *wire.RemoveBot) (wire.ServerFrame, error) {
-	bot, err := s.findBot(ctx, state.BotUser(s.User, f.Name))
+	bot, err := s.Region.Accounts.Bot(ctx, state.BotUser(s.User, f.Name))
 	if err != nil {
 		return nil, err
 	}
@@ -238,7 +267,7 @@ func adoptableBot(ctx context.Context, s *Session, f *wire.AddBot) (*logpb.Bot, 
 	if creator == "" {
 		return nil, refusal(state.BadRequest, "adopt: %s: want a bot's username, such as alice:monitor", f.Adopt)
 	}
-	bot, err := s.findBot(ctx, f.Adopt)
+	bot, err := s.Region.Accounts.Bot(ctx, f.Adopt)
 	if err != nil {
 		return nil, err
 	}

@@ -74,7 +74,7 @@ func (t invitationToken) change() *logpb.InvitationChange {
 }
 
 func invite(ctx context.Context, s *Session, f *wire.Invite) (wire.ServerFrame, error) {
-	warrant, err := s.warrant()
+	warrant, err := s.grantWarrant(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -71,7 +71,7 @@ func TestBotAccessOfFrames(t *testing.T) {
 	require.ElementsMatch(t, slices.Concat(always, reads, writes), permitted(&policy.Scope{Convs: []event.Conv{event.NewRoom()}}))
 	forPeople := []string{
 		wire.TypeAddBot, wire.TypeListBots, wire.TypeRemoveBot, wire.TypeRoomBots, wire.TypeRevokeBot, wire.TypeReport,
-		wire.TypeSignal, wire.TypeCall, wire.TypeICE,
+		wire.TypeRenewBot, wire.TypeSignal, wire.TypeCall, wire.TypeICE,
 	}
 	require.ElementsMatch(t, permitted(nil), slices.Concat(permitted(&policy.Scope{}), forPeople))
 }

@@ -24,7 +24,7 @@ const (
 	candidatesPerBotPage = 50 // members whose name may be a bot's
 )
 
-// listRoomBots tells a member which bots are in a room, and what they can do. It leaves out those with an invalid
+// listRoomBots tells a member which bots are in a room, and what they can do. It leaves out those with a revoked
 // token, and doesn't name the other rooms of any.
 func listRoomBots(ctx context.Context, s *Session, f *wire.RoomBots) (wire.ServerFrame, error) {
 	members, err := s.Region.ShardOf(f.Conv).Members(ctx, f.Conv, s.User, f.After, membersPerBotPage)
@@ -41,7 +41,7 @@ func listRoomBots(ctx context.Context, s *Session, f *wire.RoomBots) (wire.Serve
 		response.Next = candidates[len(candidates)-1].User
 	}
 	for _, m := range candidates {
-		bot, err := s.findBot(ctx, m.User)
+		bot, err := s.Region.Accounts.Bot(ctx, m.User)
 		if err != nil {
 			return nil, err
 		}
@@ -77,7 +77,7 @@ func revokeBot(ctx context.Context, s *Session, f *wire.RevokeBot) (wire.ServerF
 	if err != nil {
 		return nil, err
 	}
-	bot, err := s.findBot(ctx, users[0])
+	bot, err := s.Region.Accounts.Bot(ctx, users[0])
 	switch {
 	case err != nil:
 		return nil, err
@@ -94,7 +94,7 @@ func revokeBot(ctx context.Context, s *Session, f *wire.RevokeBot) (wire.ServerF
 	return deleteBot(ctx, s, f.ID, bot)
 }
 
-// isLive reports whether a result of findBot is a bot that exists and hasn't ended.
+// isLive reports whether a result of Accounts.Bot is a bot that exists and hasn't ended.
 func isLive(bot *logpb.Bot) bool { return len(bot.GetHash()) > 0 && !bot.GetRemoved() }
 
 // isLimitedTo reports whether a bot's token works in one room and nowhere else.

@@ -72,6 +72,9 @@ func (v *Verifier) verifyBot(ctx context.Context, t botToken) (auth.Identity, *p
 	})
 	identity := auth.Identity{User: t.user, Home: t.home, Expires: neverExpires, Issued: time.Now()}
 	switch {
+	case i >= 0 && !bots[i].GetRemoved() && bots[i].GetSuspended():
+		return auth.Identity{}, nil, fmt.Errorf("%w: the bot is suspended because %s was signed out everywhere: "+
+			"ask them to give it a new token", auth.ErrInvalid, creator)
 	case i >= 0 && !bots[i].GetRemoved():
 		identity.Issued = time.UnixMilli(bots[i].GetCreated())
 		return identity, BotScope(bots[i]), nil

@@ -137,6 +137,21 @@ func (v *Validity) Renew(ctx context.Context, identity auth.Identity) error {
 	return err
 }
 
+// Recheck applies the revocations of the latest token that the log has now, without waiting for their rows.
+func (v *Validity) Recheck(ctx context.Context) error {
+	t, err := v.Latest()
+	if err != nil {
+		return err
+	}
+	revocations, err := v.registry.region.Accounts.Revocations(ctx, v.user, t.ID)
+	v.registry.mu.Lock()
+	defer v.registry.mu.Unlock()
+	for _, x := range revocations {
+		v.revokeLocked(x)
+	}
+	return err
+}
+
 // OnInvalid sets the function that closes the client's connection.
 func (v *Validity) OnInvalid(end func(code int, reason string)) {
 	v.registry.mu.Lock()

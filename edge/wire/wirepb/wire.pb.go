@@ -65,6 +65,7 @@ type FromClient struct {
 	//	*FromClient_AddBot
 	//	*FromClient_ListBots
 	//	*FromClient_RemoveBot
+	//	*FromClient_RenewBot
 	//	*FromClient_RoomBots
 	//	*FromClient_RevokeBot
 	//	*FromClient_File
@@ -434,6 +435,15 @@ func (x *FromClient) GetRemoveBot() *RemoveBot {
 	return nil
 }
 
+func (x *FromClient) GetRenewBot() *RenewBot {
+	if x != nil {
+		if x, ok := x.Frame.(*FromClient_RenewBot); ok {
+			return x.RenewBot
+		}
+	}
+	return nil
+}
+
 func (x *FromClient) GetRoomBots() *RoomBots {
 	if x != nil {
 		if x, ok := x.Frame.(*FromClient_RoomBots); ok {
@@ -763,6 +773,10 @@ type FromClient_RemoveBot struct {
 	RemoveBot *RemoveBot `protobuf:"bytes,332,opt,name=remove_bot,json=removeBot,proto3,oneof"`
 }
 
+type FromClient_RenewBot struct {
+	RenewBot *RenewBot `protobuf:"bytes,2530,opt,name=renew_bot,json=renewBot,proto3,oneof"`
+}
+
 type FromClient_RoomBots struct {
 	RoomBots *RoomBots `protobuf:"bytes,1780,opt,name=room_bots,json=roomBots,proto3,oneof"`
 }
@@ -914,6 +928,8 @@ func (*FromClient_AddBot) isFromClient_Frame() {}
 func (*FromClient_ListBots) isFromClient_Frame() {}
 
 func (*FromClient_RemoveBot) isFromClient_Frame() {}
+
+func (*FromClient_RenewBot) isFromClient_Frame() {}
 
 func (*FromClient_RoomBots) isFromClient_Frame() {}
 
@@ -4097,6 +4113,58 @@ func (x *ListBots) GetId() uint64 {
 	return 0
 }
 
+type RenewBot struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Name          string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RenewBot) Reset() {
+	*x = RenewBot{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RenewBot) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RenewBot) ProtoMessage() {}
+
+func (x *RenewBot) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RenewBot.ProtoReflect.Descriptor instead.
+func (*RenewBot) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{40}
+}
+
+func (x *RenewBot) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *RenewBot) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
 type RemoveBot struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -4107,7 +4175,7 @@ type RemoveBot struct {
 
 func (x *RemoveBot) Reset() {
 	*x = RemoveBot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4119,7 +4187,7 @@ func (x *RemoveBot) String() string {
 func (*RemoveBot) ProtoMessage() {}
 
 func (x *RemoveBot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4132,7 +4200,7 @@ func (x *RemoveBot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveBot.ProtoReflect.Descriptor instead.
 func (*RemoveBot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{40}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *RemoveBot) GetId() uint64 {
@@ -4160,7 +4228,7 @@ type RoomBots struct {
 
 func (x *RoomBots) Reset() {
 	*x = RoomBots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4172,7 +4240,7 @@ func (x *RoomBots) String() string {
 func (*RoomBots) ProtoMessage() {}
 
 func (x *RoomBots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4185,7 +4253,7 @@ func (x *RoomBots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomBots.ProtoReflect.Descriptor instead.
 func (*RoomBots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{41}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *RoomBots) GetId() uint64 {
@@ -4220,7 +4288,7 @@ type RevokeBot struct {
 
 func (x *RevokeBot) Reset() {
 	*x = RevokeBot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4232,7 +4300,7 @@ func (x *RevokeBot) String() string {
 func (*RevokeBot) ProtoMessage() {}
 
 func (x *RevokeBot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4245,7 +4313,7 @@ func (x *RevokeBot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeBot.ProtoReflect.Descriptor instead.
 func (*RevokeBot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{42}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *RevokeBot) GetId() uint64 {
@@ -4284,7 +4352,7 @@ type SetProfile struct {
 
 func (x *SetProfile) Reset() {
 	*x = SetProfile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4296,7 +4364,7 @@ func (x *SetProfile) String() string {
 func (*SetProfile) ProtoMessage() {}
 
 func (x *SetProfile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4309,7 +4377,7 @@ func (x *SetProfile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetProfile.ProtoReflect.Descriptor instead.
 func (*SetProfile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{43}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *SetProfile) GetId() uint64 {
@@ -4372,7 +4440,7 @@ type Find struct {
 
 func (x *Find) Reset() {
 	*x = Find{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4384,7 +4452,7 @@ func (x *Find) String() string {
 func (*Find) ProtoMessage() {}
 
 func (x *Find) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4397,7 +4465,7 @@ func (x *Find) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Find.ProtoReflect.Descriptor instead.
 func (*Find) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{44}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Find) GetId() uint64 {
@@ -4433,7 +4501,7 @@ type Invite struct {
 
 func (x *Invite) Reset() {
 	*x = Invite{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4445,7 +4513,7 @@ func (x *Invite) String() string {
 func (*Invite) ProtoMessage() {}
 
 func (x *Invite) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4458,7 +4526,7 @@ func (x *Invite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invite.ProtoReflect.Descriptor instead.
 func (*Invite) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{45}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Invite) GetId() uint64 {
@@ -4500,7 +4568,7 @@ type Uninvite struct {
 
 func (x *Uninvite) Reset() {
 	*x = Uninvite{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4512,7 +4580,7 @@ func (x *Uninvite) String() string {
 func (*Uninvite) ProtoMessage() {}
 
 func (x *Uninvite) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4525,7 +4593,7 @@ func (x *Uninvite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Uninvite.ProtoReflect.Descriptor instead.
 func (*Uninvite) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{46}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Uninvite) GetId() uint64 {
@@ -4559,7 +4627,7 @@ type Join struct {
 
 func (x *Join) Reset() {
 	*x = Join{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4571,7 +4639,7 @@ func (x *Join) String() string {
 func (*Join) ProtoMessage() {}
 
 func (x *Join) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4584,7 +4652,7 @@ func (x *Join) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Join.ProtoReflect.Descriptor instead.
 func (*Join) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Join) GetId() uint64 {
@@ -4616,7 +4684,7 @@ type Search struct {
 
 func (x *Search) Reset() {
 	*x = Search{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4628,7 +4696,7 @@ func (x *Search) String() string {
 func (*Search) ProtoMessage() {}
 
 func (x *Search) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4641,7 +4709,7 @@ func (x *Search) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Search.ProtoReflect.Descriptor instead.
 func (*Search) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Search) GetId() uint64 {
@@ -4706,7 +4774,7 @@ type ListActivity struct {
 
 func (x *ListActivity) Reset() {
 	*x = ListActivity{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4718,7 +4786,7 @@ func (x *ListActivity) String() string {
 func (*ListActivity) ProtoMessage() {}
 
 func (x *ListActivity) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4731,7 +4799,7 @@ func (x *ListActivity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActivity.ProtoReflect.Descriptor instead.
 func (*ListActivity) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *ListActivity) GetId() uint64 {
@@ -4780,7 +4848,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4792,7 +4860,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4805,7 +4873,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Push) GetId() uint64 {
@@ -4839,7 +4907,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4851,7 +4919,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4864,7 +4932,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -4891,7 +4959,7 @@ type PushKeys struct {
 
 func (x *PushKeys) Reset() {
 	*x = PushKeys{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4903,7 +4971,7 @@ func (x *PushKeys) String() string {
 func (*PushKeys) ProtoMessage() {}
 
 func (x *PushKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4916,7 +4984,7 @@ func (x *PushKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushKeys.ProtoReflect.Descriptor instead.
 func (*PushKeys) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *PushKeys) GetP256Dh() string {
@@ -4943,7 +5011,7 @@ type Unpush struct {
 
 func (x *Unpush) Reset() {
 	*x = Unpush{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4955,7 +5023,7 @@ func (x *Unpush) String() string {
 func (*Unpush) ProtoMessage() {}
 
 func (x *Unpush) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4968,7 +5036,7 @@ func (x *Unpush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unpush.ProtoReflect.Descriptor instead.
 func (*Unpush) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Unpush) GetId() uint64 {
@@ -5001,7 +5069,7 @@ type Notify struct {
 
 func (x *Notify) Reset() {
 	*x = Notify{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5013,7 +5081,7 @@ func (x *Notify) String() string {
 func (*Notify) ProtoMessage() {}
 
 func (x *Notify) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5026,7 +5094,7 @@ func (x *Notify) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notify.ProtoReflect.Descriptor instead.
 func (*Notify) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Notify) GetId() uint64 {
@@ -5096,7 +5164,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5108,7 +5176,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5121,7 +5189,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *QuietHours) GetFrom() string {
@@ -5157,7 +5225,7 @@ type Activity struct {
 
 func (x *Activity) Reset() {
 	*x = Activity{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5169,7 +5237,7 @@ func (x *Activity) String() string {
 func (*Activity) ProtoMessage() {}
 
 func (x *Activity) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5182,7 +5250,7 @@ func (x *Activity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Activity.ProtoReflect.Descriptor instead.
 func (*Activity) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Activity) GetRe() uint64 {
@@ -5226,7 +5294,7 @@ type ActivityItem struct {
 
 func (x *ActivityItem) Reset() {
 	*x = ActivityItem{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5238,7 +5306,7 @@ func (x *ActivityItem) String() string {
 func (*ActivityItem) ProtoMessage() {}
 
 func (x *ActivityItem) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5251,7 +5319,7 @@ func (x *ActivityItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityItem.ProtoReflect.Descriptor instead.
 func (*ActivityItem) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ActivityItem) GetKind() string {
@@ -5302,7 +5370,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5314,7 +5382,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5327,7 +5395,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Found) GetRe() uint64 {
@@ -5375,7 +5443,7 @@ type FoundMessage struct {
 
 func (x *FoundMessage) Reset() {
 	*x = FoundMessage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5387,7 +5455,7 @@ func (x *FoundMessage) String() string {
 func (*FoundMessage) ProtoMessage() {}
 
 func (x *FoundMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5400,7 +5468,7 @@ func (x *FoundMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundMessage.ProtoReflect.Descriptor instead.
 func (*FoundMessage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *FoundMessage) GetEvent() *Event {
@@ -5428,7 +5496,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5440,7 +5508,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5453,7 +5521,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Span) GetStart() uint64 {
@@ -5487,7 +5555,7 @@ type Notifications struct {
 
 func (x *Notifications) Reset() {
 	*x = Notifications{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5499,7 +5567,7 @@ func (x *Notifications) String() string {
 func (*Notifications) ProtoMessage() {}
 
 func (x *Notifications) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5512,7 +5580,7 @@ func (x *Notifications) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notifications.ProtoReflect.Descriptor instead.
 func (*Notifications) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Notifications) GetRe() uint64 {
@@ -5589,7 +5657,7 @@ type LevelOfConv struct {
 
 func (x *LevelOfConv) Reset() {
 	*x = LevelOfConv{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5601,7 +5669,7 @@ func (x *LevelOfConv) String() string {
 func (*LevelOfConv) ProtoMessage() {}
 
 func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5614,7 +5682,7 @@ func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LevelOfConv.ProtoReflect.Descriptor instead.
 func (*LevelOfConv) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *LevelOfConv) GetConv() string {
@@ -5647,7 +5715,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5659,7 +5727,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5672,7 +5740,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Profile) GetUser() string {
@@ -5742,7 +5810,7 @@ type Profiles struct {
 
 func (x *Profiles) Reset() {
 	*x = Profiles{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5754,7 +5822,7 @@ func (x *Profiles) String() string {
 func (*Profiles) ProtoMessage() {}
 
 func (x *Profiles) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5767,7 +5835,7 @@ func (x *Profiles) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profiles.ProtoReflect.Descriptor instead.
 func (*Profiles) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Profiles) GetRe() uint64 {
@@ -5807,7 +5875,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5819,7 +5887,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5832,7 +5900,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Invitation) GetRe() uint64 {
@@ -5902,7 +5970,7 @@ type Invitations struct {
 
 func (x *Invitations) Reset() {
 	*x = Invitations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5914,7 +5982,7 @@ func (x *Invitations) String() string {
 func (*Invitations) ProtoMessage() {}
 
 func (x *Invitations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5927,7 +5995,7 @@ func (x *Invitations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitations.ProtoReflect.Descriptor instead.
 func (*Invitations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Invitations) GetRe() uint64 {
@@ -5961,13 +6029,14 @@ type Bot struct {
 	Access        *string                `protobuf:"bytes,6,opt,name=access,proto3,oneof" json:"access,omitempty"`
 	Created       uint64                 `protobuf:"varint,7,opt,name=created,proto3" json:"created,omitempty"`
 	Shared        *bool                  `protobuf:"varint,1780,opt,name=shared,proto3,oneof" json:"shared,omitempty"`
+	Suspended     *bool                  `protobuf:"varint,2530,opt,name=suspended,proto3,oneof" json:"suspended,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Bot) Reset() {
 	*x = Bot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5979,7 +6048,7 @@ func (x *Bot) String() string {
 func (*Bot) ProtoMessage() {}
 
 func (x *Bot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5992,7 +6061,7 @@ func (x *Bot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bot.ProtoReflect.Descriptor instead.
 func (*Bot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Bot) GetRe() uint64 {
@@ -6051,6 +6120,13 @@ func (x *Bot) GetShared() bool {
 	return false
 }
 
+func (x *Bot) GetSuspended() bool {
+	if x != nil && x.Suspended != nil {
+		return *x.Suspended
+	}
+	return false
+}
+
 type Bots struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Re            uint64                 `protobuf:"varint,1,opt,name=re,proto3" json:"re,omitempty"`
@@ -6062,7 +6138,7 @@ type Bots struct {
 
 func (x *Bots) Reset() {
 	*x = Bots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6074,7 +6150,7 @@ func (x *Bots) String() string {
 func (*Bots) ProtoMessage() {}
 
 func (x *Bots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6087,7 +6163,7 @@ func (x *Bots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bots.ProtoReflect.Descriptor instead.
 func (*Bots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Bots) GetRe() uint64 {
@@ -6136,7 +6212,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6148,7 +6224,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6161,7 +6237,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Welcome) GetRe() uint64 {
@@ -6297,7 +6373,7 @@ type Limits struct {
 
 func (x *Limits) Reset() {
 	*x = Limits{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6309,7 +6385,7 @@ func (x *Limits) String() string {
 func (*Limits) ProtoMessage() {}
 
 func (x *Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6322,7 +6398,7 @@ func (x *Limits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limits.ProtoReflect.Descriptor instead.
 func (*Limits) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Limits) GetFrameBytes() uint64 {
@@ -6377,7 +6453,7 @@ type Place struct {
 
 func (x *Place) Reset() {
 	*x = Place{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6389,7 +6465,7 @@ func (x *Place) String() string {
 func (*Place) ProtoMessage() {}
 
 func (x *Place) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6402,7 +6478,7 @@ func (x *Place) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Place.ProtoReflect.Descriptor instead.
 func (*Place) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Place) GetName() string {
@@ -6431,7 +6507,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6443,7 +6519,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6456,7 +6532,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Conversations) GetRe() uint64 {
@@ -6517,7 +6593,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6529,7 +6605,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6542,7 +6618,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Conversation) GetRe() uint64 {
@@ -6709,7 +6785,7 @@ type Records struct {
 
 func (x *Records) Reset() {
 	*x = Records{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6721,7 +6797,7 @@ func (x *Records) String() string {
 func (*Records) ProtoMessage() {}
 
 func (x *Records) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6734,7 +6810,7 @@ func (x *Records) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Records.ProtoReflect.Descriptor instead.
 func (*Records) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{74}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Records) GetRe() uint64 {
@@ -6766,7 +6842,7 @@ type RecordSet struct {
 
 func (x *RecordSet) Reset() {
 	*x = RecordSet{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6778,7 +6854,7 @@ func (x *RecordSet) String() string {
 func (*RecordSet) ProtoMessage() {}
 
 func (x *RecordSet) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6791,7 +6867,7 @@ func (x *RecordSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordSet.ProtoReflect.Descriptor instead.
 func (*RecordSet) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{75}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *RecordSet) GetUser() string {
@@ -6853,7 +6929,7 @@ type RecordsChanged struct {
 
 func (x *RecordsChanged) Reset() {
 	*x = RecordsChanged{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6865,7 +6941,7 @@ func (x *RecordsChanged) String() string {
 func (*RecordsChanged) ProtoMessage() {}
 
 func (x *RecordsChanged) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6878,7 +6954,7 @@ func (x *RecordsChanged) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordsChanged.ProtoReflect.Descriptor instead.
 func (*RecordsChanged) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{76}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *RecordsChanged) GetUser() string {
@@ -6907,7 +6983,7 @@ type Bans struct {
 
 func (x *Bans) Reset() {
 	*x = Bans{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6919,7 +6995,7 @@ func (x *Bans) String() string {
 func (*Bans) ProtoMessage() {}
 
 func (x *Bans) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6932,7 +7008,7 @@ func (x *Bans) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bans.ProtoReflect.Descriptor instead.
 func (*Bans) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{77}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Bans) GetRe() uint64 {
@@ -6974,7 +7050,7 @@ type BannedUser struct {
 
 func (x *BannedUser) Reset() {
 	*x = BannedUser{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6986,7 +7062,7 @@ func (x *BannedUser) String() string {
 func (*BannedUser) ProtoMessage() {}
 
 func (x *BannedUser) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6999,7 +7075,7 @@ func (x *BannedUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BannedUser.ProtoReflect.Descriptor instead.
 func (*BannedUser) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{78}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *BannedUser) GetUser() string {
@@ -7035,7 +7111,7 @@ type Rooms struct {
 
 func (x *Rooms) Reset() {
 	*x = Rooms{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7047,7 +7123,7 @@ func (x *Rooms) String() string {
 func (*Rooms) ProtoMessage() {}
 
 func (x *Rooms) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7060,7 +7136,7 @@ func (x *Rooms) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rooms.ProtoReflect.Descriptor instead.
 func (*Rooms) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{79}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Rooms) GetRe() uint64 {
@@ -7106,7 +7182,7 @@ type Room struct {
 
 func (x *Room) Reset() {
 	*x = Room{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7118,7 +7194,7 @@ func (x *Room) String() string {
 func (*Room) ProtoMessage() {}
 
 func (x *Room) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7131,7 +7207,7 @@ func (x *Room) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Room.ProtoReflect.Descriptor instead.
 func (*Room) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{80}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Room) GetId() string {
@@ -7197,7 +7273,7 @@ type Unread struct {
 
 func (x *Unread) Reset() {
 	*x = Unread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7209,7 +7285,7 @@ func (x *Unread) String() string {
 func (*Unread) ProtoMessage() {}
 
 func (x *Unread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7222,7 +7298,7 @@ func (x *Unread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unread.ProtoReflect.Descriptor instead.
 func (*Unread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{81}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Unread) GetMessages() uint64 {
@@ -7278,7 +7354,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7290,7 +7366,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7303,7 +7379,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{82}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Member) GetUser() string {
@@ -7339,7 +7415,7 @@ type Members struct {
 
 func (x *Members) Reset() {
 	*x = Members{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7351,7 +7427,7 @@ func (x *Members) String() string {
 func (*Members) ProtoMessage() {}
 
 func (x *Members) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7364,7 +7440,7 @@ func (x *Members) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Members.ProtoReflect.Descriptor instead.
 func (*Members) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{83}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Members) GetRe() uint64 {
@@ -7421,7 +7497,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7433,7 +7509,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7446,7 +7522,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{84}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Event) GetConv() string {
@@ -7590,7 +7666,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7602,7 +7678,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7615,7 +7691,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{85}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *File) GetId() string {
@@ -7683,7 +7759,7 @@ type Sent struct {
 
 func (x *Sent) Reset() {
 	*x = Sent{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7695,7 +7771,7 @@ func (x *Sent) String() string {
 func (*Sent) ProtoMessage() {}
 
 func (x *Sent) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7708,7 +7784,7 @@ func (x *Sent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sent.ProtoReflect.Descriptor instead.
 func (*Sent) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{86}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Sent) GetRe() uint64 {
@@ -7780,7 +7856,7 @@ type Page struct {
 
 func (x *Page) Reset() {
 	*x = Page{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7792,7 +7868,7 @@ func (x *Page) String() string {
 func (*Page) ProtoMessage() {}
 
 func (x *Page) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7805,7 +7881,7 @@ func (x *Page) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Page.ProtoReflect.Descriptor instead.
 func (*Page) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{87}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Page) GetRe() uint64 {
@@ -7863,7 +7939,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7875,7 +7951,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7888,7 +7964,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{88}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Thread) GetRe() uint64 {
@@ -7987,7 +8063,7 @@ type Preview struct {
 
 func (x *Preview) Reset() {
 	*x = Preview{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7999,7 +8075,7 @@ func (x *Preview) String() string {
 func (*Preview) ProtoMessage() {}
 
 func (x *Preview) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8012,7 +8088,7 @@ func (x *Preview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Preview.ProtoReflect.Descriptor instead.
 func (*Preview) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{89}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Preview) GetId() string {
@@ -8055,7 +8131,7 @@ type Threads struct {
 
 func (x *Threads) Reset() {
 	*x = Threads{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8067,7 +8143,7 @@ func (x *Threads) String() string {
 func (*Threads) ProtoMessage() {}
 
 func (x *Threads) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8080,7 +8156,7 @@ func (x *Threads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Threads.ProtoReflect.Descriptor instead.
 func (*Threads) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{90}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Threads) GetRe() uint64 {
@@ -8123,7 +8199,7 @@ type ThreadMark struct {
 
 func (x *ThreadMark) Reset() {
 	*x = ThreadMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8135,7 +8211,7 @@ func (x *ThreadMark) String() string {
 func (*ThreadMark) ProtoMessage() {}
 
 func (x *ThreadMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8148,7 +8224,7 @@ func (x *ThreadMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadMark.ProtoReflect.Descriptor instead.
 func (*ThreadMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{91}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *ThreadMark) GetConv() string {
@@ -8189,7 +8265,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8201,7 +8277,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8214,7 +8290,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{92}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Gap) GetConv() string {
@@ -8244,7 +8320,7 @@ type MarkNotice struct {
 
 func (x *MarkNotice) Reset() {
 	*x = MarkNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8256,7 +8332,7 @@ func (x *MarkNotice) String() string {
 func (*MarkNotice) ProtoMessage() {}
 
 func (x *MarkNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8269,7 +8345,7 @@ func (x *MarkNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MarkNotice.ProtoReflect.Descriptor instead.
 func (*MarkNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{93}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *MarkNotice) GetConv() string {
@@ -8317,7 +8393,7 @@ type DmSettings struct {
 
 func (x *DmSettings) Reset() {
 	*x = DmSettings{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8329,7 +8405,7 @@ func (x *DmSettings) String() string {
 func (*DmSettings) ProtoMessage() {}
 
 func (x *DmSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8342,7 +8418,7 @@ func (x *DmSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DmSettings.ProtoReflect.Descriptor instead.
 func (*DmSettings) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{94}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *DmSettings) GetLeft() bool {
@@ -8369,7 +8445,7 @@ type MemberMark struct {
 
 func (x *MemberMark) Reset() {
 	*x = MemberMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8381,7 +8457,7 @@ func (x *MemberMark) String() string {
 func (*MemberMark) ProtoMessage() {}
 
 func (x *MemberMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8394,7 +8470,7 @@ func (x *MemberMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberMark.ProtoReflect.Descriptor instead.
 func (*MemberMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{95}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *MemberMark) GetFrom() string {
@@ -8421,7 +8497,7 @@ type TypingNotice struct {
 
 func (x *TypingNotice) Reset() {
 	*x = TypingNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8433,7 +8509,7 @@ func (x *TypingNotice) String() string {
 func (*TypingNotice) ProtoMessage() {}
 
 func (x *TypingNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8446,7 +8522,7 @@ func (x *TypingNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingNotice.ProtoReflect.Descriptor instead.
 func (*TypingNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{96}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *TypingNotice) GetConv() string {
@@ -8476,7 +8552,7 @@ type SignalNotice struct {
 
 func (x *SignalNotice) Reset() {
 	*x = SignalNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8488,7 +8564,7 @@ func (x *SignalNotice) String() string {
 func (*SignalNotice) ProtoMessage() {}
 
 func (x *SignalNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8501,7 +8577,7 @@ func (x *SignalNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignalNotice.ProtoReflect.Descriptor instead.
 func (*SignalNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{97}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *SignalNotice) GetConv() string {
@@ -8551,7 +8627,7 @@ type ICE struct {
 
 func (x *ICE) Reset() {
 	*x = ICE{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8563,7 +8639,7 @@ func (x *ICE) String() string {
 func (*ICE) ProtoMessage() {}
 
 func (x *ICE) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8576,7 +8652,7 @@ func (x *ICE) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ICE.ProtoReflect.Descriptor instead.
 func (*ICE) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{98}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *ICE) GetRe() uint64 {
@@ -8618,7 +8694,7 @@ type ICEServer struct {
 
 func (x *ICEServer) Reset() {
 	*x = ICEServer{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8630,7 +8706,7 @@ func (x *ICEServer) String() string {
 func (*ICEServer) ProtoMessage() {}
 
 func (x *ICEServer) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8643,7 +8719,7 @@ func (x *ICEServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ICEServer.ProtoReflect.Descriptor instead.
 func (*ICEServer) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{99}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *ICEServer) GetUsername() string {
@@ -8679,7 +8755,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8691,7 +8767,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8704,7 +8780,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{100}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Presence) GetUser() string {
@@ -8745,7 +8821,7 @@ type OK struct {
 
 func (x *OK) Reset() {
 	*x = OK{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8757,7 +8833,7 @@ func (x *OK) String() string {
 func (*OK) ProtoMessage() {}
 
 func (x *OK) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8770,7 +8846,7 @@ func (x *OK) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OK.ProtoReflect.Descriptor instead.
 func (*OK) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{101}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *OK) GetRe() uint64 {
@@ -8800,7 +8876,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8812,7 +8888,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8825,7 +8901,7 @@ func (x *Error) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Error.ProtoReflect.Descriptor instead.
 func (*Error) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{102}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Error) GetRe() uint64 {
@@ -8874,7 +8950,7 @@ type Goaway struct {
 
 func (x *Goaway) Reset() {
 	*x = Goaway{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8886,7 +8962,7 @@ func (x *Goaway) String() string {
 func (*Goaway) ProtoMessage() {}
 
 func (x *Goaway) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8899,7 +8975,7 @@ func (x *Goaway) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goaway.ProtoReflect.Descriptor instead.
 func (*Goaway) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{103}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Goaway) GetReason() string {
@@ -8932,7 +9008,7 @@ type Outage struct {
 
 func (x *Outage) Reset() {
 	*x = Outage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8944,7 +9020,7 @@ func (x *Outage) String() string {
 func (*Outage) ProtoMessage() {}
 
 func (x *Outage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8957,7 +9033,7 @@ func (x *Outage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outage.ProtoReflect.Descriptor instead.
 func (*Outage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{104}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Outage) GetConvs() []string {
@@ -8971,7 +9047,7 @@ var File_edge_wire_wirepb_wire_proto protoreflect.FileDescriptor
 
 const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
-	"\x1bedge/wire/wirepb/wire.proto\x12\x10parley.client.v1\"\xf3\x16\n" +
+	"\x1bedge/wire/wirepb/wire.proto\x12\x10parley.client.v1\"\xaf\x17\n" +
 	"\n" +
 	"FromClient\x12/\n" +
 	"\x05hello\x18\x01 \x01(\v2\x17.parley.client.v1.HelloH\x00R\x05hello\x12,\n" +
@@ -9015,6 +9091,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\tlist_bots\x18\xcb\x02 \x01(\v2\x1a.parley.client.v1.ListBotsH\x00R\blistBots\x12=\n" +
 	"\n" +
 	"remove_bot\x18\xcc\x02 \x01(\v2\x1b.parley.client.v1.RemoveBotH\x00R\tremoveBot\x12:\n" +
+	"\trenew_bot\x18\xe2\x13 \x01(\v2\x1a.parley.client.v1.RenewBotH\x00R\brenewBot\x12:\n" +
 	"\troom_bots\x18\xf4\r \x01(\v2\x1a.parley.client.v1.RoomBotsH\x00R\broomBots\x12=\n" +
 	"\n" +
 	"revoke_bot\x18\xf5\r \x01(\v2\x1b.parley.client.v1.RevokeBotH\x00R\trevokeBot\x121\n" +
@@ -9339,7 +9416,10 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\a_accessB\b\n" +
 	"\x06_adopt\"\x1a\n" +
 	"\bListBots\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\x04R\x02id\"/\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\".\n" +
+	"\bRenewBot\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\"/\n" +
 	"\tRemoveBot\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\"S\n" +
@@ -9547,7 +9627,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\vInvitations\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12>\n" +
 	"\vinvitations\x18\x02 \x03(\v2\x1c.parley.client.v1.InvitationR\vinvitations\x12 \n" +
-	"\vunreachable\x18\x03 \x03(\tR\vunreachable\"\xef\x01\n" +
+	"\vunreachable\x18\x03 \x03(\tR\vunreachable\"\xa1\x02\n" +
 	"\x03Bot\x12\x13\n" +
 	"\x02re\x18\x01 \x01(\x04H\x00R\x02re\x88\x01\x01\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -9556,11 +9636,14 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x05convs\x18\x05 \x03(\tR\x05convs\x12\x1b\n" +
 	"\x06access\x18\x06 \x01(\tH\x02R\x06access\x88\x01\x01\x12\x18\n" +
 	"\acreated\x18\a \x01(\x04R\acreated\x12\x1c\n" +
-	"\x06shared\x18\xf4\r \x01(\bH\x03R\x06shared\x88\x01\x01B\x05\n" +
+	"\x06shared\x18\xf4\r \x01(\bH\x03R\x06shared\x88\x01\x01\x12\"\n" +
+	"\tsuspended\x18\xe2\x13 \x01(\bH\x04R\tsuspended\x88\x01\x01B\x05\n" +
 	"\x03_reB\b\n" +
 	"\x06_tokenB\t\n" +
 	"\a_accessB\t\n" +
-	"\a_shared\"d\n" +
+	"\a_sharedB\f\n" +
+	"\n" +
+	"_suspended\"d\n" +
 	"\x04Bots\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12)\n" +
 	"\x04bots\x18\x02 \x03(\v2\x15.parley.client.v1.BotR\x04bots\x12\x18\n" +
@@ -9931,7 +10014,7 @@ func file_edge_wire_wirepb_wire_proto_rawDescGZIP() []byte {
 	return file_edge_wire_wirepb_wire_proto_rawDescData
 }
 
-var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 105)
+var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 106)
 var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*FromClient)(nil),       // 0: parley.client.v1.FromClient
 	(*FromServer)(nil),       // 1: parley.client.v1.FromServer
@@ -9973,71 +10056,72 @@ var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*RegionRTT)(nil),        // 37: parley.client.v1.RegionRTT
 	(*AddBot)(nil),           // 38: parley.client.v1.AddBot
 	(*ListBots)(nil),         // 39: parley.client.v1.ListBots
-	(*RemoveBot)(nil),        // 40: parley.client.v1.RemoveBot
-	(*RoomBots)(nil),         // 41: parley.client.v1.RoomBots
-	(*RevokeBot)(nil),        // 42: parley.client.v1.RevokeBot
-	(*SetProfile)(nil),       // 43: parley.client.v1.SetProfile
-	(*Find)(nil),             // 44: parley.client.v1.Find
-	(*Invite)(nil),           // 45: parley.client.v1.Invite
-	(*Uninvite)(nil),         // 46: parley.client.v1.Uninvite
-	(*Join)(nil),             // 47: parley.client.v1.Join
-	(*Search)(nil),           // 48: parley.client.v1.Search
-	(*ListActivity)(nil),     // 49: parley.client.v1.ListActivity
-	(*Push)(nil),             // 50: parley.client.v1.Push
-	(*PushSubscription)(nil), // 51: parley.client.v1.PushSubscription
-	(*PushKeys)(nil),         // 52: parley.client.v1.PushKeys
-	(*Unpush)(nil),           // 53: parley.client.v1.Unpush
-	(*Notify)(nil),           // 54: parley.client.v1.Notify
-	(*QuietHours)(nil),       // 55: parley.client.v1.QuietHours
-	(*Activity)(nil),         // 56: parley.client.v1.Activity
-	(*ActivityItem)(nil),     // 57: parley.client.v1.ActivityItem
-	(*Found)(nil),            // 58: parley.client.v1.Found
-	(*FoundMessage)(nil),     // 59: parley.client.v1.FoundMessage
-	(*Span)(nil),             // 60: parley.client.v1.Span
-	(*Notifications)(nil),    // 61: parley.client.v1.Notifications
-	(*LevelOfConv)(nil),      // 62: parley.client.v1.LevelOfConv
-	(*Profile)(nil),          // 63: parley.client.v1.Profile
-	(*Profiles)(nil),         // 64: parley.client.v1.Profiles
-	(*Invitation)(nil),       // 65: parley.client.v1.Invitation
-	(*Invitations)(nil),      // 66: parley.client.v1.Invitations
-	(*Bot)(nil),              // 67: parley.client.v1.Bot
-	(*Bots)(nil),             // 68: parley.client.v1.Bots
-	(*Welcome)(nil),          // 69: parley.client.v1.Welcome
-	(*Limits)(nil),           // 70: parley.client.v1.Limits
-	(*Place)(nil),            // 71: parley.client.v1.Place
-	(*Conversations)(nil),    // 72: parley.client.v1.Conversations
-	(*Conversation)(nil),     // 73: parley.client.v1.Conversation
-	(*Records)(nil),          // 74: parley.client.v1.Records
-	(*RecordSet)(nil),        // 75: parley.client.v1.RecordSet
-	(*RecordsChanged)(nil),   // 76: parley.client.v1.RecordsChanged
-	(*Bans)(nil),             // 77: parley.client.v1.Bans
-	(*BannedUser)(nil),       // 78: parley.client.v1.BannedUser
-	(*Rooms)(nil),            // 79: parley.client.v1.Rooms
-	(*Room)(nil),             // 80: parley.client.v1.Room
-	(*Unread)(nil),           // 81: parley.client.v1.Unread
-	(*Member)(nil),           // 82: parley.client.v1.Member
-	(*Members)(nil),          // 83: parley.client.v1.Members
-	(*Event)(nil),            // 84: parley.client.v1.Event
-	(*File)(nil),             // 85: parley.client.v1.File
-	(*Sent)(nil),             // 86: parley.client.v1.Sent
-	(*Page)(nil),             // 87: parley.client.v1.Page
-	(*Thread)(nil),           // 88: parley.client.v1.Thread
-	(*Preview)(nil),          // 89: parley.client.v1.Preview
-	(*Threads)(nil),          // 90: parley.client.v1.Threads
-	(*ThreadMark)(nil),       // 91: parley.client.v1.ThreadMark
-	(*Gap)(nil),              // 92: parley.client.v1.Gap
-	(*MarkNotice)(nil),       // 93: parley.client.v1.MarkNotice
-	(*DmSettings)(nil),       // 94: parley.client.v1.DmSettings
-	(*MemberMark)(nil),       // 95: parley.client.v1.MemberMark
-	(*TypingNotice)(nil),     // 96: parley.client.v1.TypingNotice
-	(*SignalNotice)(nil),     // 97: parley.client.v1.SignalNotice
-	(*ICE)(nil),              // 98: parley.client.v1.ICE
-	(*ICEServer)(nil),        // 99: parley.client.v1.ICEServer
-	(*Presence)(nil),         // 100: parley.client.v1.Presence
-	(*OK)(nil),               // 101: parley.client.v1.OK
-	(*Error)(nil),            // 102: parley.client.v1.Error
-	(*Goaway)(nil),           // 103: parley.client.v1.Goaway
-	(*Outage)(nil),           // 104: parley.client.v1.Outage
+	(*RenewBot)(nil),         // 40: parley.client.v1.RenewBot
+	(*RemoveBot)(nil),        // 41: parley.client.v1.RemoveBot
+	(*RoomBots)(nil),         // 42: parley.client.v1.RoomBots
+	(*RevokeBot)(nil),        // 43: parley.client.v1.RevokeBot
+	(*SetProfile)(nil),       // 44: parley.client.v1.SetProfile
+	(*Find)(nil),             // 45: parley.client.v1.Find
+	(*Invite)(nil),           // 46: parley.client.v1.Invite
+	(*Uninvite)(nil),         // 47: parley.client.v1.Uninvite
+	(*Join)(nil),             // 48: parley.client.v1.Join
+	(*Search)(nil),           // 49: parley.client.v1.Search
+	(*ListActivity)(nil),     // 50: parley.client.v1.ListActivity
+	(*Push)(nil),             // 51: parley.client.v1.Push
+	(*PushSubscription)(nil), // 52: parley.client.v1.PushSubscription
+	(*PushKeys)(nil),         // 53: parley.client.v1.PushKeys
+	(*Unpush)(nil),           // 54: parley.client.v1.Unpush
+	(*Notify)(nil),           // 55: parley.client.v1.Notify
+	(*QuietHours)(nil),       // 56: parley.client.v1.QuietHours
+	(*Activity)(nil),         // 57: parley.client.v1.Activity
+	(*ActivityItem)(nil),     // 58: parley.client.v1.ActivityItem
+	(*Found)(nil),            // 59: parley.client.v1.Found
+	(*FoundMessage)(nil),     // 60: parley.client.v1.FoundMessage
+	(*Span)(nil),             // 61: parley.client.v1.Span
+	(*Notifications)(nil),    // 62: parley.client.v1.Notifications
+	(*LevelOfConv)(nil),      // 63: parley.client.v1.LevelOfConv
+	(*Profile)(nil),          // 64: parley.client.v1.Profile
+	(*Profiles)(nil),         // 65: parley.client.v1.Profiles
+	(*Invitation)(nil),       // 66: parley.client.v1.Invitation
+	(*Invitations)(nil),      // 67: parley.client.v1.Invitations
+	(*Bot)(nil),              // 68: parley.client.v1.Bot
+	(*Bots)(nil),             // 69: parley.client.v1.Bots
+	(*Welcome)(nil),          // 70: parley.client.v1.Welcome
+	(*Limits)(nil),           // 71: parley.client.v1.Limits
+	(*Place)(nil),            // 72: parley.client.v1.Place
+	(*Conversations)(nil),    // 73: parley.client.v1.Conversations
+	(*Conversation)(nil),     // 74: parley.client.v1.Conversation
+	(*Records)(nil),          // 75: parley.client.v1.Records
+	(*RecordSet)(nil),        // 76: parley.client.v1.RecordSet
+	(*RecordsChanged)(nil),   // 77: parley.client.v1.RecordsChanged
+	(*Bans)(nil),             // 78: parley.client.v1.Bans
+	(*BannedUser)(nil),       // 79: parley.client.v1.BannedUser
+	(*Rooms)(nil),            // 80: parley.client.v1.Rooms
+	(*Room)(nil),             // 81: parley.client.v1.Room
+	(*Unread)(nil),           // 82: parley.client.v1.Unread
+	(*Member)(nil),           // 83: parley.client.v1.Member
+	(*Members)(nil),          // 84: parley.client.v1.Members
+	(*Event)(nil),            // 85: parley.client.v1.Event
+	(*File)(nil),             // 86: parley.client.v1.File
+	(*Sent)(nil),             // 87: parley.client.v1.Sent
+	(*Page)(nil),             // 88: parley.client.v1.Page
+	(*Thread)(nil),           // 89: parley.client.v1.Thread
+	(*Preview)(nil),          // 90: parley.client.v1.Preview
+	(*Threads)(nil),          // 91: parley.client.v1.Threads
+	(*ThreadMark)(nil),       // 92: parley.client.v1.ThreadMark
+	(*Gap)(nil),              // 93: parley.client.v1.Gap
+	(*MarkNotice)(nil),       // 94: parley.client.v1.MarkNotice
+	(*DmSettings)(nil),       // 95: parley.client.v1.DmSettings
+	(*MemberMark)(nil),       // 96: parley.client.v1.MemberMark
+	(*TypingNotice)(nil),     // 97: parley.client.v1.TypingNotice
+	(*SignalNotice)(nil),     // 98: parley.client.v1.SignalNotice
+	(*ICE)(nil),              // 99: parley.client.v1.ICE
+	(*ICEServer)(nil),        // 100: parley.client.v1.ICEServer
+	(*Presence)(nil),         // 101: parley.client.v1.Presence
+	(*OK)(nil),               // 102: parley.client.v1.OK
+	(*Error)(nil),            // 103: parley.client.v1.Error
+	(*Goaway)(nil),           // 104: parley.client.v1.Goaway
+	(*Outage)(nil),           // 105: parley.client.v1.Outage
 }
 var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	2,   // 0: parley.client.v1.FromClient.hello:type_name -> parley.client.v1.Hello
@@ -10073,109 +10157,110 @@ var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	10,  // 30: parley.client.v1.FromClient.unblock:type_name -> parley.client.v1.Info
 	38,  // 31: parley.client.v1.FromClient.add_bot:type_name -> parley.client.v1.AddBot
 	39,  // 32: parley.client.v1.FromClient.list_bots:type_name -> parley.client.v1.ListBots
-	40,  // 33: parley.client.v1.FromClient.remove_bot:type_name -> parley.client.v1.RemoveBot
-	41,  // 34: parley.client.v1.FromClient.room_bots:type_name -> parley.client.v1.RoomBots
-	42,  // 35: parley.client.v1.FromClient.revoke_bot:type_name -> parley.client.v1.RevokeBot
-	7,   // 36: parley.client.v1.FromClient.file:type_name -> parley.client.v1.OpenFile
-	43,  // 37: parley.client.v1.FromClient.profile:type_name -> parley.client.v1.SetProfile
-	34,  // 38: parley.client.v1.FromClient.users:type_name -> parley.client.v1.Watch
-	44,  // 39: parley.client.v1.FromClient.find:type_name -> parley.client.v1.Find
-	19,  // 40: parley.client.v1.FromClient.add_records:type_name -> parley.client.v1.AddRecords
-	20,  // 41: parley.client.v1.FromClient.records:type_name -> parley.client.v1.GetRecords
-	45,  // 42: parley.client.v1.FromClient.invite:type_name -> parley.client.v1.Invite
-	10,  // 43: parley.client.v1.FromClient.invitations:type_name -> parley.client.v1.Info
-	46,  // 44: parley.client.v1.FromClient.uninvite:type_name -> parley.client.v1.Uninvite
-	47,  // 45: parley.client.v1.FromClient.join:type_name -> parley.client.v1.Join
-	48,  // 46: parley.client.v1.FromClient.search:type_name -> parley.client.v1.Search
-	49,  // 47: parley.client.v1.FromClient.activity:type_name -> parley.client.v1.ListActivity
-	50,  // 48: parley.client.v1.FromClient.push:type_name -> parley.client.v1.Push
-	53,  // 49: parley.client.v1.FromClient.unpush:type_name -> parley.client.v1.Unpush
-	54,  // 50: parley.client.v1.FromClient.notify:type_name -> parley.client.v1.Notify
-	16,  // 51: parley.client.v1.FromClient.topic:type_name -> parley.client.v1.Topic
-	24,  // 52: parley.client.v1.FromClient.pin:type_name -> parley.client.v1.Pin
-	24,  // 53: parley.client.v1.FromClient.unpin:type_name -> parley.client.v1.Pin
-	25,  // 54: parley.client.v1.FromClient.pins:type_name -> parley.client.v1.Pins
-	69,  // 55: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
-	72,  // 56: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
-	73,  // 57: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
-	83,  // 58: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
-	77,  // 59: parley.client.v1.FromServer.bans:type_name -> parley.client.v1.Bans
-	79,  // 60: parley.client.v1.FromServer.rooms:type_name -> parley.client.v1.Rooms
-	84,  // 61: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
-	86,  // 62: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
-	87,  // 63: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
-	92,  // 64: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
-	93,  // 65: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
-	88,  // 66: parley.client.v1.FromServer.thread:type_name -> parley.client.v1.Thread
-	90,  // 67: parley.client.v1.FromServer.threads:type_name -> parley.client.v1.Threads
-	91,  // 68: parley.client.v1.FromServer.thread_mark:type_name -> parley.client.v1.ThreadMark
-	96,  // 69: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
-	97,  // 70: parley.client.v1.FromServer.signal:type_name -> parley.client.v1.SignalNotice
-	98,  // 71: parley.client.v1.FromServer.ice:type_name -> parley.client.v1.ICE
-	100, // 72: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
-	101, // 73: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
-	101, // 74: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
-	102, // 75: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
-	103, // 76: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
-	104, // 77: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
-	67,  // 78: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
-	68,  // 79: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
-	63,  // 80: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
-	64,  // 81: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
-	74,  // 82: parley.client.v1.FromServer.records:type_name -> parley.client.v1.Records
-	76,  // 83: parley.client.v1.FromServer.records_changed:type_name -> parley.client.v1.RecordsChanged
-	65,  // 84: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
-	66,  // 85: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
-	58,  // 86: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
-	56,  // 87: parley.client.v1.FromServer.activity:type_name -> parley.client.v1.Activity
-	61,  // 88: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
-	3,   // 89: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
-	6,   // 90: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
-	5,   // 91: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
-	21,  // 92: parley.client.v1.GetRecords.sets:type_name -> parley.client.v1.RecordQuery
-	37,  // 93: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
-	36,  // 94: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
-	51,  // 95: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
-	52,  // 96: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
-	55,  // 97: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
-	57,  // 98: parley.client.v1.Activity.items:type_name -> parley.client.v1.ActivityItem
-	84,  // 99: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
-	84,  // 100: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
-	59,  // 101: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
-	84,  // 102: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
-	60,  // 103: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
-	62,  // 104: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
-	55,  // 105: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
-	63,  // 106: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
-	65,  // 107: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
-	67,  // 108: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
-	73,  // 109: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
-	70,  // 110: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
-	71,  // 111: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
-	73,  // 112: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
-	82,  // 113: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
-	84,  // 114: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
-	84,  // 115: parley.client.v1.Conversation.last_in_room:type_name -> parley.client.v1.Event
-	81,  // 116: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
-	75,  // 117: parley.client.v1.Records.sets:type_name -> parley.client.v1.RecordSet
-	78,  // 118: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
-	80,  // 119: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
-	82,  // 120: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
-	85,  // 121: parley.client.v1.Event.files:type_name -> parley.client.v1.File
-	84,  // 122: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
-	88,  // 123: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
-	89,  // 124: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
-	89,  // 125: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
-	88,  // 126: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
-	95,  // 127: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
-	94,  // 128: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
-	99,  // 129: parley.client.v1.ICE.servers:type_name -> parley.client.v1.ICEServer
-	71,  // 130: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
-	131, // [131:131] is the sub-list for method output_type
-	131, // [131:131] is the sub-list for method input_type
-	131, // [131:131] is the sub-list for extension type_name
-	131, // [131:131] is the sub-list for extension extendee
-	0,   // [0:131] is the sub-list for field type_name
+	41,  // 33: parley.client.v1.FromClient.remove_bot:type_name -> parley.client.v1.RemoveBot
+	40,  // 34: parley.client.v1.FromClient.renew_bot:type_name -> parley.client.v1.RenewBot
+	42,  // 35: parley.client.v1.FromClient.room_bots:type_name -> parley.client.v1.RoomBots
+	43,  // 36: parley.client.v1.FromClient.revoke_bot:type_name -> parley.client.v1.RevokeBot
+	7,   // 37: parley.client.v1.FromClient.file:type_name -> parley.client.v1.OpenFile
+	44,  // 38: parley.client.v1.FromClient.profile:type_name -> parley.client.v1.SetProfile
+	34,  // 39: parley.client.v1.FromClient.users:type_name -> parley.client.v1.Watch
+	45,  // 40: parley.client.v1.FromClient.find:type_name -> parley.client.v1.Find
+	19,  // 41: parley.client.v1.FromClient.add_records:type_name -> parley.client.v1.AddRecords
+	20,  // 42: parley.client.v1.FromClient.records:type_name -> parley.client.v1.GetRecords
+	46,  // 43: parley.client.v1.FromClient.invite:type_name -> parley.client.v1.Invite
+	10,  // 44: parley.client.v1.FromClient.invitations:type_name -> parley.client.v1.Info
+	47,  // 45: parley.client.v1.FromClient.uninvite:type_name -> parley.client.v1.Uninvite
+	48,  // 46: parley.client.v1.FromClient.join:type_name -> parley.client.v1.Join
+	49,  // 47: parley.client.v1.FromClient.search:type_name -> parley.client.v1.Search
+	50,  // 48: parley.client.v1.FromClient.activity:type_name -> parley.client.v1.ListActivity
+	51,  // 49: parley.client.v1.FromClient.push:type_name -> parley.client.v1.Push
+	54,  // 50: parley.client.v1.FromClient.unpush:type_name -> parley.client.v1.Unpush
+	55,  // 51: parley.client.v1.FromClient.notify:type_name -> parley.client.v1.Notify
+	16,  // 52: parley.client.v1.FromClient.topic:type_name -> parley.client.v1.Topic
+	24,  // 53: parley.client.v1.FromClient.pin:type_name -> parley.client.v1.Pin
+	24,  // 54: parley.client.v1.FromClient.unpin:type_name -> parley.client.v1.Pin
+	25,  // 55: parley.client.v1.FromClient.pins:type_name -> parley.client.v1.Pins
+	70,  // 56: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
+	73,  // 57: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
+	74,  // 58: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
+	84,  // 59: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
+	78,  // 60: parley.client.v1.FromServer.bans:type_name -> parley.client.v1.Bans
+	80,  // 61: parley.client.v1.FromServer.rooms:type_name -> parley.client.v1.Rooms
+	85,  // 62: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
+	87,  // 63: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
+	88,  // 64: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
+	93,  // 65: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
+	94,  // 66: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
+	89,  // 67: parley.client.v1.FromServer.thread:type_name -> parley.client.v1.Thread
+	91,  // 68: parley.client.v1.FromServer.threads:type_name -> parley.client.v1.Threads
+	92,  // 69: parley.client.v1.FromServer.thread_mark:type_name -> parley.client.v1.ThreadMark
+	97,  // 70: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
+	98,  // 71: parley.client.v1.FromServer.signal:type_name -> parley.client.v1.SignalNotice
+	99,  // 72: parley.client.v1.FromServer.ice:type_name -> parley.client.v1.ICE
+	101, // 73: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
+	102, // 74: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
+	102, // 75: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
+	103, // 76: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
+	104, // 77: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
+	105, // 78: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
+	68,  // 79: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
+	69,  // 80: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
+	64,  // 81: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
+	65,  // 82: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
+	75,  // 83: parley.client.v1.FromServer.records:type_name -> parley.client.v1.Records
+	77,  // 84: parley.client.v1.FromServer.records_changed:type_name -> parley.client.v1.RecordsChanged
+	66,  // 85: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
+	67,  // 86: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
+	59,  // 87: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
+	57,  // 88: parley.client.v1.FromServer.activity:type_name -> parley.client.v1.Activity
+	62,  // 89: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
+	3,   // 90: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
+	6,   // 91: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
+	5,   // 92: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
+	21,  // 93: parley.client.v1.GetRecords.sets:type_name -> parley.client.v1.RecordQuery
+	37,  // 94: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
+	36,  // 95: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
+	52,  // 96: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
+	53,  // 97: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
+	56,  // 98: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
+	58,  // 99: parley.client.v1.Activity.items:type_name -> parley.client.v1.ActivityItem
+	85,  // 100: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
+	85,  // 101: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
+	60,  // 102: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
+	85,  // 103: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
+	61,  // 104: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
+	63,  // 105: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
+	56,  // 106: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
+	64,  // 107: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
+	66,  // 108: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
+	68,  // 109: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
+	74,  // 110: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
+	71,  // 111: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
+	72,  // 112: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
+	74,  // 113: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
+	83,  // 114: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
+	85,  // 115: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
+	85,  // 116: parley.client.v1.Conversation.last_in_room:type_name -> parley.client.v1.Event
+	82,  // 117: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
+	76,  // 118: parley.client.v1.Records.sets:type_name -> parley.client.v1.RecordSet
+	79,  // 119: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
+	81,  // 120: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
+	83,  // 121: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
+	86,  // 122: parley.client.v1.Event.files:type_name -> parley.client.v1.File
+	85,  // 123: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
+	89,  // 124: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
+	90,  // 125: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
+	90,  // 126: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
+	89,  // 127: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
+	96,  // 128: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
+	95,  // 129: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
+	100, // 130: parley.client.v1.ICE.servers:type_name -> parley.client.v1.ICEServer
+	72,  // 131: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
+	132, // [132:132] is the sub-list for method output_type
+	132, // [132:132] is the sub-list for method input_type
+	132, // [132:132] is the sub-list for extension type_name
+	132, // [132:132] is the sub-list for extension extendee
+	0,   // [0:132] is the sub-list for field type_name
 }
 
 func init() { file_edge_wire_wirepb_wire_proto_init() }
@@ -10218,6 +10303,7 @@ func file_edge_wire_wirepb_wire_proto_init() {
 		(*FromClient_AddBot)(nil),
 		(*FromClient_ListBots)(nil),
 		(*FromClient_RemoveBot)(nil),
+		(*FromClient_RenewBot)(nil),
 		(*FromClient_RoomBots)(nil),
 		(*FromClient_RevokeBot)(nil),
 		(*FromClient_File)(nil),
@@ -10298,54 +10384,54 @@ func file_edge_wire_wirepb_wire_proto_init() {
 	file_edge_wire_wirepb_wire_proto_msgTypes[35].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[36].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[38].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[41].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[43].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[42].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[44].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[45].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[48].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[46].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[49].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[50].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[54].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[51].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[55].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[56].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[57].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[58].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[61].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[63].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[59].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[62].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[64].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[65].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[67].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[66].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[68].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[69].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[70].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[72].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[71].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[73].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[75].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[74].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[76].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[79].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[77].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[80].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[81].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[82].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[84].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[83].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[85].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[86].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[88].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[87].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[89].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[90].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[91].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[93].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[97].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[92].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[94].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[98].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[100].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[99].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[101].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[102].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[103].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_edge_wire_wirepb_wire_proto_rawDesc), len(file_edge_wire_wirepb_wire_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   105,
+			NumMessages:   106,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -471,8 +471,9 @@ type Warrant struct {
 	Origin string                 `protobuf:"bytes,1,opt,name=origin,proto3" json:"origin,omitempty"` // of the log that has written the grant; set by the state
 	Basis  *Basis                 `protobuf:"bytes,2,opt,name=basis,proto3" json:"basis,omitempty"`   // set by the state
 	// Unless the basis is an administrator's, the grant rests on the token of the request.
-	TokenId       string `protobuf:"bytes,3,opt,name=token_id,json=tokenId,proto3" json:"token_id,omitempty"`
-	Issued        int64  `protobuf:"varint,4,opt,name=issued,proto3" json:"issued,omitempty"` // Unix seconds
+	TokenId       string       `protobuf:"bytes,3,opt,name=token_id,json=tokenId,proto3" json:"token_id,omitempty"`
+	Issued        int64        `protobuf:"varint,4,opt,name=issued,proto3" json:"issued,omitempty"` // Unix seconds
+	Epoch         *AccessEpoch `protobuf:"bytes,2530,opt,name=epoch,proto3" json:"epoch,omitempty"` // of the token's user or, for a bot's token, of its creator
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -535,6 +536,74 @@ func (x *Warrant) GetIssued() int64 {
 	return 0
 }
 
+func (x *Warrant) GetEpoch() *AccessEpoch {
+	if x != nil {
+		return x.Epoch
+	}
+	return nil
+}
+
+// AccessEpoch is the time between two sign-outs of all of a user's devices. See state/epochs.go.
+type AccessEpoch struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Claim         []byte                 `protobuf:"bytes,1,opt,name=claim,proto3" json:"claim,omitempty"`                        // as in Login
+	Erased        int64                  `protobuf:"varint,2,opt,name=erased,proto3" json:"erased,omitempty"`                     // likewise
+	SignOuts      int64                  `protobuf:"varint,3,opt,name=sign_outs,json=signOuts,proto3" json:"sign_outs,omitempty"` // as in LoginField
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AccessEpoch) Reset() {
+	*x = AccessEpoch{}
+	mi := &file_region_commitlog_logpb_decision_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AccessEpoch) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AccessEpoch) ProtoMessage() {}
+
+func (x *AccessEpoch) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_decision_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AccessEpoch.ProtoReflect.Descriptor instead.
+func (*AccessEpoch) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_decision_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *AccessEpoch) GetClaim() []byte {
+	if x != nil {
+		return x.Claim
+	}
+	return nil
+}
+
+func (x *AccessEpoch) GetErased() int64 {
+	if x != nil {
+		return x.Erased
+	}
+	return 0
+}
+
+func (x *AccessEpoch) GetSignOuts() int64 {
+	if x != nil {
+		return x.SignOuts
+	}
+	return 0
+}
+
 var File_region_commitlog_logpb_decision_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_decision_proto_rawDesc = "" +
@@ -576,12 +645,17 @@ const file_region_commitlog_logpb_decision_proto_rawDesc = "" +
 	"\bwas_held\x18\x04 \x01(\bR\awasHeld\x12\x17\n" +
 	"\ais_void\x18\x05 \x01(\bR\x06isVoid\x12\x1d\n" +
 	"\n" +
-	"stays_void\x18\x06 \x01(\bR\tstaysVoid\"\x80\x01\n" +
+	"stays_void\x18\x06 \x01(\bR\tstaysVoid\"\xb3\x01\n" +
 	"\aWarrant\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12*\n" +
 	"\x05basis\x18\x02 \x01(\v2\x14.parley.log.v1.BasisR\x05basis\x12\x19\n" +
 	"\btoken_id\x18\x03 \x01(\tR\atokenId\x12\x16\n" +
-	"\x06issued\x18\x04 \x01(\x03R\x06issued*\xe5\x01\n" +
+	"\x06issued\x18\x04 \x01(\x03R\x06issued\x121\n" +
+	"\x05epoch\x18\xe2\x13 \x01(\v2\x1a.parley.log.v1.AccessEpochR\x05epoch\"X\n" +
+	"\vAccessEpoch\x12\x14\n" +
+	"\x05claim\x18\x01 \x01(\fR\x05claim\x12\x16\n" +
+	"\x06erased\x18\x02 \x01(\x03R\x06erased\x12\x1b\n" +
+	"\tsign_outs\x18\x03 \x01(\x03R\bsignOuts*\xe5\x01\n" +
 	"\x05Right\x12\x0e\n" +
 	"\n" +
 	"MEMBERSHIP\x10\x00\x12\r\n" +
@@ -610,7 +684,7 @@ func file_region_commitlog_logpb_decision_proto_rawDescGZIP() []byte {
 }
 
 var file_region_commitlog_logpb_decision_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_region_commitlog_logpb_decision_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
+var file_region_commitlog_logpb_decision_proto_msgTypes = make([]protoimpl.MessageInfo, 5)
 var file_region_commitlog_logpb_decision_proto_goTypes = []any{
 	(Right)(0),          // 0: parley.log.v1.Right
 	(Basis_Rank)(0),     // 1: parley.log.v1.Basis.Rank
@@ -618,26 +692,28 @@ var file_region_commitlog_logpb_decision_proto_goTypes = []any{
 	(*Basis)(nil),       // 3: parley.log.v1.Basis
 	(*RightChange)(nil), // 4: parley.log.v1.RightChange
 	(*Warrant)(nil),     // 5: parley.log.v1.Warrant
-	(*Pos)(nil),         // 6: parley.log.v1.Pos
-	(*Place)(nil),       // 7: parley.log.v1.Place
+	(*AccessEpoch)(nil), // 6: parley.log.v1.AccessEpoch
+	(*Pos)(nil),         // 7: parley.log.v1.Pos
+	(*Place)(nil),       // 8: parley.log.v1.Place
 }
 var file_region_commitlog_logpb_decision_proto_depIdxs = []int32{
-	6,  // 0: parley.log.v1.Decision.seen:type_name -> parley.log.v1.Pos
+	7,  // 0: parley.log.v1.Decision.seen:type_name -> parley.log.v1.Pos
 	3,  // 1: parley.log.v1.Decision.basis:type_name -> parley.log.v1.Basis
 	4,  // 2: parley.log.v1.Decision.changes:type_name -> parley.log.v1.RightChange
-	6,  // 3: parley.log.v1.Decision.rows:type_name -> parley.log.v1.Pos
+	7,  // 3: parley.log.v1.Decision.rows:type_name -> parley.log.v1.Pos
 	1,  // 4: parley.log.v1.Basis.rank:type_name -> parley.log.v1.Basis.Rank
-	6,  // 5: parley.log.v1.Basis.account_seen:type_name -> parley.log.v1.Pos
-	6,  // 6: parley.log.v1.Basis.deactivation:type_name -> parley.log.v1.Pos
+	7,  // 5: parley.log.v1.Basis.account_seen:type_name -> parley.log.v1.Pos
+	7,  // 6: parley.log.v1.Basis.deactivation:type_name -> parley.log.v1.Pos
 	4,  // 7: parley.log.v1.Basis.unchanged:type_name -> parley.log.v1.RightChange
-	7,  // 8: parley.log.v1.Basis.seniorities:type_name -> parley.log.v1.Place
+	8,  // 8: parley.log.v1.Basis.seniorities:type_name -> parley.log.v1.Place
 	0,  // 9: parley.log.v1.RightChange.right:type_name -> parley.log.v1.Right
 	3,  // 10: parley.log.v1.Warrant.basis:type_name -> parley.log.v1.Basis
-	11, // [11:11] is the sub-list for method output_type
-	11, // [11:11] is the sub-list for method input_type
-	11, // [11:11] is the sub-list for extension type_name
-	11, // [11:11] is the sub-list for extension extendee
-	0,  // [0:11] is the sub-list for field type_name
+	6,  // 11: parley.log.v1.Warrant.epoch:type_name -> parley.log.v1.AccessEpoch
+	12, // [12:12] is the sub-list for method output_type
+	12, // [12:12] is the sub-list for method input_type
+	12, // [12:12] is the sub-list for extension type_name
+	12, // [12:12] is the sub-list for extension extendee
+	0,  // [0:12] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_decision_proto_init() }
@@ -652,7 +728,7 @@ func file_region_commitlog_logpb_decision_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_decision_proto_rawDesc), len(file_region_commitlog_logpb_decision_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   4,
+			NumMessages:   5,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -2117,6 +2117,7 @@ type Command struct {
 	Failover            *Failover              `protobuf:"bytes,280,opt,name=failover,proto3" json:"failover,omitempty"`                                                  // from version 3 on
 	PutAccount          *Account               `protobuf:"bytes,820,opt,name=put_account,json=putAccount,proto3" json:"put_account,omitempty"`                            // from version 4 on
 	PutBot              *Bot                   `protobuf:"bytes,330,opt,name=put_bot,json=putBot,proto3" json:"put_bot,omitempty"`                                        // from version 3 on; without a hash it removes the bot
+	RenewBot            *Bot                   `protobuf:"bytes,2530,opt,name=renew_bot,json=renewBot,proto3" json:"renew_bot,omitempty"`                                 // from version 5 on; gives a suspended bot a new hash, created and warrant
 	RemovedFiles        []string               `protobuf:"bytes,370,rep,name=removed_files,json=removedFiles,proto3" json:"removed_files,omitempty"`                      // from version 3 on: deleted files that the region's store no longer has
 	ExportPosition      *ExportPosition        `protobuf:"bytes,430,opt,name=export_position,json=exportPosition,proto3" json:"export_position,omitempty"`                // from version 3 on
 	IndexThreads        bool                   `protobuf:"varint,380,opt,name=index_threads,json=indexThreads,proto3" json:"index_threads,omitempty"`                     // from version 3 on: continues the indexes of threads and profiles with events and users from before that version
@@ -2513,6 +2514,13 @@ func (x *Command) GetPutBot() *Bot {
 	return nil
 }
 
+func (x *Command) GetRenewBot() *Bot {
+	if x != nil {
+		return x.RenewBot
+	}
+	return nil
+}
+
 func (x *Command) GetRemovedFiles() []string {
 	if x != nil {
 		return x.RemovedFiles
@@ -2813,6 +2821,7 @@ type Bot struct {
 	Ts            int64                  `protobuf:"varint,561,opt,name=ts,proto3" json:"ts,omitempty"`                 // the latest record counts; set by the state
 	Generation    int64                  `protobuf:"varint,820,opt,name=generation,proto3" json:"generation,omitempty"` // Account.deactivated of its creator when it was created: a later one ends it; set by the state
 	Warrant       *Warrant               `protobuf:"bytes,2450,opt,name=warrant,proto3" json:"warrant,omitempty"`       // from version 5 on
+	Suspended     bool                   `protobuf:"varint,2530,opt,name=suspended,proto3" json:"suspended,omitempty"`  // its token has ended with an epoch of its creator; set by the state, from version 5 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2908,6 +2917,13 @@ func (x *Bot) GetWarrant() *Warrant {
 		return x.Warrant
 	}
 	return nil
+}
+
+func (x *Bot) GetSuspended() bool {
+	if x != nil {
+		return x.Suspended
+	}
+	return false
 }
 
 // Outcome is the result of a request, for further attempts of it.
@@ -4382,6 +4398,7 @@ type NotificationSettings struct {
 	EmailIssued    int64                  `protobuf:"varint,820,opt,name=email_issued,json=emailIssued,proto3" json:"email_issued,omitempty"`          // when the token was issued with which email was set, Unix seconds; from version 4 on
 	Stamps         *FieldStamps           `protobuf:"bytes,970,opt,name=stamps,proto3" json:"stamps,omitempty"`                                        // set by the state, from version 4 on
 	UnsubscribeKey string                 `protobuf:"bytes,1240,opt,name=unsubscribe_key,json=unsubscribeKey,proto3" json:"unsubscribe_key,omitempty"` // in the links of digests, until another address is set; from version 4 on
+	EmailEpoch     *AccessEpoch           `protobuf:"bytes,2530,opt,name=email_epoch,json=emailEpoch,proto3" json:"email_epoch,omitempty"`             // in which email was set; set by the state, from version 5 on
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -4519,6 +4536,13 @@ func (x *NotificationSettings) GetUnsubscribeKey() string {
 		return x.UnsubscribeKey
 	}
 	return ""
+}
+
+func (x *NotificationSettings) GetEmailEpoch() *AccessEpoch {
+	if x != nil {
+		return x.EmailEpoch
+	}
+	return nil
 }
 
 // EmailCode confirms an e-mail address to which it was sent.
@@ -7072,7 +7096,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\x12(\n" +
 	"\x0fawaits_database\x18\xe6\x10 \x01(\bR\x0eawaitsDatabase\x12<\n" +
 	"\fsign_up_rule\x18\xca\x11 \x01(\v2\x19.parley.log.v1.SignUpRuleR\n" +
-	"signUpRule\"\x96\x1f\n" +
+	"signUpRule\"\xc8\x1f\n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
@@ -7142,7 +7166,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\bfailover\x18\x98\x02 \x01(\v2\x17.parley.log.v1.FailoverR\bfailover\x128\n" +
 	"\vput_account\x18\xb4\x06 \x01(\v2\x16.parley.log.v1.AccountR\n" +
 	"putAccount\x12,\n" +
-	"\aput_bot\x18\xca\x02 \x01(\v2\x12.parley.log.v1.BotR\x06putBot\x12$\n" +
+	"\aput_bot\x18\xca\x02 \x01(\v2\x12.parley.log.v1.BotR\x06putBot\x120\n" +
+	"\trenew_bot\x18\xe2\x13 \x01(\v2\x12.parley.log.v1.BotR\brenewBot\x12$\n" +
 	"\rremoved_files\x18\xf2\x02 \x03(\tR\fremovedFiles\x12G\n" +
 	"\x0fexport_position\x18\xae\x03 \x01(\v2\x1d.parley.log.v1.ExportPositionR\x0eexportPosition\x12$\n" +
 	"\rindex_threads\x18\xfc\x02 \x01(\bR\findexThreads\x128\n" +
@@ -7182,7 +7207,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x06spared\x18\xae\x12 \x01(\v2\x15.parley.log.v1.SparedR\x06spared\x12'\n" +
 	"\x04rows\x18\x92\x13 \x03(\v2\x12.parley.log.v1.PosR\x04rows\"\"\n" +
 	"\x06Spared\x12\x18\n" +
-	"\adevices\x18\x01 \x03(\tR\adevices\"\xf5\x01\n" +
+	"\adevices\x18\x01 \x03(\tR\adevices\"\x94\x02\n" +
 	"\x03Bot\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04hash\x18\x02 \x01(\fR\x04hash\x12\x14\n" +
@@ -7194,7 +7219,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"generation\x18\xb4\x06 \x01(\x03R\n" +
 	"generation\x121\n" +
-	"\awarrant\x18\x92\x13 \x01(\v2\x16.parley.log.v1.WarrantR\awarrant\"\xc1\x01\n" +
+	"\awarrant\x18\x92\x13 \x01(\v2\x16.parley.log.v1.WarrantR\awarrant\x12\x1d\n" +
+	"\tsuspended\x18\xe2\x13 \x01(\bR\tsuspended\"\xc1\x01\n" +
 	"\aOutcome\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x18\n" +
 	"\amessage\x18\x02 \x01(\tR\amessage\x12\x16\n" +
@@ -7330,7 +7356,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"hides_time\x18\x04 \x01(\bH\x01R\thidesTime\x88\x01\x01B\f\n" +
 	"\n" +
 	"_time_zoneB\r\n" +
-	"\v_hides_time\"\xa4\x04\n" +
+	"\v_hides_time\"\xe2\x04\n" +
 	"\x14NotificationSettings\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12E\n" +
 	"\rsubscriptions\x18\x02 \x03(\v2\x1f.parley.log.v1.PushSubscriptionR\rsubscriptions\x12\x14\n" +
@@ -7349,7 +7375,9 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\rmarked_unread\x18\xa1\x06 \x01(\fR\fmarkedUnread\x12\"\n" +
 	"\femail_issued\x18\xb4\x06 \x01(\x03R\vemailIssued\x123\n" +
 	"\x06stamps\x18\xca\a \x01(\v2\x1a.parley.log.v1.FieldStampsR\x06stamps\x12(\n" +
-	"\x0funsubscribe_key\x18\xd8\t \x01(\tR\x0eunsubscribeKey\"U\n" +
+	"\x0funsubscribe_key\x18\xd8\t \x01(\tR\x0eunsubscribeKey\x12<\n" +
+	"\vemail_epoch\x18\xe2\x13 \x01(\v2\x1a.parley.log.v1.AccessEpochR\n" +
+	"emailEpoch\"U\n" +
 	"\tEmailCode\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x18\n" +
 	"\aexpires\x18\x02 \x01(\x03R\aexpires\x12\x1a\n" +
@@ -7701,7 +7729,8 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*KeysInUse)(nil),            // 90: parley.log.v1.KeysInUse
 	(*Placement)(nil),            // 91: parley.log.v1.Placement
 	(*Warrant)(nil),              // 92: parley.log.v1.Warrant
-	(*DeliveryTrace)(nil),        // 93: parley.log.v1.DeliveryTrace
+	(*AccessEpoch)(nil),          // 93: parley.log.v1.AccessEpoch
+	(*DeliveryTrace)(nil),        // 94: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	5,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
@@ -7785,111 +7814,113 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	30,  // 78: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
 	89,  // 79: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
 	24,  // 80: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
-	33,  // 81: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	40,  // 82: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	42,  // 83: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
-	54,  // 84: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	48,  // 85: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	50,  // 86: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	39,  // 87: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	31,  // 88: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	52,  // 89: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	45,  // 90: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	53,  // 91: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	75,  // 92: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	90,  // 93: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
-	91,  // 94: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
-	23,  // 95: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
-	68,  // 96: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
-	92,  // 97: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
-	39,  // 98: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	39,  // 99: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	68,  // 100: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	9,   // 101: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	68,  // 102: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	2,   // 103: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	68,  // 104: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	5,   // 105: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	68,  // 106: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	73,  // 107: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	22,  // 108: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	40,  // 109: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	83,  // 110: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	86,  // 111: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
-	43,  // 112: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	24,  // 113: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	81,  // 114: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
-	79,  // 115: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
-	76,  // 116: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
-	78,  // 117: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
-	89,  // 118: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	50,  // 119: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	74,  // 120: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	41,  // 121: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	40,  // 122: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	41,  // 123: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	46,  // 124: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	47,  // 125: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	44,  // 126: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	74,  // 127: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	46,  // 128: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	47,  // 129: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	44,  // 130: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	68,  // 131: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	68,  // 132: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	68,  // 133: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	49,  // 134: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	49,  // 135: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	49,  // 136: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	49,  // 137: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	92,  // 138: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
-	51,  // 139: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	5,   // 140: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	51,  // 141: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	5,   // 142: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	1,   // 143: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
-	57,  // 144: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	56,  // 145: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 146: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
-	2,   // 147: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	7,   // 148: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	58,  // 149: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	12,  // 150: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	93,  // 151: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	39,  // 152: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	68,  // 153: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	68,  // 154: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	68,  // 155: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	62,  // 156: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	61,  // 157: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	11,  // 158: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	68,  // 159: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	68,  // 160: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	9,   // 161: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	72,  // 162: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	73,  // 163: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	68,  // 164: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	20,  // 165: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	26,  // 166: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	68,  // 167: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	31,  // 168: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	75,  // 169: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	67,  // 170: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	7,   // 171: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	12,  // 172: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	93,  // 173: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	39,  // 174: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	12,  // 175: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	68,  // 176: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	5,   // 177: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	12,  // 178: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	72,  // 179: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	73,  // 180: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	181, // [181:181] is the sub-list for method output_type
-	181, // [181:181] is the sub-list for method input_type
-	181, // [181:181] is the sub-list for extension type_name
-	181, // [181:181] is the sub-list for extension extendee
-	0,   // [0:181] is the sub-list for field type_name
+	24,  // 81: parley.log.v1.Command.renew_bot:type_name -> parley.log.v1.Bot
+	33,  // 82: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	40,  // 83: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	42,  // 84: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
+	54,  // 85: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	48,  // 86: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	50,  // 87: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	39,  // 88: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	31,  // 89: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
+	52,  // 90: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	45,  // 91: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	53,  // 92: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	75,  // 93: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	90,  // 94: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
+	91,  // 95: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	23,  // 96: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
+	68,  // 97: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
+	92,  // 98: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
+	39,  // 99: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	39,  // 100: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	68,  // 101: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	9,   // 102: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	68,  // 103: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	2,   // 104: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	68,  // 105: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	5,   // 106: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	68,  // 107: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	73,  // 108: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	22,  // 109: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	40,  // 110: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	83,  // 111: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	86,  // 112: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
+	43,  // 113: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	24,  // 114: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	81,  // 115: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
+	79,  // 116: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
+	76,  // 117: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
+	78,  // 118: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
+	89,  // 119: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	50,  // 120: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	74,  // 121: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	41,  // 122: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	40,  // 123: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	41,  // 124: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	46,  // 125: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	47,  // 126: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	44,  // 127: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	74,  // 128: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	93,  // 129: parley.log.v1.NotificationSettings.email_epoch:type_name -> parley.log.v1.AccessEpoch
+	46,  // 130: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	47,  // 131: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	44,  // 132: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	68,  // 133: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	68,  // 134: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	68,  // 135: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	49,  // 136: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	49,  // 137: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	49,  // 138: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	49,  // 139: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	92,  // 140: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
+	51,  // 141: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	5,   // 142: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	51,  // 143: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	5,   // 144: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	1,   // 145: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
+	57,  // 146: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	56,  // 147: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 148: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
+	2,   // 149: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	7,   // 150: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	58,  // 151: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	12,  // 152: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	94,  // 153: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	39,  // 154: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	68,  // 155: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	68,  // 156: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	68,  // 157: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	62,  // 158: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	61,  // 159: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	11,  // 160: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	68,  // 161: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	68,  // 162: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	9,   // 163: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	72,  // 164: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	73,  // 165: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	68,  // 166: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	20,  // 167: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	26,  // 168: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	68,  // 169: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	31,  // 170: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	75,  // 171: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	67,  // 172: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	7,   // 173: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	12,  // 174: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	94,  // 175: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	39,  // 176: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	12,  // 177: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	68,  // 178: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	5,   // 179: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	12,  // 180: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	72,  // 181: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	73,  // 182: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	183, // [183:183] is the sub-list for method output_type
+	183, // [183:183] is the sub-list for method input_type
+	183, // [183:183] is the sub-list for extension type_name
+	183, // [183:183] is the sub-list for extension extendee
+	0,   // [0:183] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }

@@ -149,7 +149,7 @@ type LoginField struct {
 	Id      []byte                 `protobuf:"bytes,11,opt,name=id,proto3" json:"id,omitempty"`           // of a passkey
 	// What a device rests on: see state/sign_outs.go. Set by the state, from version 5 on.
 	Approvers []string `protobuf:"bytes,2350,rep,name=approvers,proto3" json:"approvers,omitempty"`                      // the device that approved it, after that device's own approvers
-	SignOuts  *int64   `protobuf:"varint,2351,opt,name=sign_outs,json=signOuts,proto3,oneof" json:"sign_outs,omitempty"` // the sum of each log's latest sign-out of all devices before it
+	SignOuts  *int64   `protobuf:"varint,2351,opt,name=sign_outs,json=signOuts,proto3,oneof" json:"sign_outs,omitempty"` // also of a link: the sum of each log's latest sign-out of all devices before it
 	// The following are from version 5 on too.
 	Rows          []*Pos   `protobuf:"bytes,2450,rep,name=rows,proto3" json:"rows,omitempty"`                    // of a sign-out of all devices: as in Revocation; set by the state
 	Warrant       *Warrant `protobuf:"bytes,2451,opt,name=warrant,proto3" json:"warrant,omitempty"`              // of an administrator's link, and of the reset for which it was used

@@ -190,7 +190,10 @@ func TestPushesAndDigestsEndWithTheirToken(t *testing.T) {
 				home.setEmail("a0", "old@example.net", 10)
 			}, "laptop", "old@example.net")
 			end(&logpb.Revocation{User: "a0", Upto: 10}, func() { home.setEmail("a0", "thief@example.net", 10) })
-			end(&logpb.Revocation{User: "a0", Upto: 11}, func() { home.setEmail("a0", "new@example.net", 12) }, "new@example.net")
+			// A later token doesn't help while its region has missed the sign-out.
+			end(&logpb.Revocation{User: "a0", Upto: 11}, func() { home.setEmail("a0", "early@example.net", 12) })
+			setUp := func() { home.setEmail("a0", "new@example.net", 12) }
+			end(&logpb.Revocation{TokenId: "tablet"}, setUp, "new@example.net")
 		})
 	}
 }

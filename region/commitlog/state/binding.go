@@ -242,5 +242,6 @@ func (t *txn) addBinding(b *logpb.Binding, destinations ...string) error {
 	if err != nil || !IsBound(old) || !IsBound(b) || bytes.Equal(old.GetSubject(), b.GetSubject()) {
 		return err
 	}
-	return t.addRevocation(&logpb.Revocation{User: b.GetUser(), Upto: max(1, t.now/1000)})
+	err = t.addRevocation(&logpb.Revocation{User: b.GetUser(), Upto: max(1, t.now/1000)})
+	return errors.Join(err, t.signOutAll(b.GetUser()))
 }

@@ -8,12 +8,17 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
 
 // Every region stores all bots, so that each can check their tokens. A removed bot is kept with its hash: no region
 // then accepts its token because of an older record, and its name can be told from that of a person.
+//
+// A bot is suspended when its creator's epoch ends. Its token is then invalid, but it keeps its name, its scope and its
+// rooms, and the creator can give it a new token.
 
 const (
 	// maxBots is how many bots a user may have.
@@ -63,6 +68,14 @@ func (r Reader) Bots(creator string) ([]*logpb.Bot, error) {
 // hasEnded reports whether a bot was removed, or its creator deactivated since it was created.
 func hasEnded(b *logpb.Bot, creator *logpb.Account) bool {
 	return b.GetRemoved() || b.GetGeneration() < creator.GetDeactivated()
+}
+
+// isActive reports whether a bot is neither removed nor suspended.
+func isActive(b *logpb.Bot) bool { return !b.GetRemoved() && !b.GetSuspended() }
+
+// BotTokenRevocation returns the revocation of a bot's current token, and of no later one.
+func BotTokenRevocation(b *logpb.Bot) *logpb.Revocation {
+	return &logpb.Revocation{User: b.GetUser(), Upto: b.GetCreated() / 1000}
 }
 
 func botKey(user string) []byte { return append([]byte{tableBot}, user...) }
@@ -120,6 +133,36 @@ func (t *txn) putBot(b *logpb.Bot) (Result, error) {
 	return Result{}, t.addBot(b)
 }
 
+// renewBot gives a suspended bot a new token.
+func (t *txn) renewBot(x *logpb.Bot) (Result, error) {
+	all, err := t.Bots(BotCreator(x.GetUser()))
+	if err != nil {
+		return Result{}, err
+	}
+	b, refusal := FindSuspendedBot(all, x.GetUser())
+	if refusal != nil {
+		return Result{Refusal: refusal}, nil
+	}
+	b.Hash, b.Created, b.Suspended, b.Ts = x.GetHash(), x.GetCreated(), false, max(t.now, b.GetTs()+1)
+	b.Warrant = t.tokenWarrant(BotCreator(b.GetUser()), x.GetWarrant())
+	if err := checkBot(b); err != nil {
+		return refuse(BadRequest, "%v", err), nil
+	}
+	return Result{}, t.addBot(b)
+}
+
+// FindSuspendedBot returns a suspended bot from a result of Bots, or the reason why it can't get a new token.
+func FindSuspendedBot(all []*logpb.Bot, user string) (*logpb.Bot, *Refusal) {
+	i := slices.IndexFunc(all, func(b *logpb.Bot) bool { return b.GetUser() == user && !b.GetRemoved() })
+	switch {
+	case i < 0:
+		return nil, refuse(NotFound, "You don't have a bot with this name.").Refusal
+	case !all[i].GetSuspended():
+		return nil, refuse(Conflict, "This bot isn't suspended, so it doesn't need a new token.").Refusal
+	}
+	return all[i], nil
+}
+
 // CheckBotLimit refuses another bot for a user with this result of Bots, if the user is at the limit.
 func CheckBotLimit(all []*logpb.Bot) *Refusal {
 	if n := len(slices.DeleteFunc(slices.Clone(all), (*logpb.Bot).GetRemoved)); n >= maxBots {
@@ -143,7 +186,22 @@ func (t *txn) addBot(b *logpb.Bot, destinations ...string) error {
 	if isVoid {
 		return t.removeVoidBot(b)
 	}
-	return errors.Join(t.put(botKey(b.GetUser()), b), t.addRow(&RecordChanged{b}, destinations...))
+	if isPast, err := t.hasEpochEnded(BotCreator(b.GetUser()), b.GetWarrant().GetEpoch()); err != nil {
+		return err
+	} else if isPast && isActive(b) {
+		return t.suspendBot(b)
+	}
+	if b.GetSuspended() && t.version >= VersionEpochs { // ends its sessions; not stored, since the bot stands for it
+		err = t.addRow(&RecordChanged{BotTokenRevocation(b)}, t.s.region)
+	}
+	return errors.Join(err, t.put(botKey(b.GetUser()), b), t.addRow(&RecordChanged{b}, destinations...))
+}
+
+// suspendBot suspends a bot whose epoch has ended. All regions write the same record.
+func (t *txn) suspendBot(b *logpb.Bot) error {
+	b = proto.CloneOf(b)
+	b.Suspended, b.Ts = true, b.GetTs()+1
+	return t.addBot(b)
 }
 
 // removeVoidBot removes a bot whose warrant is void. All regions write the same record.

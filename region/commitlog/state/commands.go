@@ -46,6 +46,7 @@ var commands = []command{
 	field(3, (*logpb.Command).GetExportPosition, (*txn).setExportPosition),
 	field(VersionRevocations, (*logpb.Command).GetRevokeTokens, (*txn).revoke),
 	field(3, (*logpb.Command).GetPutBot, (*txn).putBot),
+	field(VersionEpochs, (*logpb.Command).GetRenewBot, (*txn).renewBot),
 	field(VersionAccounts, (*logpb.Command).GetPutAccount, (*txn).putAccount),
 	list(3, (*logpb.Command).GetRemovedFiles, (*txn).forgetFiles),
 	signal(3, (*logpb.Command).GetIndexThreads, (*txn).indexEarlier),

@@ -10,7 +10,8 @@ import (
 
 // Pushes and digests carry messages to where no token is checked. So each push subscription, and the address for
 // digests, records the token that set it up, and ends when that token is revoked. Each region with a copy of the
-// settings applies this itself, whether the revocation or the settings arrive first.
+// settings applies this itself, whether the revocation or the settings arrive first. They also end with an epoch: see
+// epochs.go.
 
 // tokenUsePrefix returns the beginning of a token's keys in tableTokenUse.
 func tokenUsePrefix(tokenID string) []byte {
@@ -36,7 +37,8 @@ func (t *txn) removeRevoked(x *logpb.NotificationSettings, revocation *logpb.Rev
 	hasChanged := len(remaining) < len(x.GetSubscriptions())
 	x.Subscriptions = remaining
 	if t.version >= versionGrants && tokenID == "" && x.GetEmail() != "" && emailIssued(x) <= revocation.GetUpto() {
-		x.Email, x.EmailCode, x.EmailIssued, hasChanged = "", nil, 0, true
+		t.removeEmail(x)
+		hasChanged = true
 	}
 	if hasChanged {
 		t.recordDeletion()
@@ -44,8 +46,21 @@ func (t *txn) removeRevoked(x *logpb.NotificationSettings, revocation *logpb.Rev
 	return hasChanged
 }
 
-// applyRevocations removes from new settings what the stored revocations have ended.
+// removeEmail removes the address for digests from settings.
+func (t *txn) removeEmail(x *logpb.NotificationSettings) {
+	if x.Email, x.EmailCode, x.EmailIssued = "", nil, 0; t.version >= VersionEpochs {
+		x.EmailEpoch = nil
+	}
+}
+
+// applyRevocations removes from new settings what has ended with the stored revocations, or with an epoch.
 func (t *txn) applyRevocations(x *logpb.NotificationSettings) error {
+	if hasEnded, err := t.hasEpochEnded(x.GetUser(), x.GetEmailEpoch()); err != nil {
+		return err
+	} else if hasEnded {
+		t.removeEmail(x)
+		t.recordDeletion()
+	}
 	questions := []*logpb.Revocation{{User: x.GetUser()}}
 	for _, s := range x.GetSubscriptions() {
 		if s.GetTokenId() != "" && t.version >= versionGrants {

@@ -137,10 +137,10 @@ func (r Reader) describeUser(u *logpb.ListedUser) error {
 	return err
 }
 
-// hasValidToken reports whether a bot has neither ended, nor lost its token to a revocation that this shard has.
+// hasValidToken reports whether a bot is active, and has not lost its token to a revocation that this shard has.
 func (r Reader) hasValidToken(b *logpb.Bot) (bool, error) {
 	creator, err := r.Account(BotCreator(b.GetUser()))
-	if err != nil || hasEnded(b, creator) {
+	if err != nil || hasEnded(b, creator) || b.GetSuspended() {
 		return false, err
 	}
 	x, err := r.RevocationInForce(&logpb.Revocation{User: b.GetUser()})

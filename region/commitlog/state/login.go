@@ -213,6 +213,7 @@ func (t *txn) mergeLogin(x *logpb.Login, destinations ...string) error {
 		return f.GetExpires() > 0 && f.GetExpires() <= t.now
 	})
 	voidErr := errors.Join(t.endVoidLinks(l), t.endVoidDevices(l))
+	t.endPastLinks(l)
 	ended, err := t.dropEndedFields(l, account)
 	err = errors.Join(err, voidErr, t.indexApprovers(old, l))
 	for _, f := range slices.Concat(lost, ended) {
@@ -236,6 +237,7 @@ func (t *txn) mergeLogin(x *logpb.Login, destinations ...string) error {
 		err = errors.Join(err, t.enforceClaim(l.GetUser()))
 	}
 	err = errors.Join(err, t.put(loginKey(l.GetUser()), l), t.addRow(&RecordChanged{l}, destinations...))
+	err = errors.Join(err, t.endEpoch(old, l))
 	return errors.Join(err, t.restoreRole(account)) // a void demotion removes the field after its decision
 }
 

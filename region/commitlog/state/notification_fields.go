@@ -3,6 +3,8 @@ package state
 import (
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -31,9 +33,15 @@ func notificationFields(x *logpb.NotificationSettings) *settingsFields {
 	s.add(fieldQuiet, messageValue(quiet), func(to *settings) { to.Quiet = quiet })
 	s.add(fieldEmailKey, key, func(to *settings) { to.UnsubscribeKey = key })
 	if x.GetEmail() != "" {
-		email := &settings{Email: x.GetEmail(), EmailCode: x.GetEmailCode(), EmailIssued: emailIssued(x)}
+		email := &settings{
+			Email:       x.GetEmail(),
+			EmailCode:   x.GetEmailCode(),
+			EmailIssued: emailIssued(x),
+			EmailEpoch:  x.GetEmailEpoch(),
+		}
 		s.add(fieldEmail, messageValue(email), func(to *settings) {
 			to.Email, to.EmailCode, to.EmailIssued = email.GetEmail(), email.GetEmailCode(), email.GetEmailIssued()
+			to.EmailEpoch = email.GetEmailEpoch()
 		})
 	}
 	for _, subscription := range x.GetSubscriptions() {
@@ -106,6 +114,10 @@ func (t *txn) mergeNotifications(x *logpb.NotificationSettings, from string) err
 	if err != nil {
 		return err
 	}
+	if t.version < VersionEpochs { // released binaries drop the field
+		x = proto.CloneOf(x)
+		x.EmailEpoch, old.EmailEpoch = nil, nil
+	}
 	s, hasChanged := notificationFields(x), true
 	if isKnown {
 		received := s
@@ -153,7 +165,7 @@ func (t *txn) storeAndSendNotifications(x *logpb.NotificationSettings, former []
 	return t.addRow(&RecordChanged{x})
 }
 
-// storeWithoutRevoked stores settings from which removeRevoked has removed something. The removed fields keep their
+// storeWithoutRevoked stores settings from which ended deliveries were removed. The removed fields keep their
 // stamps: that is enough to replace all copies of them, and spares what the user has set up since with another token.
 func (t *txn) storeWithoutRevoked(x *logpb.NotificationSettings, former []*logpb.PushSubscription) error {
 	if t.version < versionFields {

@@ -140,6 +140,12 @@ func (t *txn) changeNotifications(x *logpb.NotificationChange) (Result, error) {
 		if x.GetEmail() != "" { // whoever reads the former address has no say over this one
 			settings.UnsubscribeKey = ""
 		}
+		if t.version >= VersionEpochs {
+			var err error
+			if settings.EmailEpoch, err = t.epoch(x.GetUser()); err != nil {
+				return Result{}, err
+			}
+		}
 	}
 	if t.version >= versionFields && settings.GetEmail() != "" {
 		settings.UnsubscribeKey = cmp.Or(settings.GetUnsubscribeKey(), x.GetUnsubscribeKey())

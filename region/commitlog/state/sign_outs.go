@@ -3,6 +3,7 @@ package state
 import (
 	"errors"
 	"slices"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 
@@ -20,6 +21,7 @@ import (
 // A sign-out of all devices, which is part of a new password and of every revocation of the user, leaves its stamp in a
 // field of the log that wrote it. These stamps only grow, so a device that records a lower sum than its login has was
 // added by a region that had missed one. LoginField.epoch, which earlier versions go by, has only the latest of them.
+// One-time links end in the same way as devices, and epochs.go has what else does.
 
 const (
 	// versionSignOuts is the first version of entries in which these rules apply.
@@ -32,10 +34,13 @@ const (
 	fieldFullSignOut = "full-sign-out"
 )
 
-// sumOfSignOuts returns the sum of the stamps of each log's latest sign-out of all devices.
+// sumOfSignOuts returns the sum of the stamps of each log's latest sign-out of all devices. It leaves out erased
+// ones, which an older copy brings back for the duration of a merge.
 func sumOfSignOuts(l *logpb.Login) (sum int64) {
 	for _, f := range LoginFields(l, fieldSignOutIn) {
-		sum += f.GetStamp()
+		if f.GetStamp() > l.GetErased() {
+			sum += f.GetStamp()
+		}
 	}
 	return sum
 }
@@ -46,7 +51,7 @@ func approvalChain(device *logpb.LoginField) []string {
 }
 
 // trackDevices completes a change that was applied to l with a stamp. It records a sign-out of all devices, and what
-// the added or kept devices rest on.
+// the added links and the added or kept devices rest on.
 func (t *txn) trackDevices(l *logpb.Login, c *logpb.LoginChange, stamp int64) (Result, error) {
 	if t.version < versionSignOuts {
 		return Result{}, nil
@@ -61,6 +66,11 @@ func (t *txn) trackDevices(l *logpb.Login, c *logpb.LoginChange, stamp int64) (R
 			l.Fields = append(l.Fields, &logpb.LoginField{Name: fieldFullSignOut, Stamp: stamp})
 		}
 		l.Fields = latestLoginFields(append(l.Fields, signOut))
+	}
+	for _, f := range LoginFields(l, FieldLink) {
+		if f.GetStamp() == stamp {
+			f.SignOuts = new(sumOfSignOuts(l))
+		}
 	}
 	for _, f := range LoginFields(l, FieldDevice) {
 		if f.GetStamp() != stamp {
@@ -78,16 +88,31 @@ func (t *txn) trackDevices(l *logpb.Login, c *logpb.LoginChange, stamp int64) (R
 	return Result{}, nil
 }
 
-// signOutAll ends all devices of a user whose tokens this region revokes, if this shard has them. It accepts "".
+// signOutAll starts a new epoch for a person whose tokens this region revokes, if this is their shard. It accepts "".
 func (t *txn) signOutAll(user string) error {
-	if t.version < versionSignOuts || user == "" || !t.isShardOf(user) {
+	if t.version < versionSignOuts || user == "" || IsBot(user) || !t.isShardOf(user) {
 		return nil
 	}
-	l, err := t.storedLogin(user)
-	if err == nil && IsClaimed(l) {
-		_, err = t.changeLogin(&logpb.LoginChange{User: user, SignsOut: true})
+	isKnown, err := t.isNameTaken(user)
+	bots, botsErr := t.Bots(user)
+	if err = errors.Join(err, botsErr); err != nil || !isKnown && len(bots) == 0 {
+		return err // a login would keep anyone from registering a free name
 	}
+	_, err = t.changeLogin(&logpb.LoginChange{User: user, Remove: []string{FieldLink}, SignsOut: true})
 	return err
+}
+
+// endPastLinks removes the links of l whose region had missed a sign-out of all devices.
+func (t *txn) endPastLinks(l *logpb.Login) {
+	if t.version < versionSignOuts {
+		return
+	}
+	sum := sumOfSignOuts(l)
+	for i, f := range l.GetFields() {
+		if strings.HasPrefix(f.GetName(), FieldLink) && f.SignOuts != nil && f.GetSignOuts() < sum {
+			l.Fields[i] = endedLink(f)
+		}
+	}
 }
 
 // isShardOf reports whether this is the shard of a user or a token ID.

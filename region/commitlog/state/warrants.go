@@ -69,21 +69,26 @@ func (t *txn) endVoidLinks(l *logpb.Login) error {
 		case f.GetName() == FieldReset:
 			l.Erased = LatestLoginStamp(l)
 		default:
-			l.Fields[i] = &logpb.LoginField{
-				Name: f.GetName(), Stamp: f.GetStamp(), Expires: f.GetExpires(), Removed: true,
-			}
+			l.Fields[i] = endedLink(f)
 		}
 	}
 	return nil
 }
 
-// tokenWarrant completes the warrant in a user's command, which names only the token, for the next row.
+// endedLink returns the field that replaces all copies of a link, but no later link.
+func endedLink(f *logpb.LoginField) *logpb.LoginField {
+	return &logpb.LoginField{Name: f.GetName(), Stamp: f.GetStamp(), Expires: f.GetExpires(), Removed: true}
+}
+
+// tokenWarrant completes the warrant in a user's command, which names only the token and epoch, for the next row.
 func (t *txn) tokenWarrant(user string, w *logpb.Warrant) *logpb.Warrant {
 	if w == nil || t.version < VersionDecisions {
 		return nil
 	}
 	basis := &logpb.Basis{User: user, Row: t.s.meta.GetRows() + 1}
-	return &logpb.Warrant{Origin: t.origin(), Basis: basis, TokenId: w.GetTokenId(), Issued: w.GetIssued()}
+	return &logpb.Warrant{
+		Origin: t.origin(), Basis: basis, TokenId: w.GetTokenId(), Issued: w.GetIssued(), Epoch: w.GetEpoch(),
+	}
 }
 
 // grantorPrefix returns the beginning of the keys in tableTokenUse for the user who has made a grant with a token.

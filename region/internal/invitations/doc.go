@@ -5,7 +5,8 @@
 //
 // # Guarantees
 //
-// At most one region admits users by an invitation, even while the invitation moves.
+// At most one region admits users by an invitation, even while the invitation moves. It admits nobody once it knows
+// that the creator has been signed out everywhere since.
 //
 // # Left to others
 //

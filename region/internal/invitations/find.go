@@ -13,7 +13,7 @@ import (
 func (in *Invitations) Find(
 	ctx context.Context, regionName string, conv event.Conv, secret string,
 ) (x *logpb.Invitation, holder string, err error) {
-	all, err := in.shards.Of(conv).Invitations(ctx, conv)
+	all, err := in.Own(ctx, conv)
 	if x = heldIn(all, secret); err != nil || x != nil {
 		return x, in.name, err
 	}

@@ -47,7 +47,7 @@ func (in *Invitations) List(
 	ctx context.Context, conv event.Conv,
 ) (all map[string][]*logpb.Invitation, unreachable []string, err error) {
 	all = make(map[string][]*logpb.Invitation)
-	if all[in.name], err = in.shards.Of(conv).Invitations(ctx, conv); err != nil {
+	if all[in.name], err = in.Own(ctx, conv); err != nil {
 		return all, nil, err
 	}
 	var mu sync.Mutex
@@ -123,6 +123,9 @@ func (in *Invitations) changeOwnInvitation(
 	}
 	if x.GetJoins() != nil {
 		if err := in.zones.CheckJoin(ctx, id.conv, x.GetJoins()); err != nil {
+			return err
+		}
+		if err := in.checkEpoch(ctx, id); err != nil {
 			return err
 		}
 	}
