@@ -114,12 +114,28 @@ step('a user signs out another device', async () => {
 });
 
 step('a user changes their password, and adds, renames and removes a passkey', async () => {
+  const asAda = (path, body) => ada.page.evaluate((request) => fetch(request.path, {
+    method: 'POST', headers: { Authorization: 'Bearer cookie:ada', 'Content-Type': 'application/json' },
+    body: JSON.stringify(request.body),
+  }).then((response) => response.json()), { path, body });
+  const { token: former } = await asAda('/v1/bots', { name: 'deploys' });
+  const statusWith = (token) => ada.page.evaluate((bearer) => fetch('/v1/conversations', {
+    headers: { Authorization: `Bearer ${bearer}` },
+  }).then((response) => response.status), token);
   await ada.openAccount();
   await ada.button('Change password').click();
   await ada.input('Current password').fill(PASSWORDS.ada);
   await ada.input('New password').fill(PASSWORDS.next);
   await ada.button('Save password').click();
   await ada.sees('Password saved.');
+  await ada.button('New token: deploys').click();
+  await ada.button('Create token').click();
+  const renewed = await ada.input('Token').inputValue();
+  assert.deepEqual([await statusWith(former), await statusWith(renewed)], [401, 200]);
+  await ada.button('Done').click();
+  await ada.button('Delete: deploys').click();
+  await ada.button('Delete').click();
+  await ada.button('Delete: deploys').waitFor({ state: 'detached' });
   await ada.closeDialogs();
   await ada.openAccount();
   await ada.button('Add a passkey').click();
@@ -151,12 +167,15 @@ step('an administrator’s link recovers an account, and signs out its devices',
   await linus.page.getByRole('radio', { name: /^Password/ }).check();
   await linus.input('New password').fill(PASSWORDS.next);
   await linus.button('Save and continue').click();
-  await linus.online();
+  await linus.sees('Your other devices were signed out, and your invite links no longer work.');
+  await linus.closeDialogs();
   await lost.sees('You’ve been signed out.');
   await lost.leave();
 
   await linus.page.goto(await resetLink()); // while signed in, and with a passkey
   await linus.button('Save and continue').click();
+  await linus.sees('You can sign in with the passkey');
+  await linus.closeDialogs();
   await linus.choose('General');
   assert.equal((await linus.passkeys()).length, 1);
 });

@@ -306,7 +306,14 @@ function start(token) {
     if (tab.get('invite')) invite();
     tab.set('invite', null);
   });
-  const account = async () => (await import('./account/settings.mjs').catch(failedToLoad)).openAccount(token);
+  const account = async () => (await import('./account/settings.mjs').catch(failedToLoad))
+    .openAccount(token, () => review(true));
+  const review = async (isAfterSignOut) => (await import('./account/review.mjs').catch(failedToLoad))
+    .reviewAccess(client, { token, isAfterSignOut, onAccount: hasAccounts && account });
+  client.onFrame('welcome', () => { // after a reset, or a sign-out everywhere, in this tab
+    if (tab.get('review') === client.me) review(true).catch((error) => notice(error.message));
+    tab.set('review', null);
+  });
 
   // The details panel is open while the address names one of its tabs. On a phone, Back closes it.
   let details = null;
@@ -422,6 +429,7 @@ function start(token) {
       client.connection.open();
       throw error;
     }
+    if (everywhere) tab.set('review', client.me);
   };
   // signOutEverywhere locks out an intruder. This browser keeps its keys, which may be the only ones to the history.
   const signOutEverywhere = async () => {
@@ -465,7 +473,7 @@ function start(token) {
         signedOut('');
         return true;
       }, hasAccounts && account, () => download('/v1/export', `parley-${client.me}.zip`, token),
-      client.connection.welcome?.calls && calls.settings());
+      client.connection.welcome?.calls && calls.settings(), () => review(false));
     },
   });
   list.search.addEventListener('focus', () => activity.close()); // the results need its place

@@ -39,6 +39,7 @@ export function resetCredentials(screens, link, user) {
   const form = accountForm('Save and continue', async () => {
     await credential.submit('/v1/login/reset', { link });
     screens.app.tab.set('link', null);
+    screens.app.tab.set('review', user);
     const password = credential.password();
     const token = password && await signInWithPassword(user, password).catch(() => '');
     if (token) screens.app.onToken(token);
@@ -46,7 +47,8 @@ export function resetCredentials(screens, link, user) {
   }, knownUsername(user), ...credential.fields);
   screens.show('Recover your account',
     h('p', {}, 'Choose how to sign in as ', h('strong', {}, user), '. ',
-      'Your old password will stop working, and you’ll be signed out everywhere.'),
+      'Your old password will stop working, and you’ll be signed out everywhere. ',
+      'Your webhooks and bots will need new tokens.'),
     form, h('p', { class: 'footer' }, button('Cancel', () => screens.leave())));
 }
 

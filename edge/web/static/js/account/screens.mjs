@@ -15,7 +15,8 @@ import { signIn } from './sign_in.mjs';
 /**
  * @typedef {object} App what the screens need from the app
  * @property {HTMLElement} root
- * @property {Store} tab has the one-time link that was opened as "link", and the invitation as "join"
+ * @property {Store} tab has the one-time link that was opened as "link", and the invitation as "join". "review" is
+ *   the user who is shown what remains of their access when they next sign in
  * @property {AbortSignal} signal is aborted when the app shows something else
  * @property {(token: string) => void} onToken signs in
  * @property {() => void} onLeave returns to the app, or to the first screen if no one is signed in

@@ -30,13 +30,17 @@ import { Proof } from './proof.mjs';
  * @property {Item[]} passkeys
  */
 
+const CONSEQUENCES = 'This signs out your other devices, and ends your invite links and email digests. '
+  + 'Your webhooks and bots are suspended until you give them new tokens.';
+
 /**
  * Opens the dialog, or rejects with a sentence for the user.
  * @param {string} token
+ * @param {() => Promise<void>} onNewPassword shows what remains of the account's access
  */
-export async function openAccount(token) {
+export async function openAccount(token, onNewPassword) {
   const [methods, account] = await Promise.all([call('GET', '/v1/login'), call('GET', '/v1/account', { token })]);
-  if (account.built_in) await new AccountDialog(token, methods).open(account);
+  if (account.built_in) await new AccountDialog(token, methods, onNewPassword).open(account);
   else {
     dialog('Account', h('p', {}, 'You’re signed in as ', h('strong', {}, account.user),
       ' with single sign-on or a token, so Parley has no password or passkeys for you.'));
@@ -90,12 +94,15 @@ class AccountDialog {
   #token;
   #methods;
   #proof;
+  #onNewPassword;
 
   /**
    * @param {string} token
    * @param {Methods} methods
+   * @param {() => Promise<void>} onNewPassword
    */
-  constructor(token, methods) {
+  constructor(token, methods, onNewPassword) {
+    this.#onNewPassword = onNewPassword;
     this.#token = token;
     this.#methods = methods;
     this.#proof = new Proof(token, methods);
@@ -141,10 +148,11 @@ class AccountDialog {
         box.close();
         await this.#password.run(async () => {
           await this.#reload();
+          await this.#onNewPassword().catch(() => {}); // the settings offer it again
           if (saved.pending) return 'Password saved. Your other devices may stay connected until an outage ends.';
           return 'Password saved. Your other devices were signed out.';
         });
-      }, knownUsername(account.user), current && current.el, next.el));
+      }, knownUsername(account.user), current && current.el, next.el, h('p', { class: 'hint' }, CONSEQUENCES)));
       (current || next).input.focus();
     };
     this.#password.draw(button(title, edit, 'secondary'));

@@ -158,7 +158,8 @@ async function move(admin, { user, home }, onChange) {
 function signOut(admin, user, onChange) {
   confirm(admin, {
     title: `Sign ${user} out everywhere?`,
-    body: ['They’ll need to sign in again on every device. Their bots keep working.'],
+    body: ['They’ll need to sign in again on every device, and to give their bots new tokens.',
+      'Their invite links and email digests end. Their password and passkeys keep working.'],
     label: 'Sign out',
     async run() {
       const result = await admin.send('revoke', { user });

@@ -9,6 +9,7 @@
  * @property {'read' | 'write'} [access] absent for both
  * @property {number} created
  * @property {boolean} [shared] it also works in other rooms
+ * @property {boolean} [suspended] it needs a new token, because its creator was signed out everywhere
  * @property {string[]} [convs]
  */
 
@@ -98,9 +99,10 @@ export function freeName(title, creator, taken) {
 }
 
 /**
+ * Returns the bots that the user has created.
  * @param {Client} client
  * @returns {Promise<Bot[]>}
  */
-async function ownBots(client) {
+export async function ownBots(client) {
   return (await client.request({ t: 'list_bots' })).bots;
 }

@@ -12,7 +12,9 @@ import { confirm, listEnd, placeholder } from './parts.mjs';
 /** @import { Bot } from './bots.mjs' */
 /** @import { MakeTab } from './details.mjs' */
 
-/** @typedef {{bot: Bot, name: string, picture: string, creator: string, canRevoke: boolean}} Face */
+/**
+ * @typedef {{bot: Bot, name: string, picture: string, creator: string, canRevoke: boolean, canRenew: boolean}} Face
+ */
 
 const KINDS = { write: 'Webhook · Can post', read: 'Bot · Can read', both: 'Bot · Can read and post' };
 const EXAMPLE = '\'{"text": "Hello!"}\'';
@@ -37,8 +39,10 @@ export function integrationsTab(client, c) {
       picture: client.profiles.of(bot.user).picture,
       creator: creatorOf(bot) === client.me ? 'you' : client.profiles.name(creatorOf(bot)),
       canRevoke: c.isOwned,
+      canRenew: Boolean(bot.suspended) && creatorOf(bot) === client.me,
     }),
-    make: (/** @type {Face} */ face) => row(face, () => revokeBot(client, c.id, face.bot).finally(load)),
+    make: (/** @type {Face} */ face) => row(face, () => revokeBot(client, c.id, face.bot).finally(load),
+      () => renewToken(client, face.bot, load)),
   });
   return {
     el: h('div', { class: 'integrations' }, list, none, end.el, adding),
@@ -58,8 +62,9 @@ export function integrationsTab(client, c) {
 /**
  * @param {Face} face
  * @param {() => Promise<void>} revoke
+ * @param {() => void} renew
  */
-function row({ bot, name, picture, creator, canRevoke }, revoke) {
+function row({ bot, name, picture, creator, canRevoke, canRenew }, revoke, renew) {
   const label = bot.shared ? 'Remove' : 'Revoke';
   const secret = bot.access === 'write' ? 'URL' : 'token';
   const consequence = bot.shared
@@ -70,10 +75,48 @@ function row({ bot, name, picture, creator, canRevoke }, revoke) {
     avatar(bot.user, 'room', '', { name, picture }),
     h('span', { class: 'member' },
       h('strong', {}, h('bdi', {}, name)),
-      h('span', { class: 'meta' }, KINDS[bot.access ?? 'both']),
+      h('span', { class: 'meta' }, describeAccess(bot)),
       h('span', { class: 'meta' }, h('span', {}, 'Created by ', h('bdi', {}, creator), ` · ${when(bot.created)}`))),
+    canRenew
+      && h('button', { class: 'link', type: 'button', 'aria-label': `New token: ${name}`, onclick: renew },
+        'New token'),
     canRevoke
       && h('button', { class: 'link danger', type: 'button', 'aria-label': `${label} ${name}`, onclick }, label));
+}
+
+/**
+ * Returns what a bot is and can do.
+ * @param {Bot} bot
+ */
+export const describeAccess = (bot) => KINDS[bot.access ?? 'both'] + (bot.suspended ? ' · Suspended' : '');
+
+/**
+ * Asks whether to give one of the user's suspended bots a new token, and shows it.
+ * @param {Client} client
+ * @param {Bot} bot
+ * @param {(renewed: Bot) => void} onRenewed
+ */
+export function renewToken(client, { name }, onRenewed) {
+  const box = dialog(`Resume ${name}?`, form('Create token', async () => {
+    const { token, ...bot } = await client.request({ t: 'renew_bot', name });
+    box.close();
+    onRenewed(bot);
+    if (bot.access === 'write' && bot.convs?.length === 1) revealWebhook('Webhook resumed', bot.convs[0], token);
+    else {
+      reveal('Bot resumed', 'Token', token, 'Anyone who has it can act as this bot.',
+        `curl -H 'Authorization: Bearer ${token}' '${location.origin}/v1/conversations'`);
+    }
+  }, h('p', {}, 'It will work again in its rooms, once you switch its service to the new token or URL.')));
+}
+
+/**
+ * @param {string} title
+ * @param {string} conv
+ * @param {string} token
+ */
+function revealWebhook(title, conv, token) {
+  const url = `${location.origin}/v1/hooks/${conv}/${token}`;
+  reveal(title, 'Webhook URL', url, 'Anyone who has it can post in this room.', `curl -d ${EXAMPLE} '${url}'`);
 }
 
 /**
@@ -83,10 +126,9 @@ function row({ bot, name, picture, creator, canRevoke }, revoke) {
  */
 function addWebhook(client, conv, onCreated) {
   askForName('Add a webhook', [], async (name) => {
-    const url = `${location.origin}/v1/hooks/${conv}/${await createBot(client, conv, name, 'write')}`;
+    const token = await createBot(client, conv, name, 'write');
     onCreated();
-    return () => reveal('Webhook created', 'Webhook URL', url, 'Anyone who has it can post in this room.',
-      `curl -d ${EXAMPLE} '${url}'`);
+    return () => revealWebhook('Webhook created', conv, token);
   });
 }
 

@@ -138,6 +138,11 @@ const BY_ACTION = {
     bad_request: 'Couldn’t use this name. Try a shorter one.',
     conflict: serverSentenceOr('This name is taken. Choose another one.'),
   },
+  renew_bot: {
+    forbidden: serverSentenceOr('This bot was revoked. Delete it, and create a new one.'),
+    not_found: 'This bot was deleted. Create a new one.',
+    conflict: 'This bot already has a new token.',
+  },
   revoke_bot: {
     forbidden: serverSentenceOr('Only room owners can revoke webhooks and bots.'),
     not_found: 'This integration was already revoked, or you’re no longer a member.',

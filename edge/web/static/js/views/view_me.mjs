@@ -20,8 +20,8 @@ function describePlace({ name, unreachable, via }) {
 // me returns the dialog, and what draws it anew. onSignOut(everywhere) signs out, or throws the reason why not.
 // It resolves with false if the user has changed their mind.
 // onAccount opens the account's dialog, if the server has built-in accounts. onExport downloads the user's data.
-// calls is the section for calls, if the server has them.
-export function me(client, onSignOut, onAccount, onExport, calls) {
+// calls is the section for calls, if the server has them. onReview shows what gives access to the account.
+export function me(client, onSignOut, onAccount, onExport, calls, onReview) {
   const { connection, outbox } = client;
   const facts = h('dl', { class: 'facts' });
   const rows = new Rows(facts, {
@@ -94,11 +94,12 @@ export function me(client, onSignOut, onAccount, onExport, calls) {
       onAccount && actionRow('Manage sign-in', 'Your password, passkeys and devices.', onAccount),
       client.encrypted.isAvailable && actionRow('Manage encryption', 'The devices that can read your encrypted conversations.',
         async () => (await client.encrypted.load()).screens.manage()),
+      actionRow('Review access', 'Your bots, and what else can reach your account.', onReview),
       actionRow('Download my data', 'Get a ZIP file of your messages and files.', onExport),
       unsent
         ? signOutRow('Sign out', 'If you sign out, your unsent messages will be lost.', twice(leave(false)))
         : signOutRow('Sign out', 'Sign out in this browser.', leave(false)),
-      signOutRow('Sign out everywhere', 'Sign out on all of your devices.', twice(leave(true))),
+      signOutRow('Sign out everywhere', 'Sign out on all of your devices, and suspend your bots.', twice(leave(true))),
       refusal,
     ],
   });

@@ -1,0 +1,103 @@
+// The dialog that shows what still gives access to an account after all of its devices were signed out.
+
+import { h, loadStyles } from '../shared/dom.mjs';
+import { when } from '../shared/format.mjs';
+import { ownBots } from '../panel/bots.mjs';
+import { describeAccess, renewToken } from '../panel/integrations.mjs';
+import { confirm } from '../panel/parts.mjs';
+import { call } from '../state/accounts.mjs';
+import { actionRow, dialog } from '../views/view_dialog.mjs';
+
+/** @import { Bot } from '../panel/bots.mjs' */
+/** @import { Client } from '../state/client.mjs' */
+
+/**
+ * @typedef {object} Account from GET /v1/account
+ * @property {boolean} [built_in]
+ * @property {boolean} [admin]
+ * @property {boolean} [password]
+ * @property {string} [email]
+ * @property {{name: string}[]} [passkeys]
+ */
+
+await loadStyles(new URL('../panel/panel.css', import.meta.url)); // for a bot's new token
+
+/**
+ * Opens the dialog, or rejects with a sentence for the user.
+ * @param {Client} client
+ * @param {object} options
+ * @param {string} options.token
+ * @param {boolean} options.isAfterSignOut all other devices have just been signed out
+ * @param {false | (() => Promise<unknown>)} options.onAccount opens the dialog for built-in accounts, if they are on
+ */
+export async function reviewAccess(client, { token, isAfterSignOut, onAccount }) {
+  /** @type {[Account, Bot[]]} */
+  const [account, bots] = await Promise.all([onAccount ? call('GET', '/v1/account', { token }) : {}, ownBots(client)]);
+  const intro = isAfterSignOut
+    ? 'Your other devices were signed out, and your invite links no longer work. '
+      + 'If you get email digests, enter your address again in your notification settings.'
+    : 'Changing your password or signing out everywhere signs out your other devices, suspends your bots, '
+      + 'and ends your invite links and email digests.';
+  const manageEncryption = async () => (await client.encrypted.load()).screens.manage();
+  dialog('Review access', h('p', {}, intro),
+    bots.length > 0 && botSection(client, bots),
+    section('Check what remains',
+      onAccount && account.built_in && actionRow('Manage sign-in', describeSignIn(account), onAccount),
+      client.encrypted.isAvailable
+        && actionRow('Manage encryption', 'Approved devices keep their encryption keys.', manageEncryption),
+      h('p', { class: 'hint' }, 'People who were added to your rooms are still members.'),
+      account.admin && h('p', { class: 'hint' }, 'The audit log shows what was done with your administrator role.')));
+}
+
+/**
+ * Returns a sentence that lists the ways into a built-in account.
+ * @param {Account} account
+ */
+function describeSignIn({ password, passkeys = [], email }) {
+  const ways = [
+    ...password ? ['your password'] : [],
+    ...passkeys.map(({ name }) => `the passkey “${name}”`),
+    ...email ? [`a reset link sent to ${email}`] : [],
+  ];
+  return `You can sign in with ${new Intl.ListFormat('en', { type: 'disjunction' }).format(ways)}. `
+    + 'Remove anything that you don’t recognize.';
+}
+
+/**
+ * @param {string} title
+ * @param {...(Node | false | undefined)} body
+ * @returns {HTMLElement}
+ */
+function section(title, ...body) {
+  return h('section', { class: 'setting', 'aria-label': title }, h('h3', {}, title), ...body);
+}
+
+/**
+ * @param {Client} client
+ * @param {Bot[]} bots
+ */
+function botSection(client, bots) {
+  const advice = 'Suspended bots keep their rooms. Give a new token to those that you recognize, and delete the rest.';
+  return section('Your webhooks and bots',
+    bots.some((bot) => bot.suspended) && h('p', { class: 'hint' }, advice),
+    h('ul', { class: 'links' }, bots.map((bot) => botRow(client, bot))));
+}
+
+/**
+ * @param {Client} client
+ * @param {Bot} bot
+ * @returns {HTMLElement}
+ */
+function botRow(client, bot) {
+  const action = (/** @type {string} */ label, /** @type {string} */ style, /** @type {() => void} */ onclick) =>
+    h('button', { class: style, type: 'button', 'aria-label': `${label}: ${bot.name}`, onclick }, label);
+  const renew = () => renewToken(client, bot, (renewed) => row.replaceWith(botRow(client, renewed)));
+  const remove = () => confirm(`Delete ${bot.name}?`, ['It will leave its rooms. This can’t be undone.'], 'Delete',
+    () => client.request({ t: 'remove_bot', name: bot.name }).then(() => row.remove()));
+  const row = h('li', {},
+    h('span', { class: 'member' }, h('bdi', {}, bot.name),
+      h('span', { class: 'meta' }, `${describeAccess(bot)} · Created ${when(bot.created)}`)),
+    bot.suspended && action('New token', 'link', renew),
+    action('Delete', 'link danger', remove));
+  return row;
+}
