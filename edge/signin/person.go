@@ -78,6 +78,17 @@ func NameTaken(p accounts.Person, err error) error {
 	}
 }
 
+// NameReserved returns the error for a person whose account was refused with accounts.ErrReservedName. It wraps
+// auth.ErrInvalid.
+func NameReserved(p accounts.Person, err error) error {
+	detail := fmt.Sprintf("%v: an operator can give subject %.255q an account with parley admin bind", err, p.Subject)
+	return &refusal{
+		problem: fmt.Sprintf("The username %s is reserved.", p.Name),
+		remedy:  "Send the details below to your Parley administrator, who can give you a username.",
+		detail:  detail,
+	}
+}
+
 // NotRegistered returns the error for a person whose account was refused with signup.ErrNotRegistered. It wraps
 // auth.ErrInvalid.
 func NotRegistered(p accounts.Person, err error) error {

@@ -77,8 +77,8 @@ func (bs *Bindings) Select(ctx context.Context, q *logpb.BindingsQuery) ([]*logp
 }
 
 // FindAccount returns the account that is bound to a person, or else the one that their name selects. It changes
-// nothing. The error wraps ErrNameTaken if that account is not theirs, and signup.ErrNotRegistered if it would be new
-// and only registration creates users.
+// nothing. The error wraps ErrNameTaken if that account is not theirs. If it would be new, the error wraps
+// ErrReservedName for a reserved name, and signup.ErrNotRegistered if only registration creates users.
 //
 // Until all regions have finalized the upgrade that introduced bindings, the exact name selects the account and there
 // is nothing to claim, so that all regions agree on who a token belongs to.
@@ -184,7 +184,7 @@ func bindingOf(subject []byte, known []*logpb.Binding) (best *logpb.Binding) {
 }
 
 // selectByName returns the unbound account for a name: the one with exactly that name, or else the only one whose name
-// differs in case, or else a new one.
+// differs in case, or else a new one, unless the name is reserved.
 func selectByName(name string, ignoreCase bool, known []*logpb.Binding) (*logpb.Binding, error) {
 	var matches []*logpb.Binding
 	for _, b := range known {
@@ -198,7 +198,7 @@ func selectByName(name string, ignoreCase bool, known []*logpb.Binding) (*logpb.
 	}
 	switch {
 	case len(matches) == 0:
-		return &logpb.Binding{User: name}, nil
+		return &logpb.Binding{User: name}, CheckNotReserved(name, false)
 	case len(matches) > 1:
 		return nil, fmt.Errorf("%w: %s matches several accounts whose names differ only in case",
 			ErrNameTaken, name)

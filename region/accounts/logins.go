@@ -18,7 +18,8 @@ import (
 	"github.com/parley-chat/parley/region/signup"
 )
 
-// Errors of Logins. Its methods also return ErrNameTaken, peers.ErrEarlierVersion and shard.ErrUnavailable.
+// Errors of Logins. Its methods also return ErrNameTaken, ErrReservedName, peers.ErrEarlierVersion and
+// shard.ErrUnavailable.
 var (
 	// ErrNoAccount means that a user is unknown, or uses tokens or single sign-on.
 	ErrNoAccount = errors.New("no built-in account has this username")

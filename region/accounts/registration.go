@@ -104,6 +104,9 @@ func (ls *Logins) Register(ctx context.Context, r Registration) (*Login, error) 
 	if err != nil {
 		return nil, err
 	}
+	if err := CheckNotReserved(user, r.SetupLink != ""); err != nil {
+		return nil, err
+	}
 	c := &logpb.LoginChange{User: user, Handle: r.Handle}
 	if c.Set, err = credentialFields(r.PasswordHash, r.Passkey); err != nil {
 		return nil, err

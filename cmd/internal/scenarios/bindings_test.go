@@ -118,3 +118,16 @@ func TestFirstSignInAsksTheOtherRegions(t *testing.T) {
 		require.Len(t, known, 1)
 	})
 }
+
+func TestSingleSignOnGetsAReservedNameOnlyFromAnOperator(t *testing.T) {
+	run(t, twoRegions, func(t *testing.T, w *world) {
+		for name, subject := range map[string]string{"Admin": "1", "here": "2", "room": ""} {
+			_, err := w.bb.Bindings.FindAccount(w.ctx, accounts.Person{Issuer: issuer, Subject: subject, Name: name})
+			require.ErrorIs(t, err, accounts.ErrReservedName, name)
+		}
+		require.NoError(t, w.bb.Bindings.Bind(w.ctx, "admin", issuer, "1"))
+		require.Equal(t, "admin", w.bb.signInAs("1", "Admin"))
+		w.aa.user("all") // an existing user
+		require.Equal(t, "all", w.bb.signInAs("3", "all"))
+	})
+}

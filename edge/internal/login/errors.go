@@ -47,6 +47,7 @@ var (
 var explanations = []struct{ cause, refusal error }{
 	{accounts.ErrNameTaken, refuse(wire.CodeConflict, "user", "This username is taken. Choose another one.")},
 	{accounts.ErrBadName, refuse(wire.CodeBadRequest, "user", "This username isn't available. Choose another one.")},
+	{accounts.ErrReservedName, refuse(wire.CodeBadRequest, "user", "This username is reserved. Choose another one.")},
 	{accounts.ErrLinkInvalid, refuse(wire.CodeNotFound, "link",
 		"This link has expired or was already used. Ask for a new one.")},
 	{accounts.ErrHasAdministrator, refuse(wire.CodeNotFound, "link",

@@ -28,11 +28,15 @@ func (h *Handler) beginFirstPasskey(c *call) (any, error) {
 		}
 		return h.beginCreation(c, &accounts.Login{User: l.User, Handle: l.Handle}) // it may replace an old one
 	}
-	if _, _, err := h.admitNewcomer(c, body.Link); err != nil {
+	r, _, err := h.admitNewcomer(c, body.Link)
+	if err != nil {
 		return nil, err
 	}
 	name, err := newName(body.User)
 	if err != nil {
+		return nil, err
+	}
+	if err := accounts.CheckNotReserved(name, r.SetupLink != ""); err != nil {
 		return nil, err
 	}
 	if err := h.region.Logins.CheckName(c.ctx, name); err != nil {

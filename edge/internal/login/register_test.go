@@ -133,3 +133,20 @@ func TestSettingsDecideWhoMayRegister(t *testing.T) {
 	s.browser().register("erin", ofAdmin).want(http.StatusNotImplemented)
 	s.browser().signIn("alice", password).want(http.StatusNotImplemented)
 }
+
+func TestOnlyTheSetupLinkRegistersAReservedName(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	url, err := s.server.SetupLink(t.Context())
+	require.NoError(t, err)
+	founder := s.browser()
+	founder.register("here", linkIn(t, url)).want(http.StatusBadRequest)
+	founder.register("Admin", linkIn(t, url)).want(http.StatusOK)
+
+	_, link := founder.invite(1)
+	for _, name := range []string{"here", "Channel", "ROOM", "everyone", "operator", "admin_", "me."} {
+		require.Contains(t, s.browser().register(name, link).want(http.StatusBadRequest)["detail"], "reserved", name)
+	}
+	s.browser().do(creationOptions, object{"user": "here", "link": link}).want(http.StatusBadRequest)
+	s.browser().register("hereward", link).want(http.StatusOK)
+}

@@ -110,6 +110,9 @@ func (v *Verifier) Account(ctx context.Context, p accounts.Person, token auth.Id
 	if errors.Is(err, accounts.ErrNameTaken) {
 		return "", signin.NameTaken(p, err)
 	}
+	if errors.Is(err, accounts.ErrReservedName) {
+		return "", signin.NameReserved(p, err)
+	}
 	if errors.Is(err, signup.ErrNotRegistered) {
 		return "", signin.NotRegistered(p, err)
 	}
