@@ -52,7 +52,7 @@ func passkeysOf(record *logpb.Login) (all []Passkey) {
 			SignCount: f.GetCount(),
 		}
 		if use := state.LoginField(record, state.FieldPasskeyUse+f.GetName()); use != nil {
-			p.LastUsed, p.SignCount = time.UnixMilli(use.GetCreated()), max(p.SignCount, use.GetCount())
+			p.LastUsed, p.SignCount = time.UnixMilli(use.GetCreated()), use.GetCount()
 		}
 		all = append(all, p)
 	}

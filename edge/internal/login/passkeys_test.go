@@ -54,6 +54,7 @@ func TestAPasskeySignsInOncePerChallenge(t *testing.T) {
 func TestAWrongAssertionIsRefused(t *testing.T) {
 	t.Parallel()
 	s, a := newSite(t), newAuthenticator()
+	a.flags &^= protocol.FlagBackupEligible // as on a security key
 	s.founderWithPasskey(a)
 	a.count = 5
 	s.browser().signInWith(a).want(http.StatusOK)
@@ -67,6 +68,7 @@ func TestAWrongAssertionIsRefused(t *testing.T) {
 		"another domain":       func(a *authenticator) { a.domain = "example.net" },
 		"no user verification": func(a *authenticator) { a.flags &^= protocol.FlagUserVerified },
 		"a clone":              func(a *authenticator) { a.count = 5 },
+		"a clone that resets":  func(a *authenticator) { a.count = 0 },
 	} {
 		wrong := *a
 		change(&wrong)
@@ -81,6 +83,28 @@ func TestAWrongAssertionIsRefused(t *testing.T) {
 		b.do("POST /v1/login/passkey", body).want(http.StatusUnauthorized)
 	}
 	b.signInWith(a).want(http.StatusOK)
+}
+
+func TestAPasskeyWorksAfterItsBackupEligibleFlagChanges(t *testing.T) {
+	t.Parallel()
+	for _, first := range []protocol.AuthenticatorFlags{0, protocol.FlagBackupEligible} {
+		s, a := newSite(t), newAuthenticator()
+		a.flags = protocol.FlagUserPresent | protocol.FlagUserVerified | first
+		b := s.founderWithPasskey(a)
+		a.flags ^= protocol.FlagBackupEligible
+		s.browser().signInWith(a).want(http.StatusOK)
+		b.do("POST /v1/account/proof", b.assertion(a)).want(http.StatusOK)
+	}
+}
+
+func TestASyncedPasskeyWorksAfterItsCounterReturnsToZero(t *testing.T) {
+	t.Parallel()
+	s, a := newSite(t), newAuthenticator()
+	a.count = 3
+	s.founderWithPasskey(a)
+	for _, a.count = range []uint32{7, 0, 0, 1} {
+		s.browser().signInWith(a).want(http.StatusOK)
+	}
 }
 
 func TestPasskeysWorkOnlyOnConfiguredPagesOfTheirDomain(t *testing.T) {

@@ -1,6 +1,7 @@
 package login
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -80,7 +81,7 @@ func (h *Handler) beginCreation(c *call, l *accounts.Login) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	user := webauthnUser{l}
+	user := newWebauthnUser(l)
 	existing := webauthn.Credentials(user.WebAuthnCredentials()).CredentialDescriptors()
 	options, state, err := party.BeginRegistration(user, webauthn.WithExclusions(existing))
 	if err != nil {
@@ -103,7 +104,7 @@ func (h *Handler) newPasskey(c *call, user string, raw json.RawMessage) (*accoun
 	var created *webauthn.Credential
 	parsed, err := protocol.ParseCredentialCreationResponseBytes(response)
 	if err == nil {
-		created, err = party.CreateCredential(webauthnUser{&accounts.Login{Handle: state.UserID}}, state, parsed)
+		created, err = party.CreateCredential(newWebauthnUser(&accounts.Login{Handle: state.UserID}), state, parsed)
 	}
 	if err != nil {
 		h.log.Info("passkey rejected", "user", user, "address", c.address(), "err", err)
@@ -156,19 +157,50 @@ func (h *Handler) verifyPasskey(c *call, raw json.RawMessage) (*accounts.Login, 
 	if err != nil {
 		return nil, nil, err
 	}
-	owner := func(_, _ []byte) (webauthn.User, error) { return webauthnUser{l}, nil }
-	used, err := party.ValidateDiscoverableLogin(owner, state, parsed)
-	if err == nil && used.Authenticator.CloneWarning {
-		err = errors.New("its signature counter didn't increase, so it may be a clone")
-	}
-	if err != nil {
+	if err := h.checkAssertion(c, party, state, l, parsed); err != nil {
 		h.log.Info("passkey rejected", "user", l.User, "address", c.address(), "err", err)
 		return nil, nil, errWrongPasskey
 	}
 	if err := h.spend(c, l.User, state.Challenge, ceremonyLife, expired); err != nil {
 		return nil, nil, err
 	}
-	return l, &accounts.Passkey{ID: used.ID, SignCount: used.Authenticator.SignCount}, nil
+	return l, &accounts.Passkey{ID: parsed.RawID, SignCount: parsed.Response.AuthenticatorData.Counter}, nil
+}
+
+// checkAssertion returns an error unless one of l's passkeys has signed an assertion.
+//
+// It tolerates and logs two things that password managers do. An update may change a passkey's backup-eligible flag.
+// And the copies of a synced passkey share no counter, so it may fall, or return to 0.
+func (h *Handler) checkAssertion(
+	c *call, party *webauthn.WebAuthn, state webauthn.SessionData, l *accounts.Login,
+	parsed *protocol.ParsedCredentialAssertionData,
+) error {
+	data, user := parsed.Response.AuthenticatorData, newWebauthnUser(l)
+	isEligible := data.Flags.HasBackupEligible()
+	var stored webauthn.Credential
+	for i := range user.credentials {
+		if x := &user.credentials[i]; bytes.Equal(x.ID, parsed.RawID) {
+			stored = *x
+			x.Flags.BackupEligible = isEligible // or package webauthn rejects it
+		}
+	}
+	owner := func(_, _ []byte) (webauthn.User, error) { return user, nil }
+	used, err := party.ValidateDiscoverableLogin(owner, state, parsed)
+	if err != nil {
+		return err
+	}
+	if used.Authenticator.CloneWarning {
+		if !isEligible && !stored.Flags.BackupEligible {
+			return errors.New("its signature counter didn't increase, so it may be a clone")
+		}
+		h.log.Info("accepting a synced passkey whose counter didn't increase",
+			"user", l.User, "address", c.address(), "was", stored.Authenticator.SignCount, "counter", data.Counter)
+	}
+	if isEligible != stored.Flags.BackupEligible {
+		h.log.Info("accepting a passkey whose backup-eligible flag has changed",
+			"user", l.User, "address", c.address(), "backup_eligible", isEligible)
+	}
+	return nil
 }
 
 // openCeremony returns the state and the authenticator's response in a ceremonyResult, unless that is invalid.
@@ -186,7 +218,11 @@ type passkeyData struct {
 }
 
 // webauthnUser is an account as package webauthn sees it.
-type webauthnUser struct{ *accounts.Login }
+type webauthnUser struct {
+	*accounts.Login
+
+	credentials []webauthn.Credential
+}
 
 // WebAuthnID implements webauthn.User.
 func (u webauthnUser) WebAuthnID() []byte { return u.Handle }
@@ -198,8 +234,11 @@ func (u webauthnUser) WebAuthnName() string { return u.User }
 func (u webauthnUser) WebAuthnDisplayName() string { return u.User }
 
 // WebAuthnCredentials implements webauthn.User.
-func (u webauthnUser) WebAuthnCredentials() (all []webauthn.Credential) {
-	for _, p := range u.Passkeys {
+func (u webauthnUser) WebAuthnCredentials() []webauthn.Credential { return u.credentials }
+
+func newWebauthnUser(l *accounts.Login) webauthnUser {
+	var all []webauthn.Credential
+	for _, p := range l.Passkeys {
 		var data passkeyData
 		_ = json.Unmarshal(p.Data, &data) // without a public key, nothing verifies
 		all = append(all, webauthn.Credential{
@@ -210,5 +249,5 @@ func (u webauthnUser) WebAuthnCredentials() (all []webauthn.Credential) {
 			Authenticator: webauthn.Authenticator{SignCount: p.SignCount},
 		})
 	}
-	return all
+	return webauthnUser{l, all}
 }
