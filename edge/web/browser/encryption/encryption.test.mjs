@@ -355,6 +355,7 @@ step('both see the same safety number, and a reset stops messages until it is ac
   await inspect(bob, 'reset');
   await click(bob, 'Reset keys');
   await saveCode(bob);
+  await sees(bob, 'Check what remains');
   await bob.page.reload();
   await bob.receives('secret greeting');
   await sees(alice, /Your safety number with bob changed/i);
@@ -510,6 +511,7 @@ step('a user takes back keys that a thief has reset, and keeps the history', asy
   await inspect(bob, 'take-back');
   await click(bob, 'Reset keys');
   await saveCode(bob);
+  await sees(bob, 'Check what remains');
   await bob.page.reload();
   await chooseDirect(bob, 'alice');
   await bob.receives('secret direct');

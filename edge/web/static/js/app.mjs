@@ -219,7 +219,7 @@ function start(token) {
       WebSocket, now: () => performance.now(), date: () => Date.now(), setTimeout: (f, ms) => setTimeout(f, ms), clearTimeout: (timer) => clearTimeout(timer),
       random: Math.random, uuid, fetch: (...args) => fetch(...args), put,
       loadEncryption: () => import('./e2e/screens.mjs').catch(failedToLoad)
-        .then((loaded) => loaded.start(client, { shell, conversation, openDetails, signOutEverywhere })),
+        .then((loaded) => loaded.start(client, { shell, conversation, openDetails, signOutEverywhere, reviewAccess })),
     },
   });
 
@@ -310,8 +310,9 @@ function start(token) {
     .openAccount(token, () => review(true));
   const review = async (isAfterSignOut) => (await import('./account/review.mjs').catch(failedToLoad))
     .reviewAccess(client, { token, isAfterSignOut, onAccount: hasAccounts && account });
+  const reviewAccess = () => review(true).catch((error) => notice(error.message));
   client.onFrame('welcome', () => { // after a reset, or a sign-out everywhere, in this tab
-    if (tab.get('review') === client.me) review(true).catch((error) => notice(error.message));
+    if (tab.get('review') === client.me) reviewAccess();
     tab.set('review', null);
   });
 
@@ -429,7 +430,6 @@ function start(token) {
       client.connection.open();
       throw error;
     }
-    if (everywhere) tab.set('review', client.me);
   };
   // signOutEverywhere locks out an intruder. This browser keeps its keys, which may be the only ones to the history.
   const signOutEverywhere = async () => {
@@ -466,6 +466,7 @@ function start(token) {
         const keyring = client.encrypted.hasKeys ? await client.encrypted.load() : client.encrypted.keyring;
         if (keyring && !await keyring.screens.confirmSignOut(everywhere)) return false;
         await end(everywhere);
+        if (everywhere) tab.set('review', client.me);
         await keyring?.forget();
         client.forget();
         archive.remove();

@@ -22,6 +22,7 @@ import { Setup } from './setup.mjs';
  * @property {{outage: HTMLElement}} conversation
  * @property {(tab: string) => void} openDetails
  * @property {() => Promise<void>} signOutEverywhere it keeps this device's keys
+ * @property {() => void} reviewAccess shows what remains after that
  */
 
 await loadStyles(new URL('e2e.css', import.meta.url));
@@ -168,7 +169,7 @@ export class Screens {
     }
     if (!keyring.isCurrent) return;
     if (keyring.status !== 'key_changed') setNote(client, 'disowned', false);
-    else if (this.#isResuming) this.#setUp(false);
+    else if (this.#isResuming) this.#setUp(false).then(this.#page.reviewAccess);
     this.#isResuming = false;
     if (keyring.status !== 'ready') setNote(client, 'unlock', false);
     if (keyring.status === 'waiting') setNote(client, 'unsaved', false); // it's joining keys with another code
