@@ -60,6 +60,9 @@ func readCredentials(file string, readOnly bool) ([]credential, error) {
 	var all []credential
 	for _, line := range textfile.Lines(string(text)) {
 		fields := credentialFields(line)
+		if len(fields) == 0 {
+			continue
+		}
 		c := credential{name: "admin", secret: []byte(fields[len(fields)-1]), readOnly: readOnly}
 		if readOnly {
 			c.name = "reader"
@@ -77,9 +80,12 @@ func readCredentials(file string, readOnly bool) ([]credential, error) {
 }
 
 // credentialFields returns the words of a line before a trailing comment. A credential that follows a name may itself
-// begin with #.
+// begin with #. If the comment follows a name and has the credential, there are none.
 func credentialFields(line textfile.Line) []string {
 	fields := strings.Fields(line.Text)
+	if len(fields) > 2 && fields[1] == "#" && len(fields[2]) >= minCredential {
+		return nil
+	}
 	for i, field := range fields {
 		if isCredential := i == 1 && len(field) >= minCredential; field[0] == '#' && !isCredential {
 			return fields[:i]
@@ -123,7 +129,10 @@ func firstCredential(text string) string {
 	fields := strings.Fields(text)
 	if lines := textfile.Lines(text); len(lines) > 0 {
 		fields = credentialFields(lines[0])
-	} else if len(fields) != 1 {
+	} else if len(fields) > 1 {
+		return ""
+	}
+	if len(fields) == 0 {
 		return ""
 	}
 	return fields[len(fields)-1] // after the name

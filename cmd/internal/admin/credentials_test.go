@@ -15,6 +15,8 @@ func TestCommentedOutCredentialsGrantNothing(t *testing.T) {
 		"#sasha " + s:                           nil,
 		"# sasha " + s:                          nil,
 		"#" + s:                                 nil,
+		"sasha # " + s:                          nil,
+		s + "@example.com # " + s:               nil,
 		"ann a" + s + "\n\ufeff #sasha " + s:    {"ann a" + s},
 		"# operators\nann " + s + " # a laptop": {"ann " + s},
 		s + " #ann":                             {"admin " + s},
@@ -39,6 +41,7 @@ func TestCommandsSkipCommentsInTheirCredential(t *testing.T) {
 		"#" + s:      "#" + s,
 		"ann #" + s:  "#" + s,
 		"# ann " + s: "",
+		"ann # " + s: "",
 	} {
 		t.Setenv("PARLEY_CREDENTIAL", text)
 		got, err := credentialFromEnvironment()
