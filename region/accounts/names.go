@@ -16,7 +16,8 @@ import (
 // name differs in case. If there is neither, it returns the name itself, so that a caller can act on a future user.
 //
 // It never guesses. It fails if several users match, and if one matches only in another case while a shard or a region
-// that may know the exact name doesn't answer. It ignores the directory's visibility, and so does its error.
+// that may know the exact name doesn't answer. An unknown name with capitals needs all of this region's shards. It
+// ignores the directory's visibility, and so does its error.
 func (bs *Bindings) ResolveUser(ctx context.Context, name string) (string, error) {
 	if event.CheckUser(name) != nil {
 		return name, nil //nolint:nilerr // nobody has it
@@ -28,7 +29,11 @@ func (bs *Bindings) ResolveUser(ctx context.Context, name string) (string, error
 	}
 	known, err := bs.Select(ctx, q)
 	others, othersErr := bs.askOthers(ctx, q)
-	if known = append(known, others...); len(known) == 0 || slices.ContainsFunc(known, isExact) {
+	if known = append(known, others...); len(known) == 0 && err != nil && name != strings.ToLower(name) {
+		return "", fmt.Errorf("%w: user: can't tell whether %s exists until all shards respond: did you mean %s?",
+			shard.ErrUnavailable, name, strings.ToLower(name))
+	}
+	if len(known) == 0 || slices.ContainsFunc(known, isExact) {
 		return name, nil
 	}
 	var users []string
