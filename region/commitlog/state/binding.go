@@ -218,10 +218,19 @@ func (t *txn) setBinding(x *logpb.Binding) (Result, error) {
 	if result, err := t.refuseBinding(x.GetUser()); IsBound(x) && result.Refusal != nil || err != nil {
 		return result, err
 	}
-	return Result{}, t.addBinding(&logpb.Binding{
+	err = t.addBinding(&logpb.Binding{
 		User: x.GetUser(), Issuer: x.GetIssuer(), Subject: x.GetSubject(),
 		Changed: max(t.now, x.GetChanged()+1, old.GetChanged()+1),
 	})
+	if err == nil && changesHands(old, x) {
+		err = t.signOutAll(x.GetUser())
+	}
+	return Result{}, err
+}
+
+// changesHands reports whether an account passes from one person to another.
+func changesHands(old, b *logpb.Binding) bool {
+	return IsBound(old) && IsBound(b) && !bytes.Equal(old.GetSubject(), b.GetSubject())
 }
 
 // addBinding stores a binding unless the stored one takes precedence, and writes a row for the destinations, or for all
@@ -239,9 +248,12 @@ func (t *txn) addBinding(b *logpb.Binding, destinations ...string) error {
 		err = errors.Join(err, t.set(subjectKey(b.GetSubject(), b.GetUser()), nil))
 	}
 	err = errors.Join(err, t.put(bindingKey(b.GetUser()), b), t.addRow(&RecordChanged{b}, destinations...))
-	if err != nil || !IsBound(old) || !IsBound(b) || bytes.Equal(old.GetSubject(), b.GetSubject()) {
+	if err != nil || !changesHands(old, b) {
 		return err
 	}
 	err = t.addRevocation(&logpb.Revocation{User: b.GetUser(), Upto: max(1, t.now/1000)})
+	if b.GetChanged() > old.GetChanged() { // an operator's change has its own sign-out, which must be the only one
+		return err
+	}
 	return errors.Join(err, t.signOutAll(b.GetUser()))
 }
