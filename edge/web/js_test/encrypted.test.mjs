@@ -271,7 +271,7 @@ test('a message under an earlier key has its warning in the timeline, the list a
   assert.equal(tab.c.last.warning, undefined);
 });
 
-test('an edit from a removed device marks its message, and its time doesn’t hold back a later edit', async (t) => {
+test('an edit from a removed device is only quoted, and its time doesn’t hold back a later edit', async (t) => {
   const { server, bob, id, start } = await room(t);
   const stolen = await server.approved(bob);
   const first = await bob.send(id, 'original');
@@ -285,10 +285,31 @@ test('an edit from a removed device marks its message, and its time doesn’t ho
   const state = () => [...itemsOf(tab.c.log.events), tab.c.last].map(({ text, warning }) => [text, warning?.label]);
   await tab.deliver(first, server.post('bob', frame));
   await tab.opened();
-  assert.deepEqual(state(), Array(2).fill(['forged', 'Removed device']));
+  assert.deepEqual(state(), Array(2).fill(['original', undefined]));
+  const { text, warning } = itemsOf(tab.c.log.events)[0].doubtfulEdit;
+  assert.deepEqual([text, warning.label], ['forged', 'Removed device']);
   await tab.deliver(await bob.send(id, 'corrected', change));
   await tab.opened();
   assert.deepEqual(state(), Array(2).fill(['corrected', undefined]));
+  assert.equal(itemsOf(tab.c.log.events)[0].doubtfulEdit, undefined);
+});
+
+test('an edit with a warning replaces only a text with the same warning', () => {
+  const outcome = (...labels) => {
+    const events = labels.map((label, i) => event(US, i + 1, i + 1, {
+      from: 'bob', key: `k${i}`, text: `text ${i}`, signedAt: i, warning: label ? { label } : undefined,
+      ...i > 0 && { kind: 'edit', ref: `${US}/1` },
+    }));
+    const [{ text, doubtfulEdit }] = itemsOf(events);
+    return [text, doubtfulEdit?.text];
+  };
+  for (const label of ['Earlier key', 'Unverified key', 'Removed device']) {
+    assert.deepEqual(outcome('', label), ['text 0', 'text 1']);
+    assert.deepEqual(outcome(label, label), ['text 1', undefined]);
+    assert.deepEqual(outcome(label, ''), ['text 1', undefined]);
+    assert.deepEqual(outcome(label, '', label), ['text 1', 'text 2']);
+  }
+  assert.deepEqual(outcome('Earlier key', 'Unverified key'), ['text 0', 'text 1']);
 });
 
 test('a message says when it was written if the server’s time differs', async (t) => {

@@ -2,7 +2,7 @@
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { describeCall, isCall } from './calls.mjs';
-import { asReceived, isEncrypted, isOutdated, mayReferTo } from './encrypted.mjs';
+import { asReceived, isEncrypted, isOutdated, mayReferTo, mayReplace } from './encrypted.mjs';
 import { compare, idOf, Log } from './log.mjs';
 import { Reading } from './reading.mjs';
 import { ThreadMark } from './thread_mark.mjs';
@@ -132,7 +132,7 @@ export class Conversation {
   // updateLast updates the event that the list shows: a later one takes its place, and edits and deletions change it.
   updateLast(event) {
     const { last } = this;
-    if (event.kind === 'edit' && !mayReferTo(event, last)) return;
+    if (event.kind === 'edit' && !(mayReferTo(event, last) && mayReplace(event, last ?? {}))) return;
     if (event.kind === 'edit' && this.isEncrypted && (event.unreadable || !last?.sealed || isOutdated(event, last))) return;
     if (last && event.ref === idOf(last) && event.kind === 'edit') this.last = { ...last, text: event.text, ...(event.sealed && { sealed: event.sealed, signedAt: event.signedAt, warning: event.warning }) };
     else if (last && event.ref === idOf(last) && event.kind === 'delete') this.last = { ...last, ...NO_CONTENT, text: '' };

@@ -51,6 +51,13 @@ export function mayReferTo({ signedTarget: target }, message) {
 export const isOutdated = (edit, shown) => edit.signedAt < shown.signedAt && Boolean(edit.warning || !shown.warning);
 
 /**
+ * Reports whether an edit may replace what is shown. One with another warning would hide a more trustworthy text.
+ * @param {{warning?: Warning}} edit
+ * @param {{warning?: Warning}} shown
+ */
+export const mayReplace = ({ warning }, shown) => !warning || warning.label === shown.warning?.label;
+
+/**
  * Returns what goes before a line that quotes a message.
  * @param {{warning?: Warning}} message
  */

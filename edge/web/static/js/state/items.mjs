@@ -4,7 +4,7 @@
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { describeCall, isCall, standingCalls } from './calls.mjs';
-import { caveat, isOutdated, mayReferTo } from './encrypted.mjs';
+import { caveat, isOutdated, mayReferTo, mayReplace } from './encrypted.mjs';
 import { dayAt } from '../shared/format.mjs';
 import { idOf } from './log.mjs';
 import { plain } from '../shared/markdown.mjs';
@@ -103,10 +103,8 @@ export function itemsOf(events, nameOf, direct = false, me = '') {
       items.push(item);
     } else if (event.kind === 'edit' && about?.event.from === event.from && event.unreadable) {
       about.hasUnreadableEdit ||= !event.unreadable.isPending && !event.unreadable.isReplay;
-    } else if (event.kind === 'edit' && about?.event.from === event.from && event.text && !isOutdated(event, about)) {
-      const warning = event.warning ?? about.event.warning; // the files are still the original's
-      Object.assign(about, { signedAt: event.signedAt, hasUnreadableEdit: false, warning });
-      Object.assign(about, { text: event.text, mentions: event.mentions, edited: true, forwarded: '', changing: Boolean(event.unsent) });
+    } else if (event.kind === 'edit' && about?.event.from === event.from && event.text) {
+      applyEdit(about, event);
     } else if (event.kind === 'delete' && about) {
       Object.assign(about, { text: '', deleted: true, changing: Boolean(event.unsent) });
     } else if (event.kind === 'delete' && reactions.has(ref)) {
@@ -123,6 +121,19 @@ export function itemsOf(events, nameOf, direct = false, me = '') {
     }
   }
   return items;
+}
+
+// applyEdit gives a message the text of an edit, or keeps the edit as its doubtfulEdit, which is quoted below it.
+function applyEdit(item, edit) {
+  const shown = item.edit ?? item.event;
+  const { text, mentions, warning } = edit;
+  if (!mayReplace(edit, shown)) {
+    item.doubtfulEdit = { text, warning };
+  } else if (!item.edit || !isOutdated(edit, item.edit)) {
+    item.warning = warning ?? item.event.warning; // the files are still the original's
+    Object.assign(item, { edit, doubtfulEdit: undefined, hasUnreadableEdit: false });
+    Object.assign(item, { text, mentions, edited: true, forwarded: '', changing: Boolean(edit.unsent) });
+  }
 }
 
 // unsentEvent is an item of the outbox as the event that it will be: it shows at once.

@@ -36,6 +36,7 @@ export function face(item, { me, room, users, seenId, online, thread, threads, s
     data: item.edited || !item.text ? undefined : event.data,
     unreadable: !item.deleted && !item.text && event.unreadable?.message, hasUnreadableEdit: item.hasUnreadableEdit,
     warning: !item.deleted && item.warning, written: !item.deleted && event.written,
+    doubtfulEdit: !item.deleted && item.doubtfulEdit,
     author: authorOf(item),
     summary: item.replies > 0 && !thread ? summaryFace(item, threads?.get(item.root ?? item.id), profiles, conv) : null,
     shared: item.root && !event.in_thread && !item.deleted ? sharedLabel : undefined,
@@ -97,7 +98,8 @@ export function draw(f, on) {
           f.forwarded && h('div', { class: 'forwarded' }, 'Forwarded from ', h('bdi', {}, f.forwarded)),
           f.files && files(f.conv, f.files, on.url, !unsent),
           f.plain ? !f.files && h('p', { dir: 'auto', class: f.unreadable && 'unreadable' }, f.unreadable || f.text)
-            : laidOut(f.text, f.data, (text) => written(text, f.users, on, f.author))),
+            : laidOut(f.text, f.data, (text) => written(text, f.users, on, f.author)),
+          f.doubtfulEdit && quotedEdit(f.doubtfulEdit)),
         !unsent && iconButton('more', `More actions for message from ${f.name}`, (event) => on.menu(f.id, event.currentTarget), { tabindex: -1, class: 'more-button', 'aria-haspopup': 'menu' })),
       f.reactions.length > 0 && h('div', { class: 'reactions' }, f.reactions.map(([text, shown, users, isWarned, own]) => h('button', {
         type: 'button', class: isWarned ? 'chip warned' : 'chip', tabindex: -1, title: users.join(', '), 'aria-pressed': String(own),
@@ -116,6 +118,12 @@ function touched(event, { id, unsent }, on) {
 function quote({ id, from, text }, on) {
   return h('button', { class: 'quote', type: 'button', tabindex: -1, title: 'Jump to message', onclick: () => on.jump(id) },
     h('span', { class: 'sr' }, 'In reply to '), from && h('strong', {}, from), h('span', { class: 'quoted', dir: 'auto' }, text));
+}
+
+// quotedEdit draws an edit that mustn't pass for its sender's. The warning comes first, and the text isn't formatted.
+function quotedEdit({ text, warning }) {
+  return h('span', { class: 'remark warned' }, `An edit wasn’t applied. ${warning.text} It says: `,
+    h('q', {}, h('bdi', {}, text)));
 }
 
 // facts say when and in which region a message was accepted, and how long it took.
