@@ -5,7 +5,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { adviceFor } from '../static/js/e2e/advice.mjs';
 import { shownFile } from '../static/js/e2e/files.mjs';
 import { Keyring } from '../static/js/e2e/keyring.mjs';
-import { descendants } from '../static/js/e2e/removal.mjs';
+import { descendants, inListOrder } from '../static/js/e2e/removal.mjs';
 import { Vault } from '../static/js/e2e/vault.mjs';
 import { open, seal } from '../static/js/peer/payloads.mjs';
 import { peerOf } from '../static/js/state/calls.mjs';
@@ -362,6 +362,23 @@ test('an encrypted room never passes for a direct conversation, and shows all of
   assert.deepEqual(shown, ['member', 'member', 'unlisted']);
   client.directory.take(conversation({ id }));
   assert.deepEqual([c.people.map(({ user }) => user), c.count], [['alice', 'bob', 'mallory'], 3]);
+});
+
+test('an encrypted room knows who added each member, except its creator', async (t) => {
+  const { server, alice, id, start } = await room(t);
+  await server.users('carol');
+  await alice.add(id, ['carol']);
+  const { client, c } = await start();
+  await client.encrypted.keyring.roster.showing(c, async () => {});
+  assert.deepEqual(Object.fromEntries(c.addedBy), { alice: 'bob', carol: 'alice' });
+});
+
+test('removed devices are listed after the others', async (t) => {
+  const { server, alice } = await room(t);
+  const [kept, removed] = [await server.approved(alice), await server.approved(alice)];
+  await alice.revoke(removed.id);
+  const listed = inListOrder(alice.devices()).map(({ id, current }) => current || id);
+  assert.deepEqual(listed, [true, kept.id, removed.id]);
 });
 
 test('a removal doesn’t keep someone who was added while its dialog was open', async (t) => {

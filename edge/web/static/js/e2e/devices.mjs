@@ -4,7 +4,7 @@ import { h, Rows } from '../shared/dom.mjs';
 import { when } from '../shared/format.mjs';
 import { dialog, form } from '../views/view_dialog.mjs';
 import { betaNote, button, codeBlock, confirmed } from './parts.mjs';
-import { removeDevice } from './removal.mjs';
+import { inListOrder, removeDevice } from './removal.mjs';
 import { enterEarlierCode } from './rescue.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
@@ -43,23 +43,26 @@ export function manageDevices(client, keyring, onReset) {
   const rows = new Rows(list, {
     face: (/** @type {Device} */ device) => ({ key: device.id, device }),
     make: (/** @type {{device: Device}} */ { device }) => {
-      const { name, ts, current, code } = device;
+      const { name, ts, current, revoked, code } = device;
       const action = code ? button('Review', () => reviewRequest(client, keyring, device))
         : button('Remove', () => remove(device), 'link danger');
       action.setAttribute('aria-label', `${action.textContent} ${name}`);
       return h('li', {},
         h('span', { class: 'member' }, h('strong', {}, h('bdi', {}, name)),
           h('span', { class: 'meta' }, code ? 'Waiting for approval' : `Added ${when(ts)}`)),
-        current ? h('span', { class: 'hint' }, 'This device') : action);
+        current || revoked ? h('span', { class: 'hint' }, revoked ? 'Removed' : 'This device') : action);
     },
   });
+  const advice = h('p', { class: 'hint' }, 'If you didn’t remove or sign out of a removed device, reset your keys.');
   const reset = () => {
     box.close();
     onReset();
   };
   const box = dialog('Encryption',
-    h('p', {}, 'These devices can read your encrypted conversations. Remove any that you no longer use.'),
+    h('p', {}, 'These devices can read your encrypted conversations until you remove them. ',
+      'Remove any that you no longer use.'),
     list,
+    advice,
     h('p', { class: 'hint' }, 'To add a device, sign in on it and open an encrypted conversation.'),
     ownFingerprint(client, e2e),
     evictionNote(),
@@ -71,8 +74,8 @@ export function manageDevices(client, keyring, onReset) {
     if (e2e.status !== 'ready') box.close();
     if (isRemoving) return;
     devices = e2e.devices();
-    const active = devices.filter(({ revoked }) => !revoked);
-    rows.update([...e2e.requests(), ...active.sort((a, b) => Number(b.current) - Number(a.current) || b.ts - a.ts)]);
+    rows.update([...e2e.requests(), ...inListOrder(devices)]);
+    advice.hidden = !devices.some(({ revoked }) => revoked);
   };
   update();
   box.addEventListener('close', client.onChange(update));

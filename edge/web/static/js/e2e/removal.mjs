@@ -56,6 +56,14 @@ export function removeMember(client, { roster }, c, user, isBan) {
 }
 
 /**
+ * Returns this device, then the others, then the removed ones, each with the latest first. A removal that the user
+ * didn't make is a sign of theft, so none is left out.
+ * @param {Device[]} devices
+ */
+export const inListOrder = (devices) => [...devices].sort((a, b) => (
+  Number(a.revoked) - Number(b.revoked) || Number(b.current) - Number(a.current) || b.ts - a.ts));
+
+/**
  * Removes a device once the user has confirmed it.
  * @param {Keyring} keyring
  * @param {Device} device

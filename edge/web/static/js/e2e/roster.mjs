@@ -110,6 +110,8 @@ export class Roster {
     const unlisted = this.#e2e.admitted(c.id).filter((user) => !listed.some((member) => member.user === user));
     const members = [...listed, ...unlisted.map((user) => ({ user, state: 'unlisted' }))];
     this.members.set(c.id, members);
+    const added = listed.filter(({ user, addedBy }) => addedBy && addedBy !== user);
+    c.addedBy = new Map(added.map(({ user, addedBy }) => [user, addedBy]));
     c.verify(members.map(({ user }) => user));
   }
 }

@@ -96,6 +96,7 @@ function memberList(client, c) {
 function faceOf(client, c, { user, home, role }) {
   const { name, picture, bot } = client.profiles.of(user);
   const isMe = user === client.me;
+  const adder = c.addedBy.get(user);
   return {
     key: user,
     user,
@@ -109,6 +110,7 @@ function faceOf(client, c, { user, home, role }) {
     presence: isMe ? '' : client.signals.statusOf(user),
     status: client.profiles.statusOf(user),
     access: c.access.get(user) ?? '',
+    addedBy: adder && (adder === client.me ? 'you' : client.profiles.name(adder, c.id)),
     isManaged: c.isOwned && !isMe,
   };
 }
@@ -144,6 +146,7 @@ function row(client, c, face) {
         hasUsername && h('span', {}, user),
         h('span', { class: 'net' }, h('span', { class: `region ${hue(home)}`, title: 'Home region' }, home)),
         PRESENCE[presence] && h('span', {}, PRESENCE[presence]),
+        face.addedBy && h('span', {}, 'Added by ', h('bdi', {}, face.addedBy)),
         access && h('span', {}, access),
         status && h('bdi', {}, status))),
     isBot && h('span', { class: 'tag' }, 'Bot'),

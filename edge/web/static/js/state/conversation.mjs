@@ -26,6 +26,7 @@ export class Conversation {
     this.id = frame.id;
     this.isEncrypted = isEncrypted(frame.id);
     this.obstacle = null; // why the user can't write in this encrypted conversation: {text, action?, run?}
+    this.addedBy = new Map(); // user -> who added that member to this encrypted room, by its signed records
     this.access = new Map(); // user -> why that member can't read this encrypted conversation
     this.log = new Log(frame.head);
     this.read = Cursor.parse(frame.read); // as far as the server or this tab knows
