@@ -126,3 +126,63 @@ func TestRemovalHasAnIDThatNobodyCanPredict(t *testing.T) {
 		require.GreaterOrEqual(t, len(s.latest(typeRemove, "alice").Nonce), len(encode(make([]byte, 16))))
 	})
 }
+
+func TestRemovalKeepsOnlyTheShownMembersOfAnAddition(t *testing.T) {
+	for name, n := range map[string]int64{"an earlier key of dave": 0, "a current key of dave": 2} {
+		t.Run(name, func(t *testing.T) {
+			playVariant(t, func(t *testing.T, s *stage) {
+				c, carol := s.conspire(), s.newUser("carol")
+				s.newUser("dave")
+				require.NoError(t, s.alice.Add(t.Context(), s.room, "dave"))
+				fake := c.plantRoot("dave", n).device
+				c.upload(c.addition(c.mallory, carol.principal(), c.eve.principal, fake.principal))
+				s.list(s.room, "carol")
+				s.alice.admitted()
+				s.alice.remove("mallory")
+				c.upload(c.addition(fake, c.mallory.principal), c.addition(c.eve, c.trudy.principal))
+				s.list(s.room, "mallory", "eve", "trudy")
+				require.Subset(t, []string{"alice", "bob", "carol", "dave"}, s.bob.admitted())
+				require.Contains(t, s.bob.admitted(), "carol")
+			})
+		})
+	}
+}
+
+func TestAdditionOutlivesItsSignerWhateverBecomesOfOneMember(t *testing.T) {
+	unlist := func(s *stage, users ...string) {
+		s.wait(2 * replicationGrace)
+		for _, user := range users {
+			s.home.setMember(s.room, user, membership{false, s.now().UnixMilli()})
+		}
+		s.bob.say(s.room, "this signs the removals")
+	}
+	for name, run := range map[string]func(s *stage, dave *actor){
+		"reset": func(s *stage, dave *actor) {
+			dave.reset()
+			s.alice.remove("alice")
+		},
+		"accepted reset": func(s *stage, dave *actor) {
+			dave.reset()
+			s.alice.accept("dave")
+			s.alice.remove("alice")
+		},
+		"no generation": func(s *stage, dave *actor) {
+			stolen := s.adversary.steal(dave)
+			s.adversary.upload(s.adversary.sign(stolen, typeRevoke, record{Device: stolen.id()}))
+			s.alice.remove("alice")
+		},
+		"unlisted":             func(s *stage, _ *actor) { unlist(s, "alice", "dave") },
+		"all of them unlisted": func(s *stage, _ *actor) { unlist(s, "alice", "carol", "dave") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			playVariant(t, func(t *testing.T, s *stage) {
+				carol, dave := s.newUser("carol"), s.newUser("dave")
+				s.newUser("erin")
+				require.NoError(t, s.alice.Add(t.Context(), s.room, "carol", "dave"))
+				require.NoError(t, carol.Add(t.Context(), s.room, "erin"))
+				run(s, dave)
+				require.Contains(t, s.bob.admitted(), "erin")
+			})
+		})
+	}
+}

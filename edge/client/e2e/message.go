@@ -154,8 +154,9 @@ func (v *view) show(listed []string) (seen shown) {
 	}
 	seen.additions = v.room.additions
 	for _, user := range listed {
-		if v.stateOf(user) == MemberAdmitted {
-			seen.admitted = append(seen.admitted, v.accounts[user].current().principal)
+		// Any other root key may be made up, even the current one.
+		if r := v.accounts[user].last(func(r *root) bool { return r.isPinned }); r != nil && v.isMember(r.principal) {
+			seen.admitted = append(seen.admitted, r.principal)
 		}
 	}
 	return seen

@@ -11,8 +11,8 @@ import (
 
 // Remove removes a user from a room, if the server lets this user do that. They get no later message.
 //
-// The members whom they have added stay if the latest result of Members showed them as admitted. Without such a result,
-// those stay who are admitted when Remove is called. The others become pending.
+// The members whom they have added stay if the latest result of Members had them, under the key that this device had
+// accepted. Without such a result, the list is fetched first. The others become pending.
 func (d *Device) Remove(ctx context.Context, conv event.Conv, user string) error {
 	if user == d.user {
 		return d.Leave(ctx, conv)

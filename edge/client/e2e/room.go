@@ -78,28 +78,40 @@ func (m *room) addition(conv string, by principal, members []principal) record {
 // shown is what a user has seen of a room.
 type shown struct {
 	additions []*record   // those that counted
-	admitted  []principal // the members who got new messages
+	admitted  []principal // the members who were listed, under the root keys that were accepted last
+}
+
+// vouchedFor returns the adds that counted for the user and still do, and that lead to a member whom the user has seen.
+func (m *room) vouchedFor(seen shown) []*record {
+	counted := idsOf(seen.additions)
+	adds := filter(m.additions, func(r *record) bool { return r.Type == typeAdd && slices.Contains(counted, r.id) })
+	isAdmitted := func(p principal) bool { return slices.Contains(seen.admitted, p) }
+	needed := map[string]bool{}
+	settle(adds, func(r *record) bool {
+		ok := needed[r.id] || slices.ContainsFunc(r.Members, isAdmitted)
+		if ok {
+			needed[r.id], needed[r.Via] = true, true
+		}
+		return ok
+	})
+	return filter(adds, func(r *record) bool { return needed[r.id] })
 }
 
 // removalsOf returns the fields of the removes that take some members out. Each keeps those of its member's additions
-// that hold no surprise for the user. A former member whom such an addition names is removed again, because the first
-// removal may be their own, and keep anything.
+// that the user vouches for. Whoever else such an addition names is removed too. That includes former members, because
+// their first removal may be their own, and keep anything.
 func (m *room) removalsOf(conv string, gone []principal, seen shown) (removals []record) {
-	isMember := func(p principal) bool { return m.members[p] != nil }
-	isSurprise := func(p principal) bool { return isMember(p) && !slices.Contains(seen.admitted, p) }
-	counted := idsOf(seen.additions)
-	traverse(gone, func(p principal) (former []principal) {
-		keeps := filter(m.additions, func(r *record) bool {
-			return r.Type == typeAdd && r.principal == p &&
-				slices.Contains(counted, r.id) && !slices.ContainsFunc(r.Members, isSurprise)
-		})
+	stays := func(p principal) bool { return m.members[p] != nil && slices.Contains(seen.admitted, p) }
+	vouched := m.vouchedFor(seen)
+	traverse(gone, func(p principal) (named []principal) {
+		keeps := filter(vouched, func(r *record) bool { return r.principal == p })
 		slices.SortFunc(keeps, byTime)
 		keeps = keeps[:min(len(keeps), maxKeeps)]
 		removals = append(removals, record{Conv: conv, Member: p, Keeps: idsOf(keeps)})
 		for _, addition := range keeps {
-			former = append(former, addition.Members...)
+			named = append(named, addition.Members...)
 		}
-		return slices.DeleteFunc(former, isMember)
+		return slices.DeleteFunc(named, stays)
 	})
 	return removals
 }

@@ -159,8 +159,10 @@ export class Conversations {
    * @returns {Shown}
    */
   #snapshot(conv, listed) {
-    const admitted = listed.filter((user) => this.#stateOf(conv, user) === 'member').map((user) => this.#nameOf(user));
-    return { additions: this.membership(conv).additions, admitted: new Set(admitted) };
+    const { additions, members } = this.membership(conv);
+    // Any other root key may be made up, even the current one.
+    const names = listed.map((user) => nameOf({ user, root: this.#directory.get({ user }).pinned }));
+    return { additions, admitted: new Set(names.filter((name) => members.has(name))) };
   }
 
   /**

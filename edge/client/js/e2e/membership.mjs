@@ -8,7 +8,7 @@ import { closure, compare, groupBy, MAX_KEEPS } from './records.mjs';
 /**
  * @typedef {object} Shown What the user has seen of a room. A removal vouches for nothing else.
  * @property {Set<string>} additions the IDs of those that counted
- * @property {Set<string>} admitted the names of the members who were listed, and could read
+ * @property {Set<string>} admitted the names of the members who were listed, under the root keys accepted last
  */
 
 /**
@@ -92,25 +92,36 @@ export class Membership {
   }
 
   /**
-   * Returns the fields of the removals that take members out. Each keeps the additions that the user was shown. A
-   * former member in one of those is removed again, because an accomplice may have signed the first removal, and kept
-   * an addition that nobody has seen.
+   * Returns the additions that counted for the user and still do, and that lead to a member whom the user has seen.
+   * @param {Shown} shown
+   */
+  #vouchedFor({ additions, admitted }) {
+    const adds = new Map(this.#counting.filter(({ t, id }) => t === 'add' && additions.has(id)).map((r) => [r.id, r]));
+    const needed = new Set([...adds.values()].filter(({ members }) => members.some((m) => admitted.has(nameOf(m)))));
+    for (const { via } of needed) { // also visits what the loop adds
+      const earlier = adds.get(via);
+      if (earlier) needed.add(earlier);
+    }
+    return [...needed];
+  }
+
+  /**
+   * Returns the fields of the removals that take members out. Each keeps the additions that the user vouches for.
+   * Whoever else one of those names is removed too. That includes former members, because an accomplice may have signed
+   * the first removal, and kept an addition that nobody has seen.
    * @param {Member[]} first
    * @param {Shown} shown
    */
-  removals(first, { additions, admitted }) {
-    /** @param {Member} member */
-    const isAcceptable = (member) => admitted.has(nameOf(member)) || !this.members.has(nameOf(member));
-    const keepable = this.#counting.filter(
-      ({ t, id, members }) => t === 'add' && additions.has(id) && members.every(isAcceptable));
-    const bySigner = groupBy(keepable.sort((a, b) => a.ts - b.ts), nameOf);
+  removals(first, shown) {
+    const stays = (/** @type {string} */ name) => this.members.has(name) && shown.admitted.has(name);
+    const bySigner = groupBy(this.#vouchedFor(shown).sort((a, b) => a.ts - b.ts), nameOf);
     const removals = [];
     const leaving = new Map(first.map((member) => [nameOf(member), member]));
     for (const [name, { user, root }] of leaving) { // also visits what the loop adds
       const kept = bySigner.get(name)?.slice(0, MAX_KEEPS) ?? [];
       removals.push({ member: { user, root }, keeps: kept.map(({ id }) => id) });
       for (const member of kept.flatMap(namedBy)) {
-        if (!this.members.has(nameOf(member))) leaving.set(nameOf(member), member);
+        if (!stays(nameOf(member))) leaving.set(nameOf(member), member);
       }
     }
     return removals;

@@ -81,9 +81,14 @@ export class RecordSet {
     return this.current?.root ?? '';
   }
 
+  /** The root key that was accepted last, or ''. */
+  get pinned() {
+    return this.saved.accepted.at(-1) ?? '';
+  }
+
   /** Also if a former root is current again: whoever has its key can sign it with another number. */
   get hasKeyChanged() {
-    return this.root !== '' && this.saved.accepted.at(-1) !== this.root;
+    return this.root !== '' && this.pinned !== this.root;
   }
 
   /**
