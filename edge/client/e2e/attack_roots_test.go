@@ -177,3 +177,26 @@ func TestOldCodeAfterTheNewOneDoesNotConfirmTheFormerRoot(t *testing.T) {
 		phone.sees(e, "secret", "")
 	})
 }
+
+func TestLoserOfConcurrentSetUpsConfirmsTheKeyBeforeItsCodeWorks(t *testing.T) {
+	play(t, func(t *testing.T, s *stage) {
+		start := len(s.ledger)
+		winner, loser := s.newUser("carol"), s.newActor("carol")
+		loser.link.hide(s.ledger[start:]...)
+		loser.code = must(loser.SetUp(t.Context()))
+		clear(loser.link.hidden)
+		loser.goOnline()
+		if !loser.status().KeyChanged {
+			winner, loser = loser, winner
+		}
+
+		err := loser.Recover(t.Context(), winner.code)
+		require.Equal(t, CodeKeyChanged, codeOf(err))
+		if s.library.name == goLibrary.name { // only the code crosses from JavaScript
+			require.ErrorContains(t, err, "Compare your fingerprint")
+		}
+		loser.accept("carol")
+		require.NoError(t, loser.Recover(t.Context(), winner.code))
+		require.Equal(t, Ready, loser.status().State)
+	})
+}

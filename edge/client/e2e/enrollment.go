@@ -187,7 +187,8 @@ func (d *Device) enroll(s *self) (*record, error) {
 // restores keys that only lost devices had.
 //
 // A code from before a reset approves nothing, but unlocks the messages of its time. Unless the device is ready
-// afterward, Recover then fails with CodeFormerRecoveryCode.
+// afterward, Recover then fails with CodeFormerRecoveryCode. If the code is that of the current key, but this device
+// has moved on from that key or set up another at the same time, it fails with CodeKeyChanged: see AcceptKey.
 func (d *Device) Recover(ctx context.Context, recoveryCode string) error {
 	s, err := d.look(ctx, always)
 	if err != nil {
@@ -233,10 +234,13 @@ func (d *Device) recoverFormer(ctx context.Context, current, r *root, rootKeys *
 	}
 	d.notice(&wire.RecordsChanged{User: d.user})
 	s, err := d.sync(ctx)
-	if err == nil && s.state() != Ready {
-		return fail(CodeFormerRecoveryCode)
+	switch {
+	case err != nil || s.state() == Ready:
+		return err
+	case r == current:
+		return &Error{Code: CodeKeyChanged, Users: []string{d.user}, sentence: unconfirmedCode}
 	}
-	return err
+	return fail(CodeFormerRecoveryCode)
 }
 
 // Approve approves the waiting device that shows a verification code. It can then read the whole history. The user must

@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/parley-chat/parley/region/event"
@@ -99,6 +100,10 @@ var sentences = map[string]string{
 	CodeDamagedFile:           "This file is damaged or incomplete. Ask the sender to send it again.",
 }
 
+// unconfirmedCode is the sentence for the recovery code of a current root key that the device has left.
+const unconfirmedCode = "That code belongs to other keys than this device last used. " +
+	"Compare your fingerprint with the device where you set them up, confirm that they're yours, and enter it again."
+
 // Error is a failure of encryption. Errors of the server and the network are returned as the client reports them.
 type Error struct {
 	Code  string
@@ -107,11 +112,13 @@ type Error struct {
 	// Message is the event's content, if all that is wrong is that its device was removed, or that its key has turned
 	// up beside the accepted one. Show it to a person with its Warning, but don't act on it.
 	Message *Message
+
+	sentence string // replaces that of the code
 }
 
 // Error returns sentences for a chat user, which say what happened and what to do.
 func (e *Error) Error() string {
-	return strings.Replace(sentences[e.Code], "USERS", strings.Join(e.Users, ", "), 1)
+	return strings.Replace(cmp.Or(e.sentence, sentences[e.Code]), "USERS", strings.Join(e.Users, ", "), 1)
 }
 
 // Is compares the codes, so that errors.Is(err, &Error{Code: CodeKeyChanged}) works.

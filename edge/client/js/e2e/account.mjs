@@ -3,7 +3,7 @@
 import { newRecoveryCode, passphraseOf, verificationCode } from './codes.mjs';
 import { truncate } from './content.mjs';
 import { Devices } from './devices.mjs';
-import { codeOf, EncryptionError } from './errors.mjs';
+import { codeOf, EncryptionError, UNCONFIRMED_CODE } from './errors.mjs';
 import { needsGeneration, nextGenerations, recorded, rewrappable, unwrap } from './generations.mjs';
 import { Keychain } from './keychain.mjs';
 import { base64url, bytesOf, jwkOf, lock, newIdentity, newSigningKey, recipientOf, unlock } from './primitives.mjs';
@@ -320,6 +320,7 @@ export class Account {
     if (current && replaces(record, current)) await this.set.accept(root);
     await this.keychain.keep({ root, identity, recipient: await recipientOf(identity) });
     this.#directory.announce(this.set.owner);
+    if (root === current?.root) throw new EncryptionError('key_changed', [this.#user], UNCONFIRMED_CODE);
     if (this.status !== 'ready') throw new EncryptionError('former_recovery_code');
     await this.#publish(this.signer(), []);
   }

@@ -36,6 +36,10 @@ const SENTENCES = {
   unavailable: "The keys for this message couldn't be loaded. It will appear when you're back online.",
 };
 
+/** The sentence of `key_changed` for the recovery code of a current root that the device has left. */
+export const UNCONFIRMED_CODE = 'That code belongs to other keys than this device last used. '
+  + "Compare your fingerprint with the device where you set them up, confirm that they're yours, and enter it again.";
+
 /** @typedef {keyof typeof SENTENCES} Code */
 
 export class EncryptionError extends Error {
@@ -44,9 +48,10 @@ export class EncryptionError extends Error {
   /**
    * @param {Code} code
    * @param {string[]} users whom it is about
+   * @param {string} sentence
    */
-  constructor(code, users = []) {
-    super(SENTENCES[code].replace('NAMES', () => new Intl.ListFormat('en').format(users)));
+  constructor(code, users = [], sentence = SENTENCES[code]) {
+    super(sentence.replace('NAMES', () => new Intl.ListFormat('en').format(users)));
     this.code = code;
     this.users = users;
   }

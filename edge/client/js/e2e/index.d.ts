@@ -251,7 +251,8 @@ export class Encryption {
   requestApproval(device?: { name?: string }): Promise<string>;
   /**
    * Approves this device with the recovery code. The code of earlier keys only unlocks the messages of that time, and
-   * then rejects with `former_recovery_code` unless the device is `ready`.
+   * then rejects with `former_recovery_code` unless the device is `ready`. If the code is that of the current key,
+   * but this device has moved on from that key or set up another at the same time, it rejects with `key_changed`.
    */
   recover(code: string, device?: { name?: string }): Promise<void>;
   /**
