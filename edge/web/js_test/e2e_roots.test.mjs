@@ -207,3 +207,24 @@ test('a full set loses nothing, and takes a reset once the user has signed out e
   assert.equal((await unwrap(await recordsOf(server, 'alice', 'generation'), [identity])).size, 2);
   assert.equal(await read(alice, old), 'old');
 });
+
+test('a store that has accepted roots in the order of arrival trusts the highest that counts', async (t) => {
+  const server = serveWithoutTimers(t);
+  const { alice, bob } = await couple(server);
+  await alice.reset();
+  await accept(bob, 'alice');
+  await plantRoot(server, 'alice', { n: 4 }); // after a gap
+  await bob.refresh();
+  await bob.person('alice');
+  bob.close();
+  await bob.store.update('user/alice', ({ records, verified, digest }) => {
+    const roots = records.map(payloadOf).filter((record) => record.t === 'root');
+    return { records, verified, digest, accepted: [2, 4, 1].map((n) => roots.find((root) => root.n === n).root) };
+  });
+  const upgraded = await server.device('bob', bob.store);
+  assert.equal((await upgraded.person('alice')).keyChanged, false);
+
+  await plantRoot(server, 'alice', { n: 3 });
+  await upgraded.refresh();
+  assert.equal((await upgraded.person('alice')).keyChanged, true, 'closing the gap moves no trust');
+});

@@ -13,7 +13,7 @@ import { countedOf, rootsOf } from './roots.mjs';
 /**
  * @typedef {object} Saved
  * @property {string[]} records
- * @property {string[]} accepted the user's root keys that this device has trusted. Only the last is trusted now
+ * @property {string[]} accepted the user's root keys that this device has trusted. Only one is now: see `pinned`
  * @property {string[]} [seen] the root keys that the user had when one was accepted
  * @property {string} [confirmed] the root key that this device's user has made, recovered or accepted here
  * @property {string[]} [unsent] the IDs of the user's records that this device signed and has yet to upload
@@ -33,12 +33,18 @@ export const storeKeyOf = ({ user, conv }) => (conv ? `room/${conv}` : `user/${u
 const union = (a, b) => [...new Set([...a, ...b])];
 
 /**
+ * @param {string[]} keys
+ * @param {string} last
+ */
+const endingWith = (keys, last) => [...keys.filter((key) => key !== last), last];
+
+/**
  * @param {Saved} saved
  * @param {string} root
  * @param {SignedRecord[]} roots all of the user's
  */
 const accepting = ({ accepted, seen = [] }, root, roots) => ({
-  accepted: [...accepted.filter((key) => key !== root), root],
+  accepted: endingWith(accepted, root),
   seen: union(seen, roots.map((record) => record.root)),
   confirmed: root,
 });
@@ -81,9 +87,14 @@ export class RecordSet {
     return this.current?.root ?? '';
   }
 
-  /** The root key that was accepted last, or ''. */
+  /**
+   * The root key that was accepted last, or ''. A store without `seen` doesn't have that order, so there it is the
+   * highest accepted one, preferring those that count.
+   */
   get pinned() {
-    return this.saved.accepted.at(-1) ?? '';
+    const { accepted, seen } = this.saved;
+    const ranked = seen ? [] : [...this.roots, ...countedOf(this.roots)];
+    return ranked.findLast(({ root }) => accepted.includes(root))?.root ?? accepted.at(-1) ?? '';
   }
 
   /** Also if a former root is current again: whoever has its key can sign it with another number. */
@@ -154,8 +165,11 @@ export class RecordSet {
     const added = new Set(records.map(({ jws }) => jws));
     const roots = rootsOf(records);
     const current = countedOf(roots).slice(-1).map(({ root }) => root);
+    const hasNewRoots = () => roots.some(({ id }) => !this.records.some((record) => record.id === id));
     return this.update((saved) => ({
       records: union(saved.records, added),
+      // Without `seen`, the pinned key follows from the records, so settle it before they change.
+      ...!saved.seen && hasNewRoots() && { accepted: endingWith(saved.accepted, this.pinned), seen: [] },
       ...saved.accepted.length === 0 && { accepted: current, seen: roots.map(({ root }) => root) },
       digest: restores && saved.records.some((jws) => !added.has(jws)) ? '' : digest,
     }));
