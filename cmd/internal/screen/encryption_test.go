@@ -160,7 +160,25 @@ func TestDoubtfulEditDoesNotReplaceAGenuineMessage(t *testing.T) {
 		require.Contains(t, screen, `The edit from bob says "pay".`)
 		require.Contains(t, screen, "bob: late\n")
 		require.Contains(t, screen, "Sent from a device that was removed")
+
+		p.enter("/search late")
+		require.Contains(t, p.screen(), "bob: (Sent from a device")
 	})
+}
+
+func TestReactionWithAnyWarningLeavesARemark(t *testing.T) {
+	for _, warning := range []string{e2e.WarningFormerKey, e2e.WarningUnverifiedKey} {
+		performEncrypted(t, func(t *testing.T, p *play, keys *fakeKeys) {
+			keys.warnings = map[string]string{"hello": warning, "👍": warning, "hi": warning}
+			first := sealedBy("bob", event.KindMessage, 1, "hello", event.ID{})
+			p.deliver(
+				first,
+				sealedBy("bob", event.KindReaction, 2, "👍", first.ID()),
+				sealedBy("bob", event.KindEdit, 3, "hi", first.ID()),
+			)
+			require.Contains(t, p.screen(), `"👍".`)
+		})
+	}
 }
 
 func TestEncryptedDirectConversationIsNamedByItsID(t *testing.T) {

@@ -111,6 +111,7 @@ func decryptedRows(conv event.Conv, events []*event.Event, opened map[event.ID]o
 		copies  = withoutDuplicates(events)
 		results = make(map[event.ID]chate2e.Opened)
 		remarks = make(map[event.ID]string)
+		quotes  = make(map[event.ID]string) // of reactions with a warning
 	)
 	for _, e := range events {
 		if !chate2e.NeedsOpening(e) {
@@ -135,7 +136,11 @@ func decryptedRows(conv event.Conv, events []*event.Event, opened map[event.ID]o
 			continue
 		case e.Kind == event.KindEdit && (!isLoaded || target.Event.From != e.From):
 			continue
-		case o.Warning != target.Warning && (o.IsDoubtful() || o.Warning != "" && e.Kind == event.KindEdit):
+		case e.Kind == event.KindReaction && o.Warning != "":
+			if quotes[ref] = joinRemarks(quotes[ref], o.Quote()); o.IsDoubtful() {
+				continue
+			}
+		case o.Warning != "" && o.Warning != target.Warning:
 			remarks[ref] = joinRemarks(target.Remark, o.Quote()) // it mustn't replace what is more trustworthy
 			continue
 		case e.Kind == event.KindEdit:
@@ -146,7 +151,8 @@ func decryptedRows(conv event.Conv, events []*event.Event, opened map[event.ID]o
 	rows := slices.DeleteFunc(rowsOf(shown), func(r *row) bool { return results[r.ID()].IsCopy() })
 	for _, r := range rows {
 		o := results[r.ID()]
-		if r.fileKeys, r.remark, r.unreadable = o.Files, remarks[r.ID()], o.Err; o.Err != nil {
+		r.remark = joinRemarks(remarks[r.ID()], quotes[r.ID()])
+		if r.fileKeys, r.unreadable = o.Files, o.Err; o.Err != nil {
 			r.text, r.mentions, r.edited, r.remark = "", nil, false, ""
 		}
 	}
@@ -222,6 +228,9 @@ func (m *model) searchSealed(t *thread, words []string) tea.Cmd {
 				if r.has(words) && !t.hasExpired(r.Event) {
 					latest := *r.Event
 					latest.Text, latest.Mentions = r.text, r.mentions
+					if r.remark != "" { // first, so that it is read before the text
+						latest.Text = "(" + r.remark + ") " + r.text
+					}
 					p.lines = append(p.lines, m.listLine(&latest, ""))
 				}
 			}
