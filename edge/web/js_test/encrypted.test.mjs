@@ -312,6 +312,40 @@ test('an edit with a warning replaces only a text with the same warning', () => 
   assert.deepEqual(outcome('Earlier key', 'Unverified key'), ['text 0', 'text 1']);
 });
 
+test('a message on screen gets its warning when its sender’s key is replaced', async (t) => {
+  const { alice, bob, id, start } = await room(t);
+  const tab = await start();
+  const first = await bob.send(id, 'one');
+  const change = { kind: 'edit', ref: idOf(first), target: first };
+  for (const text of ['', 'two', 'three']) {
+    await tab.deliver(text ? await bob.send(id, text, change) : first);
+    await tab.opened();
+  }
+  await bob.reset();
+  await alice.acceptKey('bob', (await alice.person('bob')).key);
+  await until(() => tab.c.last.warning);
+  await tab.client.encrypted.keyring.reader.settled(tab.c.log.events);
+  const [{ text, warning, doubtfulEdit }] = itemsOf(tab.c.log.events);
+  assert.deepEqual([text, warning.label, doubtfulEdit], ['three', 'Earlier key', undefined]);
+  assert.equal(lastWords(tab.c.last, 'alice', true), '[Earlier key] three');
+});
+
+test('an edit on screen gives way to the original once its device is known to be removed', async (t) => {
+  const { server, bob, id, start } = await room(t);
+  const stolen = await server.approved(bob);
+  const tab = await start();
+  const first = await bob.send(id, 'original');
+  const now = server.time;
+  server.time += 3_600_000;
+  await tab.deliver(first, await stolen.send(id, 'forged', { kind: 'edit', ref: idOf(first), target: first }));
+  await tab.opened();
+  assert.deepEqual(tab.shown(), ['forged']);
+  server.time = now;
+  await bob.revoke(stolen.id);
+  await until(() => tab.shown()[0] === 'original');
+  assert.equal(itemsOf(tab.c.log.events)[0].doubtfulEdit.warning.label, 'Removed device');
+});
+
 test('a message says when it was written if the server’s time differs', async (t) => {
   const { server, bob, id, start } = await room(t);
   const tab = await start();

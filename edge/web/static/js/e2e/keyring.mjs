@@ -59,7 +59,7 @@ export class Keyring {
     this.roster = new Roster(client, e2e);
     this.files = new SealedFiles(client);
     this.search = new LocalSearch(client, this.reader);
-    this.#stop = [e2e.onChange(() => this.#changed()), client.onChange(() => this.roster.update())];
+    this.#stop = [e2e.onChange(({ user }) => this.#changed(user)), client.onChange(() => this.roster.update())];
     this.roster.update();
     if (client.connection.state === 'online') this.receive(client.connection.welcome);
   }
@@ -85,10 +85,12 @@ export class Keyring {
     }
   }
 
-  #changed() {
+  /** @param {string} [user] whose keys or devices have changed */
+  #changed(user) {
     this.#client.encrypted.hasKeys = ['waiting', 'ready', 'revoked'].includes(this.e2e.status);
     this.roster.invalidate();
     this.reader.retry();
+    if (user) this.reader.recheck(user);
     this.#client.on.changed();
   }
 

@@ -26,6 +26,9 @@ export class Reader {
   #opening = new WeakMap();
   /** @type {{held: WeakRef<object>, isSummary: boolean}[]} the events that may become readable */
   #waiting = [];
+  /** @type {Set<{held: WeakRef<object>, isSummary: boolean}>} all events that are still in use */
+  #known = new Set();
+  #collected = new FinalizationRegistry((/** @type {any} */ entry) => this.#known.delete(entry));
   #turn = 0;
 
   /**
@@ -47,6 +50,7 @@ export class Reader {
     const received = asReceived(event);
     const known = this.#recent.get(nameOf(event));
     if (known && known.data === event.sealed.data) show(event, known.content);
+    this.#watch(event, isSummary);
     this.#opening.set(event, this.#open(event, received, isSummary));
   }
 
@@ -80,6 +84,45 @@ export class Reader {
   }
 
   /**
+   * Brings the warnings of a user's events up to date, because that user's keys or devices have changed.
+   * @param {string} user
+   */
+  recheck(user) {
+    for (const { last } of this.#client.conversations.values()) {
+      if (last?.sealed) this.#watch(last, true); // an edit makes it a copy
+    }
+    for (const { held, isSummary } of this.#known) {
+      const event = /** @type {any} */ (held.deref());
+      if (event?.from === user) this.#opening.set(event, this.#reopen(event, isSummary));
+    }
+  }
+
+  /**
+   * @param {object} event
+   * @param {boolean} isSummary
+   */
+  #watch(event, isSummary) {
+    if (this.#opening.has(event)) return;
+    const entry = { held: new WeakRef(event), isSummary };
+    this.#opening.set(event, Promise.resolve());
+    this.#known.add(entry);
+    this.#collected.register(event, entry);
+  }
+
+  /**
+   * A failure leaves the event as it is, unless it is a replay now. Which copy or edit stands depends on warnings.
+   * @param {any} event
+   * @param {boolean} isSummary
+   */
+  async #reopen(event, isSummary) {
+    await this.#opening.get(event);
+    if (!event.sealed || (event.unreadable && !event.unreadable.isReplay)) return;
+    const received = asReceived(event);
+    const result = await this.#e2e.open(received, { summary: isSummary });
+    if (result.ok || result.opened || result.code === 'replay') this.#apply(event, received, result);
+  }
+
+  /**
    * @param {any} event
    * @param {any} received
    * @param {boolean} isSummary
@@ -89,6 +132,16 @@ export class Reader {
     const turn = this.#turn;
     const result = await this.#e2e.open(received, { summary: isSummary });
     if (!result.ok && result.retry && turn !== this.#turn) return this.#open(event, received, isSummary);
+    if (!result.ok && result.retry) this.#waiting.push({ held: new WeakRef(event), isSummary });
+    return this.#apply(event, received, result);
+  }
+
+  /**
+   * @param {any} event
+   * @param {any} received
+   * @param {Awaited<ReturnType<Encryption['open']>>} result
+   */
+  #apply(event, received, result) {
     const opened = result.ok ? result : result.opened;
     if (opened) {
       this.remember(received, opened);
@@ -101,8 +154,7 @@ export class Reader {
       const { code, message } = result;
       event.unreadable = { code, message: isNew ? BEFORE_SETUP : message, isReplay: code === 'replay' };
     }
-    if (!result.ok && result.retry) this.#waiting.push({ held: new WeakRef(event), isSummary });
-    return this.#client.on.changed();
+    this.#client.on.changed();
   }
 }
 
