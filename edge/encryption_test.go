@@ -288,8 +288,8 @@ func TestOnlyTheirUserGetsTheNamesOfDevices(t *testing.T) {
 		}
 		return all
 	}
-	require.Equal(t, len(public)+requests, len(readAll(ann)))
+	require.Len(t, readAll(ann), len(public)+requests)
 	ofOthers := readAll(ben)
-	require.Equal(t, len(public), len(ofOthers))
+	require.Len(t, ofOthers, len(public))
 	require.ElementsMatch(t, public, ofOthers)
 }
