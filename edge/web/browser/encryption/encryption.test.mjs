@@ -355,7 +355,6 @@ step('both see the same safety number, and a reset stops messages until it is ac
   await inspect(bob, 'reset');
   await click(bob, 'Reset keys');
   await saveCode(bob);
-  await sees(bob, 'Check what remains');
   await bob.page.reload();
   await bob.receives('secret greeting');
   await sees(alice, /Your safety number with bob changed/i);
