@@ -148,6 +148,11 @@ step('a user changes their password, and adds, renames and removes a passkey', a
   await ada.confirm('Remove Laptop');
   await ada.sees('Passkey removed.');
   await ada.closeDialogs();
+
+  await ada.button('Invite people').click(); // the new password has revoked her link
+  await ada.button('Create invite link').click();
+  invitation = await ada.input('Invite link').inputValue();
+  await ada.closeDialogs();
 });
 
 step('a user with only a passkey confirms with it, and adds a password', async () => {
