@@ -154,7 +154,9 @@ func (rec *recording) setPlace(at place) {
 func (c *conversation) count(w *world) (seen counts) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	var delays []time.Duration
+	// A report also counts the events that created the rooms, which were prompt. Without them, the clients' p99 could be
+	// the next delivery in order, and few deliveries are that slow, so the next one may be much slower.
+	delays := make([]time.Duration, len(c.rooms)*len(w.regions))
 	for _, m := range c.messages {
 		if wait := m.answeredAt - m.sentAt; wait >= longWait {
 			seen.Waits++
