@@ -1835,7 +1835,7 @@ paths:
     post:
       operationId: adminListAudit
       summary: List and search the audit log of all regions, most recent first
-      description: Searches `who`, `action` and `request`.
+      description: Searches `who`, `action` and `request`. An ID that may be a direct conversation's appears as `***`.
       tags: [administration]
       requestBody: { $ref: '#/components/requestBodies/adminPage' }
       responses:

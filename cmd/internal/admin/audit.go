@@ -52,12 +52,26 @@ func (c *Client) Audit(ctx context.Context, req PageRequest) (AuditPage, error) 
 
 func (b *Backend) audit(ctx context.Context, req PageRequest) (AuditPage, error) {
 	page := AuditPage{Entries: []AuditEntry{}}
-	found, err := listShards(ctx, b.Region.Shards()[:1], logpb.ListQuery_AUDIT, req)
+	var found []*logpb.Listed
+	for rest, hasMore := req, true; hasMore; {
+		batch, err := listShards(ctx, b.Region.Shards()[:1], logpb.ListQuery_AUDIT, rest)
+		if err != nil {
+			return page, err
+		}
+		if hasMore = len(batch) > req.size(); hasMore {
+			rest.After = batch[len(batch)-1].GetKey()
+		}
+		if callerOf(ctx).isAdministrator {
+			batch = b.maskDirectConversations(ctx, batch, req.Query)
+		}
+		found = append(found, batch...)
+		hasMore = hasMore && len(found) <= req.size() // a short page would reveal a masked match
+	}
 	found, page.Next = cutPage(found, req, (*logpb.Listed).GetKey)
 	for _, item := range found {
 		page.Entries = append(page.Entries, toAuditEntry(item.GetAudit()))
 	}
-	return page, err
+	return page, nil
 }
 
 func toAuditEntry(x *logpb.AuditEntry) AuditEntry {

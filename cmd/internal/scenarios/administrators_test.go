@@ -143,3 +143,33 @@ func TestAdministratorsDeleteDirectMessagesOnlyOnceReported(t *testing.T) {
 		require.Equal(t, "a0", open.Reports[0].Author)
 	})
 }
+
+func TestAuditLogShowsAdministratorsNoDirectConversation(t *testing.T) {
+	run(t, twoRegions, func(t *testing.T, w *world) {
+		w.aa.addAdministrator("a0")
+		operator := w.aa.nodes.Admin()
+		audit := func(query string) string {
+			return w.aa.administer("a0", "/audit", map[string]any{"query": query, "limit": 1})
+		}
+		far, err := w.bb.user("b1").Create(w.ctx, wire.Create{Kind: event.ConvRoom, Name: "far", Key: "k"})
+		require.NoError(t, err)
+		require.NoError(t, operator.DeleteMessage(w.ctx, far.ID.String(), w.bb.user("b1").Say(far.ID, "x").String()))
+
+		direct, message := w.aa.directMessage("a1", "a2")
+		require.NoError(t, operator.DeleteMessage(w.ctx, direct.String(), message.String()))
+		encrypted := strings.ToUpper(event.EncryptedDirect("a1", "a2").String())
+		for range 2 {
+			require.ErrorContains(t, operator.DeleteMessage(w.ctx, encrypted, message.String()), encrypted)
+		}
+		all := w.aa.administer("a0", "/audit", map[string]any{})
+		require.NotContains(t, strings.ToLower(all), direct.String()[24:])
+		require.Equal(t, 3, strings.Count(all, `\"room\":\"***\"`), all)
+		require.Contains(t, audit("delete"), `"next"`)
+		require.Contains(t, audit(far.ID.String()), far.ID.String(), "a room in another region")
+		require.Equal(t, audit("nothing"), audit(direct.String()[24:]))
+
+		page, err := operator.Audit(w.ctx, admin.PageRequest{Query: direct.String()})
+		require.NoError(t, err)
+		require.Contains(t, page.Entries[0].Request, direct.String())
+	})
+}
