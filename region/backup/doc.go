@@ -12,6 +12,7 @@
 //   - A failure to copy files never prevents a backup of the log. A file is removed with the last backup that has it.
 //   - With a primary key, shards and files are written encrypted. Decrypt verifies a backup before it is restored.
 //   - A rotation replaces one object at a time, so a backup can always be restored. It brings no expired one back.
+//     A backup never lists a file that a rotation is about to remove.
 //   - Backups of other regions and other files in the same place are not changed.
 //
 // # Ownership

@@ -35,7 +35,28 @@ func (f *Files) IsInFolder() bool {
 // BackUp copies the kept files that a sink lacks, and returns all kept files that it has then. It leaves out unsent files,
 // and those that only pinned rooms have whose zones mayHold rejects. A damaged file keeps its earlier copy, or is
 // logged and left out. If a file's key is missing, BackUp copies the others and then fails.
+// It also fails while a rotation removes one of the files from the sink: see rotate.go.
 func (f *Files) BackUp(ctx context.Context, to Sink, mayHold func(*logpb.Zone) bool) ([]string, error) {
+	ids, err := f.copyMissing(ctx, to, mayHold)
+	backup, isBucket := to.(Bucket)
+	if err != nil || !isBucket {
+		return ids, err
+	}
+	leaving, leavingErr := listLeaving(ctx, backup, f.cfg.Now()) // first, as in checkStays
+	whole, err := InBackup(ctx, backup)
+	if err = cmp.Or(leavingErr, err); err != nil {
+		return nil, err
+	}
+	for _, id := range ids {
+		if _, isWhole := slices.BinarySearch(whole, id); !isWhole || slices.Contains(leaving, id) {
+			return nil, fmt.Errorf("file %q is being removed from %s: the next attempt copies it again", id, backup)
+		}
+	}
+	return ids, nil
+}
+
+// copyMissing is BackUp without the check that the copies stay.
+func (f *Files) copyMissing(ctx context.Context, to Sink, mayHold func(*logpb.Zone) bool) ([]string, error) {
 	have, err := listObjects(ctx, to)
 	if err != nil {
 		return nil, err

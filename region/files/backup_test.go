@@ -3,9 +3,12 @@ package files
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/keyring"
+	"github.com/parley-chat/parley/region/keyring/keyringtest"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -48,4 +51,31 @@ func TestBackupFailsIfTheLogCannotTellWhichFilesWereSent(t *testing.T) {
 	s.region.Store(nil)
 	_, err := s.BackUp(t.Context(), newFolder(t), func(*logpb.Zone) bool { return true })
 	require.ErrorIs(t, err, shard.ErrUnavailable)
+}
+
+// A file leaves the backup while it is rewritten, and is copied again just before the rotation takes its write back.
+func TestBackupListsNoFileThatARotationRemoves(t *testing.T) {
+	t.Parallel()
+	s := startSite(t, us, newFolder(t))
+	id, ctx := s.sent([]byte("hello")).ID, t.Context()
+	for _, name := range []string{fileDir + id + infoSuffix, fileDir + id} {
+		pool := newFolder(t)
+		backUp := func() ([]string, error) { return s.BackUp(ctx, pool, func(*logpb.Zone) bool { return true }) }
+		_, err := backUp()
+		require.NoError(t, err)
+		spied := &spiedBucket{Bucket: pool, beforePut: func(written string) {
+			if written == name {
+				assert.NoError(t, Prune(ctx, pool, func(string) bool { return false }))
+			}
+		}}
+		rotating := &interruptedBucket{spied, name, func() { _, err = backUp() }}
+		pass, countErr := new(Census).Count(ctx, rotating, keyringtest.New(t, 1), keyringtest.ID(1))
+		require.NoError(t, countErr)
+		require.NoError(t, pass.Rewrite(ctx, func(keyring.Counts) {}))
+		require.ErrorContains(t, err, "is being removed", name)
+
+		ids, err := backUp()
+		require.NoError(t, err)
+		require.Equal(t, []string{id}, ids)
+	}
 }

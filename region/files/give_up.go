@@ -5,6 +5,8 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -69,19 +71,25 @@ func (f *Files) checkStays(ctx context.Context, id string) error {
 	return err
 }
 
-// isLeaving reports whether this region is giving a file up. It removes the marks of interrupted attempts.
+// isLeaving reports whether this region is giving a file up.
 func (f *Files) isLeaving(ctx context.Context, id string) (bool, error) {
+	ids, err := listLeaving(ctx, f.cfg.Bucket, f.cfg.Now())
+	return slices.Contains(ids, id), f.bucketError(err)
+}
+
+// listLeaving returns the files that are marked as leaving. It removes the marks of interrupted attempts.
+func listLeaving(ctx context.Context, b Bucket, now time.Time) (ids []string, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, smallTimeout)
 	defer cancel()
-	for mark, err := range f.cfg.Bucket.List(ctx, leavingDir) {
-		if err == nil && f.cfg.Now().Sub(mark.Written) > leavingTime {
-			err = f.cfg.Bucket.Remove(ctx, mark.Name)
-		} else if err == nil && strings.HasPrefix(mark.Name, leavingDir+id+".") {
-			return true, nil
+	for mark, err := range b.List(ctx, leavingDir) {
+		if err == nil && now.Sub(mark.Written) > leavingTime {
+			err = b.Remove(ctx, mark.Name)
+		} else if err == nil {
+			ids = append(ids, strings.TrimSuffix(path.Base(mark.Name), path.Ext(mark.Name)))
 		}
 		if err != nil {
-			return false, f.bucketError(err)
+			return nil, err
 		}
 	}
-	return false, nil
+	return ids, nil
 }

@@ -27,7 +27,8 @@ import (
 //
 // A removed file can also be stored again, just as the rewrite takes an object back. So the rewrite marks the file as
 // leaving first (see give_up.go). A region that stores or confirms a file checks afterward that it has no mark and is
-// whole. Otherwise the copy that it came from stays, and the region fetches the file again.
+// whole. Otherwise the copy that it came from stays, and the region fetches the file again. A backup
+// checks its files in the same way, and is tried again.
 
 // Reencrypt is one pass of a rotation: it rewrites all files that aren't stored with the primary key. See
 // keyring.Rotation. Only the leader of shard 0 calls it, one pass at a time.
