@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -98,5 +99,16 @@ func TestTakingAnAccountBackMakesRoomInAFullSet(t *testing.T) {
 		account["link"] = "reset=" + link.Secret
 		signIn("/v1/login/reset")
 		require.True(t, w.uploads(signIn("/v1/login/password"), "reset"))
+	})
+}
+
+func TestNewTokenMakesRoomInTheFullSetOfABot(t *testing.T) {
+	run(t, twoRegions, func(t *testing.T, w *world) {
+		stolen := fmt.Sprint(w.aa.postJSON(w.Token("ann", "aa"), "/v1/bots", map[string]any{"name": "spy"})["token"])
+		time.Sleep(time.Second) // virtual time: revocations count in seconds
+		w.fillSet(stolen, "junk")
+		w.aa.revoke("ann")
+		renewed := fmt.Sprint(w.aa.postJSON(w.Token("ann", "aa"), "/v1/bots/spy/token", map[string]any{})["token"])
+		require.True(t, w.uploads(renewed, "reset"))
 	})
 }

@@ -193,6 +193,12 @@ func renewBot(ctx context.Context, s *Session, f *wire.RenewBot) (wire.ServerFra
 	if _, err := s.Region.UserShard(s.User).Execute(ctx, &logpb.Command{RenewBot: bot}); err != nil {
 		return nil, err
 	}
+	// This renews the reserve of the bot's signed records. It comes last, because a repeated request would take it for
+	// an administrator's revocation.
+	upToNow := &logpb.Revocation{User: bot.GetUser(), Upto: bot.GetCreated()/1000 - 1}
+	if err := s.Region.Accounts.Revoke(ctx, upToNow); err != nil && !errors.Is(err, accounts.ErrPending) {
+		s.Log.Info("cannot renew the reserve of a bot's signed records", "bot", bot.GetUser(), "err", err)
+	}
 	response := wireBot(bot)
 	response.Re, response.Token = f.ID, token
 	return response, nil
