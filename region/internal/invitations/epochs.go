@@ -3,51 +3,71 @@ package invitations
 import (
 	"context"
 	"errors"
+	"sync"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 // An invitation ends with the epoch in which it was created: see state/epochs.go. The room's shard doesn't know its
 // creator's epoch, so the region that has the invitation withdraws it when it is next listed or used.
 
-// Own returns the invitations to a room that this region stores. It includes those whose creator's shard doesn't
-// respond, although they admit nobody meanwhile.
-func (in *Invitations) Own(ctx context.Context, conv event.Conv) (open []*logpb.Invitation, err error) {
+// Own returns the invitations to a room that this region stores.
+func (in *Invitations) Own(ctx context.Context, conv event.Conv) ([]*logpb.Invitation, error) {
 	all, err := in.shards.Of(conv).Invitations(ctx, conv)
-	for _, x := range all {
-		if isPast, _ := in.withdrawIfPast(ctx, x); !isPast {
-			open = append(open, x)
-		}
+	if err != nil {
+		return nil, err
 	}
-	return open, err
+	return in.withdrawPast(ctx, conv, all...)
 }
 
-// withdrawIfPast withdraws an invitation whose epoch has ended, and reports whether it has. x may be nil. Without an
-// error, such an invitation admits nobody afterward.
-func (in *Invitations) withdrawIfPast(ctx context.Context, x *logpb.Invitation) (isPast bool, err error) {
-	if !isOpen(x) || x.GetMovedTo() != "" {
-		return false, nil
+// withdrawPast withdraws those of a room's invitations whose epoch has ended, and returns the others. An invitation may
+// be nil. It reads each creator's epoch once.
+func (in *Invitations) withdrawPast(
+	ctx context.Context, conv event.Conv, all ...*logpb.Invitation,
+) (rest []*logpb.Invitation, _ error) {
+	sh, epochs := in.shards.Of(conv), make(map[string]*logpb.AccessEpoch)
+	bootstrap := sync.OnceValues(func() (*logpb.Bootstrap, error) { return sh.Bootstrap(ctx) })
+	hasEnded := func(x *logpb.Invitation) (_ bool, err error) {
+		if !isOpen(x) || x.GetMovedTo() != "" {
+			return false, nil
+		}
+		if x.GetWarrant() == nil { // it may be later than the last sign-out
+			if b, err := bootstrap(); err != nil || b.GetInUse() < state.VersionEpochs {
+				return false, err
+			}
+		}
+		if epochs[x.GetBy()] == nil {
+			epochs[x.GetBy()], err = in.shards.Epoch(ctx, x.GetBy())
+		}
+		return err == nil && state.IsPastEpoch(x.GetWarrant().GetEpoch(), epochs[x.GetBy()]), err
 	}
-	sh := in.shards.Of(event.Conv(x.GetConv()))
-	if x.GetWarrant() == nil { // it may be later than the last sign-out
-		if b, err := sh.Bootstrap(ctx); err != nil || b.GetInUse() < state.VersionEpochs {
-			return false, err
+	for _, x := range all {
+		isPast, err := hasEnded(x)
+		if isPast {
+			err = withdraw(ctx, sh, x)
+		} else {
+			rest = append(rest, x)
+		}
+		if err != nil {
+			return nil, err
 		}
 	}
-	current, err := in.shards.Epoch(ctx, x.GetBy())
-	if err != nil || !state.IsPastEpoch(x.GetWarrant().GetEpoch(), current) {
-		return false, err
-	}
-	_, err = sh.Execute(ctx, &logpb.Command{Invitation: &logpb.InvitationChange{
+	return rest, nil
+}
+
+// withdraw withdraws an invitation in its creator's name. Without an error, it admits nobody afterward.
+func withdraw(ctx context.Context, sh shard.Shard, x *logpb.Invitation) error {
+	_, err := sh.Execute(ctx, &logpb.Command{Invitation: &logpb.InvitationChange{
 		Invitation:  &logpb.Invitation{Conv: x.GetConv(), Secret: x.GetSecret()},
 		WithdrawnBy: x.GetBy(),
 	}})
 	if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) && refusal.Code == state.NotFound {
-		return true, nil // it has moved, or its creator has left the room
+		return nil // it has moved, or its creator has left the room
 	}
-	return true, err
+	return err
 }
 
 // checkEpoch precedes a join by an invitation of this region, and makes it fail if the invitation's epoch has ended.
@@ -57,7 +77,7 @@ func (in *Invitations) checkEpoch(ctx context.Context, id invitationID) error {
 	}
 	x, err := in.ownInvitation(ctx, id)
 	if err == nil {
-		_, err = in.withdrawIfPast(ctx, x)
+		_, err = in.withdrawPast(ctx, id.conv, x)
 	}
 	return err
 }
