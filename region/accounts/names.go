@@ -12,8 +12,19 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// ResolveUser returns the user whom a typed username means: the one with exactly that name, or else the only one whose
-// name differs in case. If there is neither, it returns the name itself, so that a caller can act on a future user.
+// MatchUsers returns those of some users whom a typed username may mean, sorted: the one with exactly that name, or
+// else all whose names differ only in case. It is the rule for all commands and routes, which differ in whom they
+// consider: ResolveUser everybody, and a user's request only those whom the directory shows to that user.
+func MatchUsers(name string, users []string) []string {
+	if slices.Contains(users, name) {
+		return []string{name}
+	}
+	users = slices.Compact(slices.Sorted(slices.Values(users)))
+	return slices.DeleteFunc(users, func(user string) bool { return !strings.EqualFold(user, name) })
+}
+
+// ResolveUser returns the only one of all users who matches a typed username: see MatchUsers. If there is none, it
+// returns the name itself, so that a caller can act on a future user.
 //
 // It never guesses. It fails if several users match, and if one matches only in another case while a shard or a region
 // that may know the exact name doesn't answer. An unknown name with capitals needs all of this region's shards. It
@@ -29,19 +40,16 @@ func (bs *Bindings) ResolveUser(ctx context.Context, name string) (string, error
 	}
 	known, err := bs.Select(ctx, q)
 	others, othersErr := bs.askOthers(ctx, q)
-	if known = append(known, others...); len(known) == 0 && err != nil && name != strings.ToLower(name) {
-		return "", fmt.Errorf("%w: user: can't tell whether %s exists until all shards respond: did you mean %s?",
-			shard.ErrUnavailable, name, strings.ToLower(name))
-	}
-	if len(known) == 0 || slices.ContainsFunc(known, isExact) {
-		return name, nil
-	}
 	var users []string
-	for _, b := range known {
+	for _, b := range append(known, others...) {
 		users = append(users, b.GetUser())
 	}
-	slices.Sort(users)
-	switch users = slices.Compact(users); {
+	switch users = MatchUsers(name, users); {
+	case len(users) == 0 && err != nil && name != strings.ToLower(name):
+		return "", fmt.Errorf("%w: user: can't tell whether %s exists until all shards respond: did you mean %s?",
+			shard.ErrUnavailable, name, strings.ToLower(name))
+	case len(users) == 0 || users[0] == name:
+		return name, nil
 	case len(users) > 1:
 		return "", fmt.Errorf("user: %s matches several users: want one of %s", name, strings.Join(users, ", "))
 	case errors.Join(err, othersErr) != nil:

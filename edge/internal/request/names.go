@@ -11,6 +11,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/parley-chat/parley/edge/internal/policy"
+	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -21,13 +22,12 @@ const maxDirectoryLookups = 20
 
 // nameResolver finds the users whom the names in one request mean. The first of these that exists decides:
 //
-//  1. the user with exactly that username;
-//  2. the users with that username in another case;
-//  3. the users with exactly that display name;
-//  4. the users with that display name in another case.
+//  1. the users whose usernames match, by the rule of accounts.MatchUsers;
+//  2. the users with exactly that display name;
+//  3. the users with that display name in another case.
 //
-// It reveals nobody whom the directory hides. The only hidden users that it considers have the name as typed or in
-// lowercase, and anybody can try both.
+// Unlike Bindings.ResolveUser, it reveals nobody whom the directory hides. The only hidden users that it considers have
+// the name as typed or in lowercase, and anybody can try both.
 type nameResolver struct {
 	*Session
 
@@ -71,17 +71,13 @@ func (r *nameResolver) matches(ctx context.Context, name string) (users []string
 	profiles, err := r.lookUp(ctx, name)
 	var exact, folded []string // by display name
 	for _, x := range profiles {
-		switch user := x.GetUser(); {
-		case slices.Contains(users, user):
-		case strings.EqualFold(user, name):
-			users = append(users, user)
-		case x.GetName() == name:
-			exact = append(exact, user)
-		default:
-			folded = append(folded, user)
+		if users = append(users, x.GetUser()); x.GetName() == name {
+			exact = append(exact, x.GetUser())
+		} else {
+			folded = append(folded, x.GetUser())
 		}
 	}
-	switch {
+	switch users = accounts.MatchUsers(name, users); {
 	case len(users) > 0:
 		return users, err
 	case len(exact) > 0:
