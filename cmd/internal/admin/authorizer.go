@@ -25,11 +25,18 @@ type Rules struct {
 	open        bool     // accessible to other machines without a credential
 }
 
-// NewRules returns the rules of a configuration. It logs a warning if they protect nothing.
+// NewRules returns the rules of a configuration. It logs a warning if they protect nothing, and for each credential
+// that looks commented out. Released binaries accept those, so they stay valid.
 func NewRules(c *config.Config, credentials Credentials, log *slog.Logger) *Rules {
 	if c.IsAdminOpen() {
 		log.Warn("the admin listener accepts all commands from other machines without a credential: "+
 			"set admin.credentials_file", "listen", c.Admin.Listen)
+	}
+	for _, x := range credentials.all {
+		if x.secret[0] == '#' {
+			log.Warn("an admin credential begins with # and still grants access: "+
+				"to revoke it, put # at the start of its line", "line", x.line)
+		}
 	}
 	return &Rules{credentials: credentials.all, hosts: c.Admin.Hosts, open: c.IsAdminOpen()}
 }

@@ -18,6 +18,7 @@ type credential struct {
 	name     string // of the operator, for the audit log
 	secret   []byte
 	readOnly bool
+	line     string // its file and line number
 }
 
 // Credentials are those that a node accepts.
@@ -64,6 +65,7 @@ func readCredentials(file string, readOnly bool) ([]credential, error) {
 			continue
 		}
 		c := credential{name: "admin", secret: []byte(fields[len(fields)-1]), readOnly: readOnly}
+		c.line = fmt.Sprintf("%s:%d", file, line.Number)
 		if readOnly {
 			c.name = "reader"
 		}
@@ -71,8 +73,8 @@ func readCredentials(file string, readOnly bool) ([]credential, error) {
 			c.name = fields[0]
 		}
 		if len(fields) > 2 || len(c.secret) < minCredential {
-			return nil, fmt.Errorf(`%s:%d: want "CREDENTIAL" or "NAME CREDENTIAL", with a credential of at least %d `+
-				`bytes; generate one with "openssl rand -hex 32"`, file, line.Number, minCredential)
+			return nil, fmt.Errorf(`%s: want "CREDENTIAL" or "NAME CREDENTIAL", with a credential of at least %d `+
+				`bytes; generate one with "openssl rand -hex 32"`, c.line, minCredential)
 		}
 		all = append(all, c)
 	}

@@ -1,11 +1,15 @@
 package admin
 
 import (
+	"log/slog"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/config"
 )
 
 func TestCommentedOutCredentialsGrantNothing(t *testing.T) {
@@ -32,6 +36,19 @@ func TestCommentedOutCredentialsGrantNothing(t *testing.T) {
 		}
 		require.Equal(t, want, got, text)
 	}
+}
+
+func TestCredentialThatLooksCommentedOutCausesAWarning(t *testing.T) {
+	const s = "0123456789abcdef0123456789abcdef"
+	c := &config.Config{Admin: config.Admin{CredentialsFile: filepath.Join(t.TempDir(), "operators")}}
+	require.NoError(t, os.WriteFile(c.Admin.CredentialsFile, []byte("bob "+s+" # a laptop\nann #"+s), 0o600))
+	credentials, err := ReadCredentials(c.Admin)
+	require.NoError(t, err)
+	var log strings.Builder
+	NewRules(c, credentials, slog.New(slog.NewTextHandler(&log, nil)))
+	require.Equal(t, 1, strings.Count(log.String(), "level=WARN"))
+	require.Contains(t, log.String(), "operators:2")
+	require.NotContains(t, log.String(), s)
 }
 
 func TestCommandsSkipCommentsInTheirCredential(t *testing.T) {
