@@ -2,6 +2,7 @@ package accounts_test
 
 import (
 	"fmt"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -141,4 +142,23 @@ func TestSignInNeedsOnlyTheShardOfItsAccount(t *testing.T) {
 	requireUnavailable("her former account stays closed")
 	require.NoError(t, r.Bindings.Bind(t.Context(), ann.Name, ann.Issuer, ann.Subject))
 	requireAccount(failing, ann, ann.Name)
+}
+
+func TestCapitalizedNameIsNotTakenAsTypedWhileAShardIsDown(t *testing.T) {
+	t.Parallel()
+	r := region.New("aa", regiontest.Open(t, 2, nil), nil)
+	failing := region.New("aa", []shard.Shard{r.Shards()[0], {Client: regiontest.Leaderless{}}}, nil)
+	user := nameInShard("dana", 1)
+	typed := strings.ToUpper(user)
+	require.NoError(t, r.Homes.RegisterLocally(t.Context(), user))
+	got, err := r.Bindings.ResolveUser(t.Context(), typed)
+	require.NoError(t, err)
+	require.Equal(t, user, got)
+
+	_, err = failing.Bindings.ResolveUser(t.Context(), typed)
+	require.ErrorIs(t, err, shard.ErrUnavailable)
+	require.ErrorContains(t, err, "until all shards respond: did you mean "+user)
+	got, err = failing.Bindings.ResolveUser(t.Context(), user)
+	require.NoError(t, err)
+	require.Equal(t, user, got)
 }

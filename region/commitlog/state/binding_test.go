@@ -70,6 +70,24 @@ func TestOnlyAnOperatorChangesABinding(t *testing.T) {
 	require.Equal(t, BadRequest, aa.bind("a b", "4"))
 }
 
+// Another sign-out in a region that hears of it late would end what the new owner has set up meanwhile.
+func TestRebindingSignsOutOnce(t *testing.T) {
+	rs := newTestRegions(t, "aa", "bb")
+	defer rs.close()
+	aa := rs.at("aa")
+	aa.do(&logpb.Command{RegisterUser: &logpb.UserHome{User: "ann", Home: "aa"}})
+	require.Empty(t, aa.claim("ann", "1"))
+	aa.do(newBot("ann:former"))
+	rs.replicateAll(true)
+
+	require.Empty(t, aa.bind("ann", "2"))
+	aa.addBotInEpoch("ann:new")
+	rs.replicateAll(true)
+	for _, s := range rs.sites {
+		require.Equal(t, []string{"ann:new"}, s.activeBots(), s.region)
+	}
+}
+
 func TestFirstBindingWinsAfterAPartition(t *testing.T) {
 	for _, live := range []bool{true, false} {
 		rs := newTestRegions(t, "aa", "bb", "cc")
