@@ -2180,13 +2180,14 @@ components:
               region: { type: string }
               node: { type: string }
               who: { type: string }
-              role: { type: string, enum: [administrator, operator] }
+              role: { type: string, enum: [administrator, operator, user] }
               from: { type: string, description: The caller's address }
               action: { type: string, description: The command's path }
               request: { type: string, description: The first KiB of the request }
               outcome: { type: string, enum: [ok, failed, unknown] }
               error: { type: string }
         next: { type: string, description: Missing on the last page }
+        unreachable: { type: array, items: { type: string }, description: "This region, if a shard is down and some `/undo` entries may be missing" }
     admin.location:
       type: object
       required: [user, home, status]

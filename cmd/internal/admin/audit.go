@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -12,7 +13,9 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 var auditRoute = route{"/audit", readAccess, noTarget, jsonHandler((*Backend).audit)}
@@ -37,7 +40,7 @@ type AuditEntry struct {
 	Region  string    `json:"region"`
 	Node    string    `json:"node"`
 	Who     string    `json:"who"`
-	Role    string    `json:"role"` // "administrator" or "operator"
+	Role    string    `json:"role"` // "administrator", "operator", or "user" for an undone bot or invitation
 	From    string    `json:"from"`
 	Action  string    `json:"action"`
 	Request string    `json:"request"`
@@ -54,7 +57,11 @@ func (b *Backend) audit(ctx context.Context, req PageRequest) (AuditPage, error)
 	page := AuditPage{Entries: []AuditEntry{}}
 	var found []*logpb.Listed
 	for rest, hasMore := req, true; hasMore; {
-		batch, err := listShards(ctx, b.Region.Shards()[:1], logpb.ListQuery_AUDIT, rest)
+		batch, err := listShards(ctx, b.Region.Shards(), logpb.ListQuery_AUDIT, rest)
+		if errors.Is(err, shard.ErrLost) { // the other shards have only entries about void grants
+			page.Unreachable = []string{b.RegionName}
+			batch, err = listShards(ctx, b.Region.Shards()[:1], logpb.ListQuery_AUDIT, rest)
+		}
 		if err != nil {
 			return page, err
 		}
@@ -90,6 +97,8 @@ func toAuditEntry(x *logpb.AuditEntry) AuditEntry {
 	}
 	if x.GetIsAdministrator() {
 		e.Role = "administrator"
+	} else if e.Action == state.UndoAction && e.Who != "operator" {
+		e.Role = "user"
 	}
 	if x.GetIsFinished() {
 		e.Outcome = "ok"

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/parley-chat/parley/cmd/internal/admin"
 	"github.com/parley-chat/parley/cmd/internal/worldtest"
@@ -239,6 +240,116 @@ func TestBotsAndInvitationsOfARevokedTokenAreVoid(t *testing.T) {
 			})
 		})
 	}
+}
+
+// undone returns the entries of the audit log that say what was undone.
+func (s *site) undone() (entries []string) {
+	s.t.Helper()
+	page, err := s.nodes.Admin().Audit(s.w.ctx, admin.PageRequest{Query: "/undo"})
+	require.NoError(s.t, err)
+	for _, e := range page.Entries {
+		entries = append(entries, fmt.Sprint(e.Role, " ", e.Who, "@", e.Region, " ", e.Request))
+	}
+	return entries
+}
+
+// bb is cut off when it demotes ann and revokes one of her tokens, which starts no epoch. Only warrants end her grants.
+func TestVoidGrantsEndAndAreAuditedOnce(t *testing.T) {
+	recoverFrom := func(w *world, backup string) {
+		w.aa.destroy()
+		w.aa.restore(backup)
+	}
+	for name, interrupt := range map[string]func(*world){
+		"move": func(w *world) {
+			var moves errgroup.Group // they switch the homes, and then wait for bb
+			for _, user := range []string{"ann", "amy"} {
+				moves.Go(func() error { return w.aa.tryRehome(user, "cc") })
+				w.cc.waitForSignIn(user, "", "cc")
+			}
+			require.NoError(w.t, w.cc.Logins.SetPassword(w.ctx, w.cc.login("amy"), "again", ""))
+			w.Heal()
+			require.NoError(w.t, moves.Wait())
+		},
+		"recovery before the heal": func(w *world) { recoverFrom(w, w.aa.nodes.Backup()) },
+		"recovery after the heal": func(w *world) {
+			backup := w.aa.nodes.Backup()
+			w.Heal()
+			w.waitUntilReplicated()
+			recoverFrom(w, backup)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			cfg := worldtest.Config{Zones: map[string][]string{"inner": {"aa", "cc"}}}
+			run(t, cfg, func(t *testing.T, w *world) { testVoidGrants(t, w, interrupt) })
+		})
+	}
+}
+
+func testVoidGrants(t *testing.T, w *world, interrupt func(*world)) {
+	type object = map[string]any
+	aa, tea := w.aa, w.open("ann", "ben").id.String()
+	aa.signUp("amy", proceed)
+	require.NoError(t, aa.Logins.SetAdministrator(w.ctx, "ann", true))
+	token, err := auth.IssueWithID(w.Key, "lost", "ann", "aa", time.Now().Add(time.Hour))
+	require.NoError(t, err)
+	pinned := aa.postJSON(token, "/v1/conversations", object{"name": "x", "members": []string{}, "zone": "inner"})["id"]
+	invite := func(room any) string {
+		made := aa.postJSON(token, fmt.Sprint("/v1/conversations/", room, "/invitations"), object{})
+		return fmt.Sprint("/v1/invitations/", made["token"])
+	}
+	known := invite(tea)
+	aa.addAndRemoveBot(token, "void")
+	w.waitUntilReplicated()
+
+	w.Isolate("bb")
+	require.NoError(t, w.bb.Logins.SetAdministrator(w.ctx, "ann", false))
+	_, err = w.bb.nodes.Admin().Revoke(w.ctx, admin.RevokeRequest{TokenID: "lost"})
+	require.NoError(t, err)
+	aa.postJSON(token, "/v1/bots", object{"name": "void"})
+	void := []string{invite(tea), invite(pinned)}
+	for _, room := range []any{tea, pinned} {
+		aa.postJSON(token, "/v1/admin/retention/set", object{"room": room, "days": 1, "confirm": true})
+	}
+	_, err = aa.Logins.ResetPassword(w.ctx, aa.resetLink("ann", "amy"), "taken", nil)
+	require.NoError(t, err)
+	interrupt(w)
+	w.Heal()
+	w.waitUntilReplicated()
+	w.waitUntilReplicated() // what they have undone
+
+	for _, s := range w.sites {
+		require.Empty(t, s.botsOf("ann"), s.Name())
+		require.Empty(t, s.login("amy").PasswordHash, s.Name())
+		policies, err := s.nodes.Admin().Retention(w.ctx, admin.RetentionRequest{})
+		require.NoError(t, err)
+		for _, room := range policies.Rooms {
+			require.Zero(t, room.Days, s.Name())
+		}
+		require.ElementsMatch(t, []string{
+			`user ann@aa {"action":"/bots","user":"ann:void"}`,
+			`user ann@aa {"action":"/invitations","room":"` + tea + `"}`,
+			`user ann@aa {"action":"/invitations","pinned":true}`,
+			`administrator ann@aa {"action":"/retention/set","room":"` + tea + `"}`,
+			`administrator ann@aa {"action":"/retention/set","pinned":true}`,
+			`administrator ann@aa {"action":"/reset-link","user":"amy"}`,
+		}, s.undone(), s.Name())
+	}
+	guest := w.Token("cid", "cc")
+	for _, path := range void {
+		require.Equal(t, http.StatusNotFound, w.cc.statusOf(guest, http.MethodPost, path))
+	}
+	require.Equal(t, http.StatusOK, w.cc.statusOf(guest, http.MethodPost, known))
+}
+
+func TestAuditLogIsListedWhileAnotherShardIsLost(t *testing.T) {
+	run(t, worldtest.Config{Regions: []string{"aa"}}, func(t *testing.T, w *world) {
+		w.aa.revoke("ann")
+		w.aa.SetShardLost(1, true)
+		page, err := w.aa.nodes.Admin().Audit(w.ctx, admin.PageRequest{})
+		require.NoError(t, err)
+		require.Len(t, page.Entries, 1)
+		require.Equal(t, []string{"aa"}, page.Unreachable)
+	})
 }
 
 // The second device signs in behind the partition, so no revocation from bb covers its token.

@@ -14,7 +14,8 @@ import (
 )
 
 // Every region stores the audit log of all regions, so it outlives the region that wrote an entry. An entry changes
-// only once, when it gets its outcome. Adding one removes those that are too old or too many.
+// only once, when it gets its outcome. Adding one removes those that are too old or too many. Shard 0 has all
+// entries but those of void grants, which are in the shard of the grant.
 
 const (
 	// versionAdministration is the first version of entries with the audit log and the times when users were seen.

@@ -207,7 +207,8 @@ func (t *txn) suspendBot(b *logpb.Bot) error {
 // removeVoidBot removes a bot whose warrant is void. All regions write the same record.
 func (t *txn) removeVoidBot(b *logpb.Bot) error {
 	removed := &logpb.Bot{User: b.GetUser(), Hash: b.GetHash(), Removed: true, Ts: b.GetTs() + 1}
-	return errors.Join(t.addBot(removed), t.endSessionsOf(b.GetUser()))
+	return errors.Join(
+		t.addBot(removed), t.endSessionsOf(b.GetUser()), t.auditVoid(b.GetWarrant(), "/bots", aboutUser(b.GetUser())))
 }
 
 // compareBots orders the records of a bot. Two regions may write records with the same time. All regions then select

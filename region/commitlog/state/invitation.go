@@ -127,11 +127,13 @@ func (t *txn) makeInvitation(conv event.Conv, x *logpb.Invitation) (Result, erro
 // addInvitation stores an invitation with its warrant, unless that is void. w may be nil.
 func (t *txn) addInvitation(x *logpb.Invitation, w *logpb.Warrant) error {
 	isVoid, err := t.hasLostToken(w)
-	if err != nil || isVoid {
+	if err != nil {
 		return err
 	}
 	if w != nil && t.version >= VersionDecisions {
-		x.Warrant = w
+		if x.Warrant = w; isVoid {
+			return t.auditVoidInvitation(x)
+		}
 		err = t.addRevocation(invitationRevocation(x, 0)) // the row by which other regions have read the invitation
 	}
 	return errors.Join(err, t.put(invitationKey(event.Conv(x.GetConv()), x.GetSecret()), x))

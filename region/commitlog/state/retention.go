@@ -224,7 +224,10 @@ func (t *txn) unlessVoid(x *logpb.Retention) (*logpb.Retention, error) {
 		return x, err
 	}
 	inherits := len(x.GetConv()) > 0 && x.GetZone() == nil
-	return &logpb.Retention{Conv: x.GetConv(), Inherits: inherits, Ts: x.GetTs() + 1, FirstTs: 1, Zone: x.GetZone()}, nil
+	err := t.auditVoid(x.GetWarrant(), "/retention/set", aboutRoom(x.GetConv()))
+	return &logpb.Retention{
+		Conv: x.GetConv(), Inherits: inherits, Ts: x.GetTs() + 1, FirstTs: 1, Zone: x.GetZone(),
+	}, err
 }
 
 // resetRetentionClock sets the retention clock to the wall clock, and starts a hold for the whole shard.

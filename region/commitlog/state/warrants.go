@@ -3,6 +3,7 @@ package state
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -10,13 +11,16 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/internal/authority"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
 )
 
 // Some grants are records and not decisions in a room. They carry a warrant, which says where they were written and on
 // whose authority: a one-time link or a retention policy rests on an administrator's role, and a bot or an invitation
 // on a token. Such a grant is void if the region that withdrew the authority had not read its row.
 //
-// A shard judges a grant when it gets the grant or the withdrawal, and ends a void one for good.
+// A shard judges a grant when it gets the grant or the withdrawal, and ends a void one for good. The entry in
+// the audit log follows from the warrant alone, so all regions write the same one. Warrants need no seniority, so
+// Basis.since_ts has the time of the grant.
 
 // administratorWarrant returns the warrant for the next row. It returns nil for an operator, whose name is "".
 func (t *txn) administratorWarrant(user string) (*logpb.Warrant, *Refusal, error) {
@@ -24,8 +28,40 @@ func (t *txn) administratorWarrant(user string) (*logpb.Warrant, *Refusal, error
 		return nil, nil, nil
 	}
 	defer func() { t.basis = nil }()
-	refusal, err := t.actAsAdministrator(user)
-	return &logpb.Warrant{Origin: t.origin(), Basis: t.basis}, refusal, err
+	if refusal, err := t.actAsAdministrator(user); err != nil || refusal != nil {
+		return nil, refusal, err
+	}
+	t.basis.SinceTs = t.now
+	return &logpb.Warrant{Origin: t.origin(), Basis: t.basis}, nil, nil
+}
+
+// auditVoid adds a void grant to the audit log. subject has more fields for the entry's request, each after a comma.
+func (t *txn) auditVoid(w *logpb.Warrant, action, subject string) error {
+	b := w.GetBasis()
+	return t.addAudit(&logpb.AuditEntry{
+		Time:            b.GetSinceTs()*1000 + 999,
+		Id:              fmt.Sprintf("%s/%d/%d", w.GetOrigin(), t.s.meta.GetBootstrap().GetShard(), b.GetRow()),
+		Region:          event.RegionOf(w.GetOrigin()),
+		Who:             b.GetUser(),
+		IsAdministrator: b.GetRank() == logpb.Basis_ADMINISTRATOR,
+		IsFinished:      true,
+		Action:          UndoAction,
+		Request:         fmt.Sprintf(`{"action":%q%s}`, action, subject),
+	})
+}
+
+func aboutUser(user string) string { return fmt.Sprintf(`,"user":%q`, user) }
+
+// aboutRoom returns the subject for a room, which may be nil. It never names a pinned one: all regions get the entry.
+func aboutRoom(conv []byte) string {
+	switch room, err := event.ConvFromBytes(conv); {
+	case err != nil:
+		return ""
+	case room.IsPinned():
+		return `,"pinned":true`
+	default:
+		return fmt.Sprintf(`,"room":%q`, room.String())
+	}
 }
 
 // hasLostAdministrator reports whether the decisions about an administrator's account void a warrant, which may be nil.
@@ -66,10 +102,14 @@ func (t *txn) endVoidLinks(l *logpb.Login) error {
 		case err != nil:
 			return err
 		case !isVoid || f.GetStamp() <= l.GetErased():
+			continue
 		case f.GetName() == FieldReset:
 			l.Erased = LatestLoginStamp(l)
 		default:
 			l.Fields[i] = endedLink(f)
+		}
+		if err := t.auditVoid(f.GetWarrant(), "/reset-link", aboutUser(l.GetUser())); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -85,7 +125,7 @@ func (t *txn) tokenWarrant(user string, w *logpb.Warrant) *logpb.Warrant {
 	if w == nil || t.version < VersionDecisions {
 		return nil
 	}
-	basis := &logpb.Basis{User: user, Row: t.s.meta.GetRows() + 1}
+	basis := &logpb.Basis{User: user, Row: t.s.meta.GetRows() + 1, SinceTs: t.now}
 	return &logpb.Warrant{
 		Origin: t.origin(), Basis: basis, TokenId: w.GetTokenId(), Issued: w.GetIssued(), Epoch: w.GetEpoch(),
 	}
@@ -150,11 +190,15 @@ func (t *txn) endVoidGrantsOf(user string, x *logpb.Revocation) error {
 		all, err := t.Invitations(c.id)
 		for _, invitation := range all {
 			if voids(x, invitation.GetWarrant()) {
-				err = errors.Join(err, t.deleteInvitation(invitation))
+				err = errors.Join(err, t.deleteInvitation(invitation), t.auditVoidInvitation(invitation))
 			}
 		}
 		return err
 	}))
+}
+
+func (t *txn) auditVoidInvitation(x *logpb.Invitation) error {
+	return t.auditVoid(x.GetWarrant(), "/invitations", aboutRoom(x.GetConv()))
 }
 
 // withRows returns a revocation that this region writes, with how far it has read the logs.

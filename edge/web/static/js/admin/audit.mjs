@@ -16,7 +16,7 @@ import { facts, group, moment, tag } from './parts.mjs';
  * @property {string} region
  * @property {string} node
  * @property {string} who
- * @property {'administrator' | 'operator'} role
+ * @property {'administrator' | 'operator' | 'user'} role
  * @property {string} from
  * @property {string} action the route
  * @property {string} request JSON, which may be cut off

@@ -3,6 +3,7 @@
 /** @type {Record<string, string>} by route; any other is shown as it is */
 const ACTIONS = {
   '/bind': 'Bind sign-in identity',
+  '/bots': 'Create bot',
   '/copy': 'Back up messages',
   '/copy-files': 'Back up files',
   '/deactivate': 'Deactivate user',
@@ -13,6 +14,7 @@ const ACTIONS = {
   '/export': 'Export data',
   '/failover': 'Change failover',
   '/finalize-upgrade': 'Finalize upgrade',
+  '/invitations': 'Create invite link',
   '/messages/delete': 'Delete message',
   '/move': 'Move user',
   '/promote': 'Promote to administrator',
