@@ -212,6 +212,7 @@ func (t *txn) mergeLogin(x *logpb.Login, destinations ...string) error {
 	l.Fields = slices.DeleteFunc(l.Fields, func(f *logpb.LoginField) bool {
 		return f.GetExpires() > 0 && f.GetExpires() <= t.now
 	})
+	t.extendErasure(l, old, x)
 	voidErr := errors.Join(t.endVoidLinks(l), t.endVoidDevices(l))
 	t.endPastLinks(l)
 	ended, err := t.dropEndedFields(l, account)

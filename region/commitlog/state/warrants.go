@@ -1,6 +1,7 @@
 package state
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -113,6 +114,18 @@ func (t *txn) endVoidLinks(l *logpb.Login) error {
 		}
 	}
 	return nil
+}
+
+// extendErasure makes the erasure of a reset cover all that the merged copies of l have gained since that reset. The
+// erasure may arrive before the withdrawal that has caused it, and then leaves no warrant to judge.
+func (t *txn) extendErasure(l *logpb.Login, copies ...*logpb.Login) {
+	for _, c := range copies {
+		reset := LoginField(c, FieldReset)
+		isErased := reset != nil && reset.GetStamp() <= l.GetErased() && bytes.Equal(c.GetClaim(), l.GetClaim())
+		if isErased && t.version >= VersionDecisions {
+			l.Erased = max(l.GetErased(), LatestLoginStamp(c))
+		}
+	}
 }
 
 // endedLink returns the field that replaces all copies of a link, but no later link.

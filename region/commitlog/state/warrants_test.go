@@ -51,3 +51,21 @@ func TestRetentionPolicyOfADemotedAdministratorYieldsToThePreviousOne(t *testing
 		}
 	})
 }
+
+// A login can arrive ahead of the demotion that has erased it, as in a reconciliation or when a node has looked it up.
+func TestPasswordAfterAVoidResetEndsInAnyOrder(t *testing.T) {
+	interleave(t, "", func(t *testing.T, aa, bb, _, _ *testRegion) {
+		aa.registerAnn()
+		aa.setRole("", "a0", true)
+		aa.w.replicateAll(true)
+		bb.setRole("", "a0", false)
+		aa.changeAnn(&logpb.LoginChange{Administrator: "a0", Set: []*logpb.LoginField{{Name: FieldLink + "reset"}}})
+		reset := &logpb.LoginField{Name: FieldReset, Warrant: LoginField(aa.ann(), FieldLink+"reset").GetWarrant()}
+		aa.changeAnn(&logpb.LoginChange{Remove: []string{FieldLink}, Set: append(password("taken"), reset)})
+		bb.pull(aa, all, true)
+		aa.changeAnn(&logpb.LoginChange{Set: password("again")})
+		aa.mergeRecords(bb.ann())
+		aa.w.replicateAll(true)
+		aa.w.requireAnn("", nil)
+	})
+}
