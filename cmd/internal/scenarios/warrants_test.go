@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
@@ -373,6 +374,31 @@ func TestBotsOfSignedOutDevicesAreVoid(t *testing.T) {
 		})
 		for _, s := range w.sites {
 			require.Equal(t, []string{"ann:known"}, s.botsOf("ann"))
+		}
+	})
+}
+
+// ann deletes her bots while a void removal keeps them out of the room.
+func TestUndoGivesADeletedBotNoRoom(t *testing.T) {
+	run(t, twoRegions, func(t *testing.T, w *world) {
+		type object = map[string]any
+		aa, tea, token := w.aa, w.open("ann", "amy", "ben"), w.Token("ann", "aa")
+		require.NoError(t, aa.user("ann").Role(w.ctx, tea.id, event.RoleOwner, "amy"))
+		aa.postJSON(token, "/v1/bots", object{"name": "scoped", "convs": []string{tea.id.String()}})
+		aa.postJSON(token, "/v1/bots", object{"name": "free"})
+		require.NoError(t, aa.user("ann").Add(w.ctx, tea.id, "ann:free"))
+		w.whileCutOff(func() {
+			require.NoError(t, w.bb.Accounts.Deactivate(w.ctx, "amy", time.Now(), time.Time{}))
+			for _, name := range []string{"scoped", "free"} {
+				require.NoError(t, aa.user("amy").Remove(w.ctx, tea.id, "ann:"+name))
+				require.Less(t, aa.statusOf(token, http.MethodDelete, "/v1/bots/"+name), 300)
+			}
+		})
+		aa.postJSON(token, "/v1/bots", object{"name": "free"}) // no list had the room when it was deleted
+		for _, bot := range []string{"ann:scoped", "ann:free"} {
+			view, err := aa.ShardOf(tea.id).View(w.ctx, tea.id, bot)
+			require.NoError(t, err)
+			assert.Nil(t, view, bot)
 		}
 	})
 }

@@ -133,6 +133,9 @@ func registerBot(ctx context.Context, s *Session, user string) (created time.Tim
 		if err := s.Region.Directory.SetProfile(ctx, profile); err != nil {
 			return created, err
 		}
+		if err := leaveRooms(ctx, s, user, nil); err != nil { // those of a void bot, or from an undo
+			return created, err
+		}
 	}
 	revocations, err := s.Region.Accounts.Revocations(ctx, user, "")
 	created = time.Now()
@@ -243,22 +246,37 @@ func deleteBot(ctx context.Context, s *Session, id uint64, bot *logpb.Bot) (wire
 	if r, ok := errors.AsType[*state.Refusal](err); err != nil && (!ok || r.Code != state.Unsupported) {
 		return nil, err // an unfinished upgrade must not keep the bot in its rooms
 	}
+	if err := leaveRooms(ctx, s, user, tokens.BotScope(bot).Convs); err != nil {
+		return nil, err
+	}
+	return &wire.OK{Re: id}, nil
+}
+
+// leaveRooms makes a bot leave its conversations. It also leaves those of its scope that it has been removed from,
+// because that removal may be undone.
+func leaveRooms(ctx context.Context, s *Session, user string, scope []event.Conv) error {
+	convs := slices.Clone(scope)
 	for _, shard := range s.Region.Shards() {
 		views, err := shard.StoredConversations(ctx, user)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		for _, v := range views {
-			_, err := s.execute(ctx, id, v.ID, &logpb.Command{RemoveMembers: &logpb.ConversationChange{
-				Conv: v.ID[:], By: user, Members: []*logpb.Member{{User: user}},
-			}})
-			refused := (*state.Refusal)(nil)
-			if isGone := errors.As(err, &refused) && refused.Code == state.NotFound; err != nil && !isGone {
-				return nil, err
+			if !slices.Contains(scope, v.ID) {
+				convs = append(convs, v.ID)
 			}
 		}
 	}
-	return &wire.OK{Re: id}, nil
+	for _, conv := range convs {
+		_, err := s.execute(ctx, 0, conv, &logpb.Command{RemoveMembers: &logpb.ConversationChange{
+			Conv: conv[:], By: user, Members: []*logpb.Member{{User: user}},
+		}})
+		refused := (*state.Refusal)(nil)
+		if isGone := errors.As(err, &refused) && refused.Code == state.NotFound; err != nil && !isGone {
+			return err
+		}
+	}
+	return nil
 }
 
 // A bot leaves a room with its creator. An owner of the room can adopt it: they get a bot of their own with the same

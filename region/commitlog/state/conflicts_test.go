@@ -340,3 +340,16 @@ func (s *testRegion) requireVerdicts(t require.TestingT, room event.Conv) {
 		}
 	}
 }
+
+func TestBotThatLeavesAfterAVoidRemovalStaysOut(t *testing.T) {
+	inEachOrder(t, func(t *testing.T, aa, bb *testRegion) func(*testRegion) {
+		room := aa.room("a0", "b0", "b1", "b1:x", "c0")
+		aa.do(role(room, "a0", event.RoleOwner, "b0"))
+		aa.w.replicateAll(true)
+		aa.remove(room, "a0", "b0")
+		bb.remove(room, "b0", "b1:x")
+		require.NotZero(t, bb.remove(room, "b1:x", "b1:x"))
+		require.Zero(t, bb.remove(room, "b1:x", "b1:x"), "it can't go on writing to the room")
+		return func(s *testRegion) { require.Equal(t, []string{"a0", "b1", "c0"}, s.names(room), s.region) }
+	})
+}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/parley-chat/parley/region/commitlog/internal/authority"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -104,10 +105,29 @@ func (t *txn) alreadyLeft(id event.Conv, m *logpb.ConversationChange) (Result, e
 	if err != nil || c == nil || c.settings.IsHidden() {
 		return refuseNotMember(id), err
 	}
-	if membership, err := t.membership(c, m.GetBy()); err != nil || membership == nil {
+	membership, err := t.membership(c, m.GetBy())
+	if err != nil || membership == nil {
 		return refuseNotMember(id), err
 	}
-	return Result{}, nil
+	return t.confirmLeaveOfBot(c, membership.GetMember())
+}
+
+// confirmLeaveOfBot records, once, that a bot leaves a room from which someone has removed it. If that removal turns
+// out to be void, a deleted bot then stays out.
+func (t *txn) confirmLeaveOfBot(c *conversation, bot *logpb.Member) (Result, error) {
+	if !IsBot(bot.GetUser()) || !t.mustRecord(c) || !t.canWriteIn(c) {
+		return Result{}, nil
+	}
+	decisions, err := t.allDecisions(c.id)
+	right := authority.Right{Kind: logpb.Right_MEMBERSHIP, User: bot.GetUser()}
+	last := authority.NewLedger(decisions).Restriction(right)
+	if err != nil || last == nil || isResignation(last.Of, last.RightChange) {
+		return Result{}, err
+	}
+	if err := t.actAsMember(c, bot); err != nil {
+		return Result{}, err
+	}
+	return t.changeMembers(c, bot.GetUser(), event.KindLeave, logpb.ToMembers([]*logpb.Member{bot}))
 }
 
 // uniqueMembers returns members without duplicates.
