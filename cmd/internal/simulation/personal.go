@@ -67,12 +67,12 @@ var personalVerbs = []verb{
 	}},
 	{"bot", topicPersonal, 1, byUser, args(argOnOff), func(c *call) error {
 		if c.arg(0) == "on" {
-			return c.overHTTP(http.MethodPost, "/v1/bots", c.token(c.actor()), object{"name": "bot"}, nil)
+			return c.issuesBotToken("/v1/bots", object{"name": "bot"})
 		}
 		return c.overHTTP(http.MethodDelete, "/v1/bots/bot", c.token(c.actor()), nil, nil)
 	}},
 	{"renew-bot", topicPersonal, 1, byUser, nil, func(c *call) error {
-		return c.overHTTP(http.MethodPost, "/v1/bots/bot/token", c.token(c.actor()), object{}, nil)
+		return c.issuesBotToken("/v1/bots/bot/token", object{})
 	}},
 	{"direct", topicPersonal, 2, byUser, args(argNewDirect, argNewMember), openDirect},
 	{"block", topicPersonal, 1, byMember, args(argDirect, argOnOff), func(c *call) error {

@@ -23,7 +23,7 @@ func (r *run) checkPromises() {
 		if err != nil {
 			return []Violation{{Promise: workFinishes, Case: "request fails", Detail: err.Error()}}
 		}
-		return slices.Concat(r.checkFacts(o), r.checkNames(ctx), r.checkStatus(ctx))
+		return slices.Concat(r.checkFacts(o), r.checkFootholds(ctx), r.checkNames(ctx), r.checkStatus(ctx))
 	})
 	r.checkDeliveries(r.authority())
 	r.checkZone()

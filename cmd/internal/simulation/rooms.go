@@ -71,7 +71,7 @@ var roomVerbs = []verb{
 		return c.asUser(func(u *client.Client) error {
 			made, err := u.Invite(c.ctx, wire.Invite{Conv: c.in(c.arg(0)).id})
 			if err == nil {
-				c.invitations[c.arg(1)] = invitation{token: made.Token, room: c.room, by: c.actor()}
+				c.hasInvited(c.arg(1), made.Token)
 			}
 			return err
 		})

@@ -79,6 +79,7 @@ type run struct {
 	convs       map[string]*conversation
 	posts       map[string]*post
 	invitations map[string]invitation
+	footholds   []foothold
 	devices     map[string]device
 	passwords   map[string]string // by user
 	sessions    map[User]*worldtest.User
