@@ -194,6 +194,11 @@ check-client: ## run the conformance test on our clients, or on CLIENT="command"
 check-e2e: ## test end-to-end encryption in the clients, and between them in three regions
 	$(SLOW) check-e2e -race
 
+# These tests start no goroutines, and the race detector would make them ten times slower.
+.PHONY: check-threats
+check-threats: ## try the attackers of the threat model on end-to-end encryption, in Go and JavaScript
+	$(SLOW) check-threats
+
 .PHONY: check-types
 check-types: ## type-check the JavaScript client with TypeScript
 	@$(SUITE) install check-types

@@ -53,7 +53,7 @@ func TestThreatModelHolds(t *testing.T) {
 }
 
 func TestThreatModelHoldsInManyHistories(t *testing.T) {
-	slowtest.Mark(t, "check-e2e")
+	slowtest.Mark(t, "check-threats")
 	checkThreats(t, goLibrary, threats, 20, 25)
 	checkThreats(t, javaScriptLibrary, threats, 6, 25)
 }

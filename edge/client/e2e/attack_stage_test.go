@@ -85,7 +85,7 @@ func play(t *testing.T, run scenario) {
 // playVariant is play, but leaves JavaScript to the slow tests, because it takes five times as long as Go.
 func playVariant(t *testing.T, run scenario) {
 	goLibrary.play(t, run)
-	if slowtest.Enabled("check-e2e") {
+	if slowtest.Enabled("check-threats") {
 		javaScriptLibrary.play(t, run)
 	}
 }

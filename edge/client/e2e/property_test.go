@@ -14,7 +14,7 @@ import (
 )
 
 func TestNoOutsiderCanDecryptAndEveryRecipientCan(t *testing.T) {
-	slowtest.Mark(t, "check-e2e")
+	slowtest.Mark(t, "check-threats")
 	rapid.Check(t, func(t *rapid.T) {
 		h := newHistory(t)
 		t.Repeat(map[string]func(*rapid.T){
