@@ -80,7 +80,7 @@ func installNPM(programs []programtest.Program) error {
 	}
 	for _, dir := range packagesOf(programs, func(p programtest.Program) string { return p.NPM }) {
 		fmt.Fprintln(os.Stderr, "npm ci in", dir)
-		cmd := command("npm", "--prefix", dir, "ci", "--ignore-scripts", "--no-audit", "--no-fund")
+		cmd := command("npm", "--prefix", dir, "ci", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund")
 		if err := cmd.Run(); err != nil {
 			return fmt.Errorf("npm ci in %s: %w", dir, err)
 		}
