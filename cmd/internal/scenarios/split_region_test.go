@@ -31,7 +31,8 @@ func placed(regions ...string) worldtest.Config {
 	}}
 }
 
-// halves waits until the shards of aa are spread. It returns two pairs of nodes: each has the majority of one shard.
+// halves waits until the shards of aa are spread. It returns two pairs of nodes: each has the majority and the
+// leader of one shard. A half that needed a long election would count as cut off, and send its clients away.
 func (w *world) halves() (of [2][]*worldtest.Node) {
 	w.t.Helper()
 	w.Eventually("the shards are spread", func() bool {
@@ -53,8 +54,14 @@ func (w *world) halves() (of [2][]*worldtest.Node) {
 		if len(shared) != 2 || len(of[0]) != 1 || len(of[1]) != 1 {
 			return false
 		}
+		if shared[0].Name == shards[1].Leader || shared[1].Name == shards[0].Leader {
+			slices.Reverse(shared)
+		}
 		of[0], of[1] = append(of[0], shared[0]), append(of[1], shared[1])
-		return true
+		hasLeader := func(i int) bool {
+			return slices.ContainsFunc(of[i], func(n *worldtest.Node) bool { return n.Name == shards[i].Leader })
+		}
+		return hasLeader(0) && hasLeader(1)
 	})
 	return of
 }
