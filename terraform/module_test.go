@@ -39,7 +39,7 @@ func readModule(dir string) (*module, error) {
 		for _, block := range body.Blocks {
 			key := strings.Join(append([]string{block.Type}, block.Labels...), ".")
 			switch block.Type {
-			case "terraform", "provider":
+			case "terraform", "provider", "check": // a check only warns
 				continue
 			case "locals":
 				for name, attribute := range block.Body.Attributes {
@@ -135,6 +135,9 @@ func (i *instance) value(key string) (v cty.Value, err error) {
 		if err := i.dependsOn(block.Body, cty.NilVal); err != nil {
 			return cty.DynamicVal, err
 		}
+		if err := i.check(block.Body, "precondition"); err != nil {
+			return cty.DynamicVal, err
+		}
 		return i.eval(block.Body.Attributes["value"].Expr, cty.NilVal)
 	case "module":
 		called, err := i.call(key)
@@ -195,17 +198,31 @@ func (i *instance) variable(block *hclsyntax.Block) (cty.Value, error) {
 		return cty.DynamicVal, fmt.Errorf("%s: %s: %w", i.dir, name, err)
 	}
 	i.values["var."+name] = v // for what follows
-	for _, check := range block.Body.Blocks {
+	if err := i.check(block.Body, "validation"); err != nil {
+		return v, fmt.Errorf("%s: %s: %w", i.dir, name, err)
+	}
+	return v, nil
+}
+
+// check returns the message of the first block of a kind, such as validation, whose condition is false.
+func (i *instance) check(body *hclsyntax.Body, kind string) error {
+	for _, check := range body.Blocks {
+		if check.Type != kind {
+			continue
+		}
 		ok, err := i.eval(check.Body.Attributes["condition"].Expr, cty.NilVal)
 		if err != nil {
-			return v, err
+			return err
 		}
 		if ok.IsKnown() && !ok.True() {
 			message, err := i.eval(check.Body.Attributes["error_message"].Expr, cty.NilVal)
-			return v, errors.Join(err, fmt.Errorf("%s: %s: %s", i.dir, name, message.AsString()))
+			if err != nil {
+				return err
+			}
+			return errors.New(message.AsString())
 		}
 	}
-	return v, nil
+	return nil
 }
 
 // call opens the module that a block calls, as often as it says. Its inputs are evaluated once they are asked for: one module
