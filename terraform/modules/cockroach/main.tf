@@ -69,6 +69,16 @@ resource "aws_volume_attachment" "data" {
   volume_id                      = aws_ebs_volume.data[each.key].id
   instance_id                    = aws_instance.node[each.key].id
   stop_instance_before_detaching = true
+
+  lifecycle {
+    # After the disks were dropped from the state, an apply would otherwise stop all instances and give them empty disks.
+    ignore_changes = [volume_id]
+
+    postcondition {
+      condition     = self.volume_id == aws_ebs_volume.data[each.key].id
+      error_message = "${each.key} runs on ${self.volume_id}, which is missing from the state. See \"Restore disks to the state\" in docs/operate/aws.md."
+    }
+  }
 }
 
 # One name for all nodes of the region: Parley tries their addresses in turn.

@@ -1,7 +1,10 @@
 # Destroyed first, while all nodes still run and reach the other regions: see remove-region. Changes of its input
-# update it in place, so an apply never moves anybody.
+# update it in place, so an apply never moves anybody. Terraform destroys whatever depends_on omits even if the move fails.
 resource "terraform_data" "users" {
-  depends_on = [module.network, module.nodes, module.voters, module.edge, module.geodns, module.link, module.cockroach]
+  depends_on = [
+    module.cockroach, module.config, module.edge, module.geodns, module.link,
+    module.monitoring, module.network, module.nodes, module.turn, module.voters,
+  ]
 
   input = {
     region     = var.name

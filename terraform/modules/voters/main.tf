@@ -62,4 +62,14 @@ resource "aws_volume_attachment" "log" {
   volume_id                      = aws_ebs_volume.log[each.key].id
   instance_id                    = aws_instance.voter[each.key].id
   stop_instance_before_detaching = true
+
+  lifecycle {
+    # After the disks were dropped from the state, an apply would otherwise stop all instances and give them empty disks.
+    ignore_changes = [volume_id]
+
+    postcondition {
+      condition     = self.volume_id == aws_ebs_volume.log[each.key].id
+      error_message = "${each.key} runs on ${self.volume_id}, which is missing from the state. See \"Restore disks to the state\" in docs/operate/aws.md."
+    }
+  }
 }
