@@ -6,6 +6,7 @@ import (
 
 	"github.com/hashicorp/hcl/v2"
 	"github.com/stretchr/testify/require"
+	"github.com/zclconf/go-cty/cty"
 )
 
 func TestEveryModuleOutlastsAFailedMoveOfTheUsers(t *testing.T) {
@@ -29,4 +30,58 @@ func TestApplyNeverSwapsTheDiskOfARunningInstance(t *testing.T) {
 		require.NotNil(t, ignored, name)
 		require.Equal(t, "volume_id", ignored.Expr.Variables()[0].RootName(), name)
 	}
+}
+
+// withEntries returns the module of a region, in a world where a function has changed the regions' entries.
+func withEntries(t *testing.T, name string, change func(regions []cty.Value)) *instance {
+	t.Helper()
+	inputs := region(t, name)
+	regions := inputs["world"].GetAttr("regions").AsValueSlice()
+	change(regions)
+	inputs["world"] = with(inputs["world"], "regions", cty.TupleVal(regions))
+	return open(t, "modules/region", inputs)
+}
+
+// unrecorded returns an entry as it is before its region exists.
+func unrecorded(entry cty.Value) cty.Value {
+	return object("name", entry.GetAttr("name"), "aws", entry.GetAttr("aws"), "cidr", entry.GetAttr("cidr"))
+}
+
+func TestRegionIsInGeoDNSOnlyWhileItCanServeClients(t *testing.T) {
+	atStage := func(stage string) func([]cty.Value) {
+		return func(regions []cty.Value) { regions[1] = with(regions[1], "stage", cty.StringVal(stage)) }
+	}
+	for name, c := range map[string]struct {
+		change func(regions []cty.Value)
+		stage  string
+	}{
+		"in service": {change: func([]cty.Value) {}},
+		"the first region": {change: func(regions []cty.Value) {
+			regions[0], regions[1], regions[2] = unrecorded(regions[0]), unrecorded(regions[1]), unrecorded(regions[2])
+		}},
+		"while another joins": {change: func(regions []cty.Value) {
+			regions[2] = with(regions[2], "stage", cty.StringVal("joining"))
+		}},
+		"unknown to the others": {func(regions []cty.Value) { regions[1] = unrecorded(regions[1]) }, "joining"},
+		"joining":               {atStage("joining"), "joining"},
+		"leaving":               {atStage("leaving"), "leaving"},
+		"emptied":               {atStage("emptied"), "emptied"},
+	} {
+		root := withEntries(t, "eu-west", c.change)
+		records := planned(t, called(t, root, "geodns"), "aws_route53_record.nearest")
+		require.Equal(t, c.stage == "", records.LengthInt() == 1, name)
+		// Whoever pastes the entry into world.yaml keeps the stage.
+		entry := planned(t, root, "output.world").AsString()
+		require.Equal(t, c.stage != "", strings.Contains(entry, `"stage": "`+c.stage), name)
+	}
+	_, err := withEntries(t, "eu-west", atStage("joined")).value("var.world")
+	require.ErrorContains(t, err, "stage must be joining, leaving, emptied or removed")
+}
+
+func TestRemovedRegionIsUnlinkedAndCannotBeApplied(t *testing.T) {
+	remove := func(regions []cty.Value) { regions[1] = with(regions[1], "stage", cty.StringVal("removed")) }
+	require.ErrorContains(t, withEntries(t, "eu-west", remove).all(), "eu-west is being removed")
+	links := planned(t, withEntries(t, "us-east", remove), "local.links").AsValueMap()
+	require.Len(t, links, 1)
+	require.Contains(t, links, "ap-south")
 }

@@ -20,11 +20,9 @@ import (
 // withVoters returns the module of the region us-east, with a number of voters.
 func withVoters(t *testing.T, voters float64) *instance {
 	t.Helper()
-	inputs := region(t, "us-east")
-	regions := inputs["world"].GetAttr("regions").AsValueSlice()
-	regions[0] = with(regions[0], "voters", cty.NumberFloatVal(voters))
-	inputs["world"] = with(inputs["world"], "regions", cty.TupleVal(regions))
-	return open(t, "modules/region", inputs)
+	return withEntries(t, "us-east", func(regions []cty.Value) {
+		regions[0] = with(regions[0], "voters", cty.NumberFloatVal(voters))
+	})
 }
 
 func TestVotersAreSpreadOverZonesAndShareTheShards(t *testing.T) {

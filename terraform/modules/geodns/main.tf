@@ -28,6 +28,8 @@ resource "aws_route53_health_check" "ready" {
 
 # The name for everybody. Each region has a record of its own for it, and none but its own root knows that.
 resource "aws_route53_record" "nearest" {
+  count = var.serving ? 1 : 0
+
   zone_id         = var.zone_id
   name            = var.domain
   type            = "A"

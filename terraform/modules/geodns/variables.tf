@@ -22,3 +22,9 @@ variable "balancer" {
   description = "DNS name and hosted zone of the region's load balancer."
   type        = object({ name = string, zone_id = string })
 }
+
+variable "serving" {
+  description = "Whether the domain routes clients to this region. The region's own name always does."
+  type        = bool
+  default     = true
+}

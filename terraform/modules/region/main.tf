@@ -103,6 +103,7 @@ module "geodns" {
   domain     = var.world.domain
   zone_id    = var.zone_id
   balancer   = module.edge.balancer
+  serving    = local.serving
 }
 
 module "link" {

@@ -20,9 +20,17 @@ output "network" {
 
 output "world" {
   description = "This region's entry in regions/world.yaml, for the other regions."
-  value = yamlencode({
-    vpc       = module.network.vpc_id
-    addresses = concat(module.network.public_addresses, module.turn.addresses)
-    authority = module.nodes.authority
-  })
+  value = yamlencode(merge(
+    {
+      vpc       = module.network.vpc_id
+      addresses = concat(module.network.public_addresses, module.turn.addresses)
+      authority = module.nodes.authority
+    },
+    local.stage == null ? {} : { stage = local.stage },
+  ))
+
+  precondition {
+    condition     = local.stage != "removed"
+    error_message = "${var.name} is being removed, and an apply would create its parts again. Run remove-region ${var.name} to finish."
+  }
 }

@@ -23,6 +23,7 @@ variable "world" {
       vpc       = optional(string)    # this and the next two as its outputs say, once it is there
       addresses = optional(list(string), [])
       authority = optional(string)
+      stage     = optional(string) # only while the region is being added or removed: see stage.tf
     }))
   })
 
@@ -44,6 +45,11 @@ variable "world" {
   validation {
     condition     = alltrue([for region in var.world.regions : (region.vpc == null) == (region.authority == null)])
     error_message = "A region must set both vpc and authority, or neither."
+  }
+
+  validation {
+    condition     = alltrue([for region in var.world.regions : contains(["joining", "leaving", "emptied", "removed"], region.stage) if region.stage != null])
+    error_message = "A region's stage must be joining, leaving, emptied or removed. A region in service has none."
   }
 }
 

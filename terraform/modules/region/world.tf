@@ -7,7 +7,10 @@ locals {
   zones   = [for n in range(3) : one([for zone, number in local.numbers : zone if number == n])]
 
   # A region is linked once it is there: people who are new have to wait while one that is linked does not answer.
-  others = { for region in var.world.regions : region.name => region if region.name != var.name && region.vpc != null }
+  others = {
+    for region in var.world.regions : region.name => region
+    if region.name != var.name && region.vpc != null && region.stage != "removed"
+  }
 
   # Where voters are follows from the network of their region: spread over its zones, from the tenth address on. Those of the
   # database begin at the hundredth.
