@@ -79,11 +79,12 @@ var functions = map[string]function.Function{
 		}
 		return cty.NilVal, function.NewArgErrorf(1, "is not in the list")
 	}, cty.List(cty.String), cty.String),
-	"join":   stdlib.JoinFunc,
-	"keys":   stdlib.KeysFunc,
-	"length": stdlib.LengthFunc,
-	"merge":  stdlib.MergeFunc,
-	"min":    stdlib.MinFunc,
+	"join":       stdlib.JoinFunc,
+	"jsonencode": stdlib.JSONEncodeFunc,
+	"keys":       stdlib.KeysFunc,
+	"length":     stdlib.LengthFunc,
+	"merge":      stdlib.MergeFunc,
+	"min":        stdlib.MinFunc,
 	"one": function.New(&function.Spec{
 		Params: []function.Parameter{{Name: "list", Type: cty.DynamicPseudoType}},
 		Type: func(args []cty.Value) (cty.Type, error) {

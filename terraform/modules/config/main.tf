@@ -1,7 +1,7 @@
 locals {
   # A key that is null counts as left out. File names are relative to the configuration.
   configuration = {
-    for key in distinct(concat(keys(local.all), keys(var.settings))) :
+    for key in distinct(concat(keys(local.all), [for key, value in var.settings : key if value != null])) :
     key => try(merge(try(local.all[key], {}), var.settings[key]), var.settings[key], local.all[key]) # a section, or a value of its own
   }
 
