@@ -23,9 +23,10 @@ case "$1 $2" in
   all=$* csr=${all#*fileb://}
   openssl x509 -req -in "${csr%% *}" -CA certs/ca.pem -CAkey certs/ca.key -days 7 -copy_extensions copy \
     -extfile <(echo extendedKeyUsage=serverAuth,clientAuth) -out issued.pem
+  echo >>bought
   echo arn:issued ;;
 "acm-pca wait") [[ $* == *arn:issued* ]] ;;
-"acm-pca get-certificate") cat issued.pem ;;
+"acm-pca get-certificate") [ ! -e unavailable ] || { echo ServiceUnavailable >&2; exit 1; }; cat issued.pem ;;
 "ssm get-parameters-by-path") cat parameters.json ;;
 *) echo "aws $*" >&2; exit 1 ;;
 esac
@@ -105,8 +106,27 @@ func TestNodeRefreshesItsFiles(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, good, string(have))
 
+	expire := func() {
+		must("openssl", "req", "-x509", "-key", at("etc/own/node.key"), "-subj", "/CN=parley", "-days", "3",
+			"-out", at("etc/own/node.pem"))
+		write("bought", "")
+	}
+	bought := func() int { return strings.Count(must("cat", at("bought")), "\n") }
+	expire()
+	before := must("cat", at("etc/node.pem"))
+	require.Equal(t, reload, refresh("invalid YAML"), "renews the certificate in spite of the configuration")
+	require.NotEqual(t, before, must("cat", at("etc/node.pem")))
+	require.Empty(t, refresh("invalid YAML"))
+	require.Equal(t, 1, bought())
+
+	expire()
+	write("unavailable", "")
 	parameters["parley.yaml"] = good + "\n"
+	require.Equal(t, reload, refresh("ServiceUnavailable"), "updates the configuration in spite of the certificate")
+	require.Empty(t, refresh("ServiceUnavailable"))
+	must("rm", at("unavailable"))
 	require.Equal(t, reload, refresh(""))
+	require.Equal(t, 1, bought(), "fetches the certificate that it has ordered")
 
 	must("parley", "keyring", "create", at("keys"))
 	keys, err := os.ReadFile(at("keys"))
