@@ -28,3 +28,8 @@ variable "emails" {
   type        = list(string)
   default     = []
 }
+
+variable "log_group" {
+  description = "The CloudWatch log group of the nodes."
+  type        = string
+}

@@ -27,3 +27,8 @@ output "authorities_arn" {
   description = "ARN of the SSM parameter that contains all CA certificates."
   value       = aws_ssm_parameter.this["ca.pem"].arn
 }
+
+output "log_group" {
+  description = "The CloudWatch log group that nodes write to."
+  value       = aws_cloudwatch_log_group.this.name
+}

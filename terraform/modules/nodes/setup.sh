@@ -39,6 +39,7 @@ Description=Bring the configuration of Parley up to date
 [Service]
 Type=oneshot
 ExecStart=/usr/local/sbin/parley-refresh
+TimeoutStartSec=4min
 END
 cat >/etc/systemd/system/parley-refresh.timer <<'END'
 [Unit]

@@ -173,4 +173,5 @@ module "monitoring" {
   target_group = module.edge.metrics.target_group
   nodes        = var.edge.min
   emails       = var.alarm_emails
+  log_group    = module.nodes.log_group
 }
