@@ -1,9 +1,19 @@
 # shellcheck shell=bash
-# What replace-voters and scale-voters share. Both run in the root module of a region.
+# How the scripts reach a region's state and voters. The functions run in the region's root module.
 
 # The AWS CLI looks for the machines where the region's provider has them.
 region=$(sed -n 's/^  region *= *"\(.*\)"$/\1/p' main.tf 2>/dev/null || true)
 if [ "$region" ]; then export AWS_REGION=$region; fi
+
+# Runs TERRAFORM, which is terraform by default, or tofu where only that is installed.
+terraform() {
+  command "${TERRAFORM:-$(type -P terraform || echo tofu)}" "$@"
+}
+
+# evaluate EXPRESSION: prints its value in JSON. The marker tells it from Terraform's messages about a slow state lock.
+evaluate() {
+  terraform console <<<"\"value:\${base64encode(jsonencode($1))}\"" | sed -n 's/.*"value:\(.*\)".*/\1/p' | base64 -d
+}
 
 # Sets machines to the voters' instances by name, in JSON, and all to their names in numeric order.
 read_voters() {

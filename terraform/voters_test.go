@@ -111,7 +111,7 @@ var scaleStandins = map[string]string{
 cd "$(dirname "$0")"
 case $1 in
 output) jq -n "[range($(cat machines)) + 1 | {\"r-\(.)\": \"i-\(.)\"}] | add" ;;
-console) echo "$WANT" ;;
+console) printf 'Acquiring state lock...\n"value:%s"\nReleasing state lock...\n' "$(printf %s "$WANT" | base64)" ;;
 show) jq -n '{values: {resources: [range(12) | {
   address: "module.region.module.voters.aws_ebs_volume.log[\"r-\(.)\"]", values: {id: "vol-\(.)"}}]}}' ;;
 apply) echo "$WANT" >machines && echo apply >>log ;;
