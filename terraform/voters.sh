@@ -33,12 +33,16 @@ another() {
   if [ "$1" = "${all[0]}" ]; then echo "${all[1]}"; else echo "${all[0]}"; fi
 }
 
-# await CHECK VOTER [ARGUMENT]: repeats a check until it succeeds and prints no problem.
+# await CHECK VOTER [ARGUMENT]: repeats a check until it succeeds and prints no problem, for at most WAIT_MINUTES if set.
 await() {
-  local before='' now
+  local before='' start=$SECONDS now
   until now=$("$@") && [ -z "$now" ]; do
     now=${now:-$2 is not responding}
     if [ "$now" != "$before" ]; then echo "Waiting: $now" >&2; fi
+    if [ "${WAIT_MINUTES:-}" ] && ((SECONDS - start >= WAIT_MINUTES * 60)); then
+      echo "Gave up after $WAIT_MINUTES minutes." >&2
+      return 1
+    fi
     before=$now
     sleep "${INTERVAL:-5}"
   done
