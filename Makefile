@@ -234,6 +234,10 @@ check-terraform: ## add and remove a region under traffic with Terraform
 	done
 	$(SLOW) check-terraform -race
 
+.PHONY: check-aws
+check-aws: ## add, upgrade, grow and remove regions with OpenTofu against an AWS emulator (20 minutes, as root on Linux)
+	$(SLOW) check-aws -timeout 60m
+
 .PHONY: aws-schema
 aws-schema: ## refresh the AWS provider's schema after the modules use new resources
 	node terraform/schema/extract.mjs

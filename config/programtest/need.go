@@ -104,7 +104,11 @@ func (p Program) Find() string {
 			return file
 		}
 	}
-	if files, _ := filepath.Glob(p.Glob); len(files) > 0 { // an invalid pattern matches nothing
+	pattern := p.Glob
+	if pattern != "" && !filepath.IsAbs(pattern) {
+		pattern = filepath.Join(repository(), pattern)
+	}
+	if files, _ := filepath.Glob(pattern); len(files) > 0 { // an invalid pattern matches nothing
 		return slices.Max(files)
 	}
 	return ""

@@ -4,7 +4,8 @@ package programtest
 type Program struct {
 	// Name is looked up in PATH and in /usr/sbin, unless the program is a set of npm packages.
 	Name string
-	// Glob matches the program's file where Debian keeps it outside of PATH.
+	// Glob matches the program's file where its package keeps it outside of PATH. It may be relative to the
+	// repository.
 	Glob string
 	// Probe has arguments with which the program fails if it is too old, and Version says which one is needed.
 	Probe   []string
@@ -68,18 +69,28 @@ var Programs = []Program{
 	{Name: "amqp-consume", Debian: "amqp-tools", Only: "check-export"},
 	{Name: "rabbitmq-server", Debian: "rabbitmq-server", Only: "check-export"},
 
-	{Name: "ip", Debian: "iproute2", Only: "check-disk check-package check-reports"},
+	{Name: "ip", Debian: "iproute2", Only: "check-aws check-disk check-package check-reports"},
 	{Name: "mkfs.ext4", Debian: "e2fsprogs", Only: "check-reports"},
 	{Name: "nft", Debian: "nftables", Only: "check-reports"},
 	{Name: "prometheus", Debian: "prometheus", Only: "check-incidents check-slo"},
+	{Name: "ssh-keygen", Debian: "openssh-client", Only: "check-aws"},
 	{Name: "strace", Debian: "strace", Only: "check-incidents"},
 	{Name: "systemd-analyze", Debian: "systemd", Only: "check-package"},
 
+	{Name: "aws", Conda: "awscli=2", Only: "check-aws"},
 	{Name: "etcd", Conda: "etcd", Only: "check-kubernetes"},
 	{Name: "helm", Conda: "kubernetes-helm=4", Only: "check-kubernetes"},
 	{Name: "kube-apiserver", Conda: kubernetes, Only: "check-kubernetes"},
 	{Name: "kube-controller-manager", Conda: kubernetes, Only: "check-kubernetes"},
 	{Name: "kubectl", Conda: kubernetes, Only: "check-kubernetes"},
 	{Name: "mailpit", Conda: "mailpit", Only: "check-notifications"},
-	{Name: "terraform", Conda: "terraform=1.5.7", Only: "check-terraform"}, // the oldest that the modules allow
+	{Name: "moto_server", Conda: "moto=5.1.22 cbor2 flask flask-cors", Only: "check-aws"},
+	{Name: "terraform", Conda: "terraform=1.5.7", Only: "check-aws check-terraform"}, // the oldest that the modules allow
+	{
+		Name:  "terraform-provider-aws",
+		Glob:  ".tools/conda/plugins/*/hashicorp/aws/*/*/terraform-provider-aws_v*",
+		Conda: "terraform-provider-aws=6.46.0",
+		Only:  "check-aws",
+	},
+	{Name: "tofu", Conda: "opentofu=1.11.5", Only: "check-aws"},
 }

@@ -1,0 +1,151 @@
+"""Runs moto, with the calls and behavior of AWS that it lacks. The file CALLS gets a line for calls that tests count."""
+import os
+import time
+import uuid
+
+import cbor2
+from moto.acmpca.responses import ACMPCAResponse
+from moto.autoscaling.responses import AutoScalingResponse
+from moto.dynamodb.responses import DynamoHandler
+from moto.ec2.models.elastic_block_store import EBSBackend
+from moto.ec2.models.subnets import Subnet
+from moto.ec2.responses import EC2Response
+from moto.ec2.responses.vpc_peering_connections import DESCRIBE_VPC_PEERING_CONNECTIONS_RESPONSE
+from moto.moto_server.werkzeug_app import DomainDispatcherApplication
+from moto.server import main
+from moto.ssm.models import SimpleSystemManagerBackend
+
+
+def note(line):
+    with open(os.environ["CALLS"], "a") as calls:
+        print(line, file=calls)
+
+
+def method_of(cls):
+    """Adds the decorated function to a class, in place of any method with its name."""
+    return lambda function: setattr(cls, function.__name__, function)
+
+
+endpoints = {}
+
+
+def endpoint_xml(id):
+    endpoint = endpoints[id]
+    tags = "".join(f"<item><key>{k}</key><value>{v}</value></item>" for k, v in endpoint["tags"].items())
+    groups = "".join(f"<item>{group}</item>" for group in endpoint["groups"])
+    return (
+        f"<instanceConnectEndpointId>{id}</instanceConnectEndpointId><state>{endpoint['state']}</state>"
+        f"<subnetId>{endpoint['subnet']}</subnetId><preserveClientIp>false</preserveClientIp>"
+        f"<ipAddressType>ipv4</ipAddressType><securityGroupIdSet>{groups}</securityGroupIdSet><tagSet>{tags}</tagSet>"
+    )
+
+
+@method_of(EC2Response)
+def create_instance_connect_endpoint(self):
+    id = "eice-" + uuid.uuid4().hex[:17]
+    endpoints[id] = {
+        "state": "create-complete",
+        "subnet": self._get_param("SubnetId"),
+        "groups": self._get_param("SecurityGroupIds"),
+        "tags": self._parse_tag_specification().get("instance-connect-endpoint", {}),
+    }
+    return f"<R><instanceConnectEndpoint>{endpoint_xml(id)}</instanceConnectEndpoint></R>"
+
+
+@method_of(EC2Response)
+def describe_instance_connect_endpoints(self):
+    items = "".join(f"<item>{endpoint_xml(id)}</item>" for id in self._get_param("InstanceConnectEndpointIds"))
+    return f"<R><instanceConnectEndpointSet>{items}</instanceConnectEndpointSet></R>"
+
+
+@method_of(EC2Response)
+def delete_instance_connect_endpoint(self):
+    endpoints[self._get_param("InstanceConnectEndpointId")]["state"] = "delete-complete"
+    return "<R/>"
+
+
+@method_of(EC2Response)
+def describe_vpc_peering_connections(self):
+    """moto ignores the filters."""
+    fields = {
+        "requester-vpc-info.vpc-id": lambda peering: peering.vpc.id,
+        "accepter-vpc-info.vpc-id": lambda peering: peering.peer_vpc.id,
+        "status-code": lambda peering: peering._status.code,
+    }
+    found = self.ec2_backend.describe_vpc_peering_connections(self._get_param("VpcPeeringConnectionIds", []))
+    for name, values in self._filters_from_querystring().items():
+        found = [peering for peering in found if fields[name](peering) in values]
+    return self.response_template(DESCRIBE_VPC_PEERING_CONNECTIONS_RESPONSE).render(vpc_pcxs=found)
+
+
+# AWS takes the size of a root volume from the image.
+EC2Response._validate_block_device_mapping = staticmethod(lambda mapping: mapping["Ebs"].setdefault("VolumeSize", 8))
+
+
+@method_of(EBSBackend)
+def create_volume(self, size=None, *args, create=EBSBackend.create_volume, **options):
+    return create(self, size or (None if options.get("snapshot_id") else 8), *args, **options)
+
+
+@method_of(Subnet)
+def request_ip(self, ip, instance, request=Subnet.request_ip):
+    """moto keeps the address of a terminated instance."""
+    if getattr(self._subnet_ips.get(ip), "state", None) == "terminated":
+        self.del_subnet_ip(ip)
+    return request(self, ip, instance)
+
+
+@method_of(SimpleSystemManagerBackend)
+def get_parameter(self, name, get=SimpleSystemManagerBackend.get_parameter):
+    """One of moto's images stands in for Debian's."""
+    if name.startswith("/aws/service/debian/"):
+        name = "/aws/service/ami-amazon-linux-latest/amzn2-ami-hvm-x86_64-gp2"
+    return get(self, name)
+
+
+@method_of(AutoScalingResponse)
+def start_instance_refresh(self):
+    note("StartInstanceRefresh " + self._get_param("AutoScalingGroupName"))
+    return "<R><StartInstanceRefreshResult><InstanceRefreshId>1</InstanceRefreshId></StartInstanceRefreshResult></R>"
+
+
+@method_of(ACMPCAResponse)
+def issue_certificate(self, issue=ACMPCAResponse.issue_certificate):
+    note("IssueCertificate")
+    return issue(self)
+
+
+@method_of(DynamoHandler)
+def delete_item(self, delete=DynamoHandler.delete_item):
+    """Releasing a state lock takes as long as from another continent, so that Terraform prints a message about it."""
+    time.sleep(0.5)
+    return delete(self)
+
+
+alarms = {}
+
+
+@method_of(DomainDispatcherApplication)
+def __call__(self, environ, start_response, dispatch=DomainDispatcherApplication.__call__):
+    """The provider speaks CBOR to CloudWatch, and moto doesn't."""
+    if "GraniteService" not in environ["PATH_INFO"]:
+        return dispatch(self, environ, start_response)
+    call = environ["PATH_INFO"].split("/")[-1]
+    request = cbor2.loads(environ["wsgi.input"].read(int(environ["CONTENT_LENGTH"])))
+    response = {}
+    if call == "PutMetricAlarm":
+        name = request["AlarmName"]
+        arn = "arn:aws:cloudwatch:us-east-1:123456789012:alarm:" + name
+        alarms[name] = {"Tags": alarms.get(name, {}).get("Tags", []), **request, "AlarmArn": arn}
+    elif call == "DescribeAlarms":
+        response = {"MetricAlarms": [alarms[name] for name in request["AlarmNames"] if name in alarms]}
+    elif call == "ListTagsForResource":
+        response = {"Tags": alarms[request["ResourceARN"].split(":")[-1]]["Tags"]}
+    elif call == "DeleteAlarms":
+        for name in request["AlarmNames"]:
+            del alarms[name]
+    start_response("200 OK", [("smithy-protocol", "rpc-v2-cbor"), ("Content-Type", "application/cbor")])
+    return [cbor2.dumps(response)]
+
+
+main()
