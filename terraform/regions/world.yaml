@@ -4,8 +4,8 @@ domain: chat.example.net     # resolves to the nearest region
 shards: 4                    # of each region's log; cannot be changed
 link: peering                # how regions reach each other: peering or internet
 
-# Add new regions at the end. Once a region exists, add the output of `terraform output -raw world` in its root module: vpc,
-# addresses and authority. The other regions link to it at their next apply.
+# Add new regions at the end. Once a region exists, add-region records its vpc, addresses and authority, and the other regions
+# link to it at their next apply. A region has a stage, and is out of GeoDNS, only while it is being added or removed.
 regions:
   - name: us-east
     aws: us-east-1
