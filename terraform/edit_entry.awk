@@ -5,6 +5,7 @@
 {
   line[NR] = $0
   if ($0 ~ /\r$/) eol = "\r"
+  sub(/^\357\273\277/, "") # a byte order mark
 }
 /^[ \t]*(#.*)?\r?$/ { next }
 /^[^ -]/ { listed = /^["']?regions["']? *:/; next }

@@ -84,7 +84,7 @@ edit_entry() {
     else .regions[$at] |= (. + $changes | if .stage == null then del(.stage) else . end) end' <<<"$world")
   AT=$at DELETE=$(jq -r 'if . == null then "*" elif has("stage") then "stage" else "" end' <<<"$1") \
     ADD=$(jq -r '. // {} | to_entries[] | select(.value != null) | "\(.key): \(.value | tojson)"' <<<"$1") \
-    awk -f edit_entry.awk regions/world.yaml >"$scratch/world.yaml"
+    LC_ALL=C awk -f edit_entry.awk regions/world.yaml >"$scratch/world.yaml"
   have=$(parse "$scratch/world.yaml" | jq -S .) || true
   [ "$have" = "$want" ] ||
     fail "regions/world.yaml: can't edit the entry of $name: want each key on a line of its own, and name first"
