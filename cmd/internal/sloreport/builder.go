@@ -122,13 +122,13 @@ func (b *Builder) add(c slo.Aggregate, others []slo.Aggregate) error {
 	b.countObjectives(c)
 	b.countRequests(c)
 	b.addLosses(c, others)
-	if err := b.waits.add(c); err != nil {
+	i := int(c.Minute.Sub(b.firstSpan()) / b.step)
+	if err := b.waits.add(c, i); err != nil {
 		return err
 	}
 	if c.What != slo.Delivery {
 		return nil
 	}
-	i := int(c.Minute.Sub(b.firstSpan()) / b.step)
 	for len(t.spans) <= i {
 		t.spans = append(t.spans, newTotal())
 	}

@@ -2,7 +2,6 @@ package sloreport
 
 import (
 	"fmt"
-	"math"
 
 	"github.com/parley-chat/parley/region/slo"
 )
@@ -26,9 +25,8 @@ func (b *Builder) catchUps(regions []string) []CatchUps {
 			continue
 		}
 		c := CatchUps{Region: name, Messages: t.events(), P50MS: *t.quantile(.5), LongestMS: *t.quantile(1)}
-		c.Text = fmt.Sprintf("In %s, clients that had lost their connection received %s %s up to %.0f\u00a0s late.",
-			name, formatNumber(c.Messages), plural(int(min(c.Messages, 2)), "message", "messages"),
-			math.Round(c.LongestMS/1000))
+		c.Text = fmt.Sprintf("In %s, clients that had lost their connection received %s up to %s late.",
+			name, countOf(c.Messages, "message"), formatWait(c.LongestMS))
 		all = append(all, c)
 	}
 	return all

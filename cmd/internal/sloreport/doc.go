@@ -4,6 +4,8 @@
 //
 //   - All events are counted. A message without a time counts as slower than any limit, also in the percentiles. The
 //     report names regions that did not answer, and pairs without an objective or measurements.
+//   - The p99 that a report leads with includes senders' waits, and names the other delays that could move it. A lone
+//     user's waits move it only in intervals with downtime. Waits never change the result of an objective.
 //   - Each bad event has one cause: an incident that was on its way at its time, or else the stage that took the time.
 //   - An objective for messages is not met if there are no measurements.
 //   - The same input results in the same report, byte for byte.

@@ -33,6 +33,14 @@ func formatPercentile(v *float64) string {
 	return formatMS(*v)
 }
 
+// formatWait formats milliseconds as whole seconds.
+func formatWait(ms float64) string { return fmt.Sprintf("%.0f\u00a0s", math.Round(ms/1000)) }
+
+// countOf formats a number with its noun, such as "1 message" or "1,200 messages".
+func countOf(n uint64, noun string) string {
+	return formatNumber(n) + " " + plural(int(min(n, 2)), noun, noun+"s")
+}
+
 // formatPercent formats a share. It uses up to three decimals if the share is close to 0 % or 100 %.
 func formatPercent(share float64) string {
 	digits := 0

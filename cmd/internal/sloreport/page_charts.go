@@ -157,12 +157,12 @@ func linePath(values []float64, y func(float64) percent) string {
 // plotted returns a percentile of an interval for plotOf. A missing one is drawn at its lower bound.
 func plotted(s Span, ms *float64) float64 {
 	switch {
+	case ms != nil:
+		return max(*ms, .1)
 	case s.Events == 0:
 		return 0
-	case ms == nil:
-		return milli(releasedTimeout.Seconds())
 	}
-	return max(*ms, .1)
+	return milli(releasedTimeout.Seconds())
 }
 
 // pairChart shows the latency of one pair of regions over time.
@@ -170,6 +170,9 @@ type pairChart struct {
 	Delivery
 	Plot plot
 }
+
+// IsSetByWaits reports whether the pair's p99 is much higher with waits than in the chart.
+func (c pairChart) IsSetByWaits() bool { return isSetByWaits(c.P99MS, c.P99WithWaitsMS) }
 
 // shownPairs bounds the pairs of regions in each section of the details.
 const shownPairs = 12

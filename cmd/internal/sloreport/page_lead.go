@@ -74,6 +74,7 @@ type keyNumber struct {
 	Label   string
 	Caption string
 	Subject string // what the number is about, unless it covers everything
+	Caveat  string // what the number leaves out
 }
 
 // KeyNumbers returns availability, p99 latency and the remaining budget.
@@ -82,11 +83,6 @@ func (p page) KeyNumbers() []keyNumber {
 	availability := keyNumber{badge: unknown, Label: "Availability", Caption: "Not measured"}
 	if s.Availability != nil {
 		availability.badge, availability.Caption = badge{Text: formatAvailability(*s.Availability)}, p.downtimeText()
-	}
-	latency := keyNumber{badge: unknown, Label: "p99 latency", Caption: "No messages in this period"}
-	if s.Messages > 0 {
-		latency.badge = badge{Text: formatPercentile(s.P99MS)}
-		latency.Caption = fmt.Sprintf("%s of %s messages late", formatNumber(s.Late), formatNumber(s.Messages))
 	}
 	left := keyNumber{badge: unknown, Label: "Error budget left", Caption: "Too few events to judge"}
 	if s.BudgetLeft != nil {
@@ -99,7 +95,31 @@ func (p page) KeyNumbers() []keyNumber {
 		}
 		left.Text = formatPercent(max(0, *s.BudgetLeft))
 	}
-	return []keyNumber{availability, latency, left}
+	return []keyNumber{availability, p.latencyNumber(), left}
+}
+
+// latencyNumber returns the p99 with waits. If they have set it, it also has the p99 that the objectives judge.
+func (p page) latencyNumber() keyNumber {
+	s := p.Summary
+	n := keyNumber{badge: badge{Text: formatPercentile(s.P99WithWaitsMS)}, Label: "p99 latency", Caveat: p.LeavesOut()}
+	n.Caption = fmt.Sprintf("%s of %s messages late", formatNumber(s.Late), formatNumber(s.Messages))
+	switch {
+	case s.Messages == 0:
+		n.badge, n.Caption = badge{Tone: "none", Text: "–"}, "No messages in this period"
+	case isSetByWaits(s.P99MS, s.P99WithWaitsMS):
+		n.Tone, n.Sign = "warn", "▲"
+		n.Caption = fmt.Sprintf("%s waited 1\u00a0s or more to be acknowledged. Without waits: p99 %s, %s",
+			countOf(s.Waited, "message"), formatMS(*s.P99MS), n.Caption)
+	}
+	return n
+}
+
+// LeavesOut returns a sentence on the delays that the p99 latencies don't include, or "".
+func (p page) LeavesOut() string {
+	if len(p.Summary.LeavesOut) == 0 {
+		return ""
+	}
+	return "Leaves out " + strings.Join(p.Summary.LeavesOut, "; ") + "."
 }
 
 // downtimeText names the region that was down for the longest time.

@@ -11,6 +11,8 @@ type matrixCell struct {
 	Pair
 	badge
 	Value string
+	// WithoutWaits is the p99 that the budget is about, if waits have set Value.
+	WithoutWaits string
 }
 
 // Matrix returns a row for each region where messages began.
@@ -27,11 +29,11 @@ func (p page) Matrix() [][]matrixCell {
 }
 
 func (p page) matrixCell(d Delivery) matrixCell {
-	cell := matrixCell{d.Pair, badge{Tone: "none", Text: "no messages"}, "–"}
+	cell := matrixCell{Pair: d.Pair, badge: badge{Tone: "none", Text: "no messages"}, Value: "–"}
 	if d.Events == 0 {
 		return cell
 	}
-	cell.Value, cell.Text = formatPercentile(d.P99MS), "no objective"
+	cell.Value, cell.Text = formatPercentile(d.P99WithWaitsMS), "no objective"
 	for _, o := range p.Objectives { // the smallest budget is first
 		if o.Pair != d.Pair || !o.isDelivery() {
 			continue
@@ -42,12 +44,18 @@ func (p page) matrixCell(d Delivery) matrixCell {
 		}
 		cell.Text = "too few events"
 	}
+	if isSetByWaits(d.P99MS, d.P99WithWaitsMS) {
+		cell.WithoutWaits = formatMS(*d.P99MS) + " without waits"
+		if cell.Tone != "bad" {
+			cell.Tone, cell.Sign = "warn", "▲"
+		}
+	}
 	return cell
 }
 
 // AvailabilityOf returns the availability of a region, with the sign of its budget.
 func (p page) AvailabilityOf(region string) matrixCell {
-	cell := matrixCell{Pair{region, region}, badge{Tone: "none", Text: "no data"}, "–"}
+	cell := matrixCell{Pair: Pair{region, region}, badge: badge{Tone: "none", Text: "no data"}, Value: "–"}
 	for _, o := range slices.Backward(p.Objectives) { // the smallest budget is last
 		if o.Measure == config.Availability && o.From == region && o.State != NoData {
 			cell.badge, cell.Value = budgetBadge(o.BudgetLeft), formatAvailability(1-float64(o.Bad)/float64(o.Events))

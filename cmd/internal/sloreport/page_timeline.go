@@ -30,7 +30,7 @@ func (p page) TimelineChart() timelineChart {
 	slowest := make([]float64, axis.steps)
 	for _, d := range p.Deliveries {
 		for i, s := range excerptOf(d.OverTime, axis.steps).Shown {
-			slowest[i] = max(slowest[i], plotted(s, s.P99MS))
+			slowest[i] = max(slowest[i], plotted(s, s.P99WithWaitsMS))
 		}
 	}
 	c := timelineChart{Latency: plotOf(nil, slowest, 0), Step: formatSeconds(axis.step.Seconds()), Ticks: axis.ticks()}

@@ -123,6 +123,8 @@ type Span struct {
 	P90MS  *float64  `json:"p90_ms,omitempty"`
 	P99MS  *float64  `json:"p99_ms,omitempty"`
 	P999MS *float64  `json:"p999_ms,omitempty"`
+	// P99WithWaitsMS includes the time that senders waited. The other percentiles begin when a message is accepted.
+	P99WithWaitsMS *float64 `json:"p99_with_waits_ms,omitempty"`
 }
 
 // Part is one part of a delivery.

@@ -12,11 +12,17 @@ import (
 type Summary struct {
 	Text         string   `json:"text"`
 	Availability *float64 `json:"availability,omitempty"` // from 0 to 1
-	P99MS        *float64 `json:"p99_ms,omitempty"`       // of all deliveries
+	P99MS        *float64 `json:"p99_ms,omitempty"`       // of all deliveries, from their acceptance
 	BudgetLeft   *float64 `json:"budget_left,omitempty"`  // the smallest of all objectives that can be judged
 	Objective    string   `json:"objective,omitempty"`    // the objective that has BudgetLeft, and its regions
 	Messages     uint64   `json:"messages"`               // a message counts once for each region that it reaches
 	Late         uint64   `json:"late"`
+
+	// P99WithWaitsMS is the latency that the report leads with. It includes the waits of the Waited messages' senders.
+	P99WithWaitsMS *float64 `json:"p99_with_waits_ms,omitempty"`
+	Waited         uint64   `json:"waited"`
+	// LeavesOut describes the delays that no p99 includes, if they are frequent enough to move one.
+	LeavesOut []string `json:"leaves_out"`
 }
 
 // Interval counts the events of all regions in one step of the report's period.
@@ -51,6 +57,7 @@ func (b *Builder) explain(r *Report) {
 		}
 	}
 	s.P99MS = all.quantile(.99)
+	b.addExperience(r)
 	var seconds, down uint64
 	for _, o := range r.Objectives {
 		if o.Measure == config.Availability {
@@ -69,18 +76,21 @@ func (b *Builder) explain(r *Report) {
 }
 
 // lead returns the verdict as a sentence. If budget is overspent, it names the first cause. Otherwise it names that
-// cause if its main effect was long waits, which no objective covers.
+// cause if its main effect was long waits, which no objective covers. Failing that, it says if waits set the p99.
 func (r *Report) lead() string {
+	plain := r.Verdict() + "."
+	if s := r.Summary; isSetByWaits(s.P99MS, s.P99WithWaitsMS) {
+		plain = fmt.Sprintf("%s; long waits raised p99 latency to %s.", r.Verdict(), formatMS(*s.P99WithWaitsMS))
+	}
 	if len(r.Causes) == 0 {
-		return r.Verdict() + "."
+		return plain
 	}
 	c := r.Causes[0]
 	if left := r.Summary.BudgetLeft; left == nil || *left >= 0 {
 		if e := c.Effects[0]; e.What == LongWaits && c.Incident != nil {
-			return fmt.Sprintf("%s; clients reported %s long %s: %s.",
-				r.Verdict(), formatNumber(e.Bad), plural(int(min(e.Bad, 2)), "wait", "waits"), c.Title)
+			return fmt.Sprintf("%s; clients reported %s: %s.", r.Verdict(), countOf(e.Bad, "long wait"), c.Title)
 		}
-		return r.Verdict() + "."
+		return plain
 	}
 	if c.Incident == nil && c.Stage == "" {
 		return r.Verdict() + ", and no incident explains it."

@@ -3,7 +3,6 @@ package sloreport
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -39,10 +38,25 @@ type regionWaits struct {
 	reported *total
 	counted  uint64
 	nodes    map[string]NodeWaits
+	spans    map[waitSpan]*total
 }
 
-// add adds an aggregate. It ignores those of other kinds than waits.
-func (w *waitCounts) add(c slo.Aggregate) error {
+// waitSpan identifies the reported or the confirmed waits that began in one interval of the report.
+type waitSpan struct {
+	interval   int
+	isReported bool
+}
+
+// in returns a region's waits in an interval: all that were reported, or only the confirmed ones.
+func (w *waitCounts) in(region string, interval int, isReported bool) *total {
+	if r := w.regions[region]; r != nil && r.spans[waitSpan{interval, isReported}] != nil {
+		return r.spans[waitSpan{interval, isReported}]
+	}
+	return newTotal()
+}
+
+// add adds an aggregate of an interval. It ignores those of other kinds than waits.
+func (w *waitCounts) add(c slo.Aggregate, interval int) error {
 	node, isReported := slo.ParseReportedWait(c.What)
 	if !isReported && c.What != slo.Wait || c.Times.IsEmpty() {
 		return nil
@@ -52,8 +66,13 @@ func (w *waitCounts) add(c slo.Aggregate) error {
 		if w.regions == nil {
 			w.regions = make(map[string]*regionWaits)
 		}
-		r = &regionWaits{reported: newTotal(), nodes: make(map[string]NodeWaits)}
+		r = &regionWaits{reported: newTotal(), nodes: make(map[string]NodeWaits), spans: make(map[waitSpan]*total)}
 		w.regions[c.To] = r
+	}
+	span := w.in(c.To, interval, isReported)
+	r.spans[waitSpan{interval, isReported}] = span
+	if err := span.add(c); err != nil {
+		return err
 	}
 	if !isReported {
 		r.counted += events(c)
@@ -104,7 +123,7 @@ func (w *Waits) describe() string {
 	if w.Reported == 1 {
 		messages = "1 message waited"
 	}
-	text := fmt.Sprintf("In %s, %s %.0f\u00a0s to be acknowledged", w.Region, messages, math.Round(*w.LongestMS/1000))
+	text := fmt.Sprintf("In %s, %s %s to be acknowledged", w.Region, messages, formatWait(*w.LongestMS))
 	if len(w.Nodes) > 0 && w.Nodes[0].Reported > w.Reported/2 {
 		if text += ","; w.Nodes[0].Reported < w.Reported {
 			text += " mostly"
