@@ -22,6 +22,10 @@ const tolerance = 0.05
 // heartbeatSeconds is how often a region records that it is up.
 const heartbeatSeconds = 2
 
+// p99Resolution is in milliseconds. Nodes measure up to the write to a socket, and the clients share their CPUs with
+// nine nodes.
+const p99Resolution = 40
+
 // figures are the columns of a comparison. A figure with a resolution may also differ by that much.
 var figures = []struct {
 	name       string
@@ -32,8 +36,7 @@ var figures = []struct {
 	// A message that is close to a limit may be on either side of it.
 	{name: "late", of: func(c counts) float64 { return c.Late }, resolution: 2},
 	{name: "catch-ups", of: func(c counts) float64 { return c.CatchUps }, resolution: 2},
-	// Nodes measure up to the write to a socket, and the clients share their CPUs with nine nodes.
-	{name: "p99 ms", of: func(c counts) float64 { return c.P99MS }, resolution: 40},
+	{name: "p99 ms", of: func(c counts) float64 { return c.P99MS }, resolution: p99Resolution},
 	{name: "waits", of: func(c counts) float64 { return c.Waits }},
 	{name: "longest ms", of: func(c counts) float64 { return c.LongestWaitMS }},
 	{name: "down s", of: func(c counts) float64 { return c.DownSeconds }, resolution: heartbeatSeconds},

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -22,6 +23,47 @@ func TestReportsMatchWhatClientsSawInRecordings(t *testing.T) {
 			assert.Empty(t, loadRecording(t, f.name).compare(t).mismatches())
 		})
 	}
+}
+
+func TestHeadlineIsNeverMuchBetterThanWhatClientsSaw(t *testing.T) {
+	t.Parallel()
+	for _, f := range faults {
+		t.Run(f.name, func(t *testing.T) {
+			rec := loadRecording(t, f.name)
+			r, seen := rec.report(t), rec.Clients
+			s, leavesOut := r.Summary, strings.Join(r.Summary.LeavesOut, "; ")
+			if want := seen.leastP99MS(len(r.Regions)); f.name == "loss" {
+				assert.Contains(t, leavesOut, "retransmissions")
+			} else {
+				assert.GreaterOrEqual(t, *s.P99WithWaitsMS, want-max(tolerance*want, p99Resolution))
+			}
+			if seen.CatchUps >= seen.Deliveries/100 {
+				assert.Contains(t, leavesOut, "late after a reconnect")
+			}
+			for _, d := range r.Deliveries {
+				if seen.DownSeconds > 0 && d.From == rec.Regions[0] {
+					assert.GreaterOrEqual(t, *d.P99WithWaitsMS, .9*1000*seen.DownSeconds, d.Pair)
+				}
+			}
+			if seen.Late+seen.Waits+seen.CatchUps < seen.Deliveries/100 { // a healthy run
+				assert.Equal(t, s.P99MS, s.P99WithWaitsMS)
+				assert.Empty(t, leavesOut)
+				assert.NotContains(t, s.Text, "wait")
+			}
+		})
+	}
+}
+
+// leastP99MS returns a lower bound of the clients' p99 from the time of sending.
+func (c counts) leastP99MS(regions int) float64 {
+	waited := c.Waits * float64(regions) / c.Deliveries
+	switch {
+	case c.DownSeconds > 0: // users send at a steady rate, so their waits are spread evenly over the outage
+		return max(c.P99MS, 1000*c.DownSeconds*(1-.01/waited))
+	case waited > .01:
+		return max(c.P99MS, float64(longWait.Milliseconds()))
+	}
+	return c.P99MS
 }
 
 func TestComparisonFindsWhatAReportGetsWrong(t *testing.T) {
