@@ -46,8 +46,8 @@ the first region becomes the primary region. In PostgreSQL, each region creates 
 first connects, unless --region has already done so.
 
 The command warns if the database may store a zone's rows outside that zone. It checks the zones in
---config and --zone, and those of the pinned rooms in the database. Warnings do not affect the exit
-status.`,
+--config and --zone, and those of the pinned rooms in the database. It also warns if the database's
+statistics may contain message text or other content. Warnings do not affect the exit status.`,
 		Example: `  parley store migrate --store postgres://parley@db.example.net/parley
   parley store migrate --config /etc/parley/parley.yaml
   parley store migrate --store postgres://root@db.example.net:26257/parley \
@@ -94,7 +94,11 @@ status.`,
 			if err != nil { // only a warning, because the migration is complete
 				misplaced = append(misplaced, "cannot check the database's placement against the zones: "+err.Error())
 			}
-			for _, warning := range slices.Concat(warnings, misplaced) {
+			sampled, err := store.CheckStatistics(cmd.Context(), url)
+			if err != nil {
+				sampled = append(sampled, "cannot check the database's statistics for content: "+err.Error())
+			}
+			for _, warning := range slices.Concat(warnings, misplaced, sampled) {
 				warnf(cmd, "%s", warning)
 			}
 			return nil

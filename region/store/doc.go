@@ -13,6 +13,7 @@
 //     to Config.MaxBacklogBytes.
 //   - With a keyring, content, names and records are encrypted for their row. A row that can't be decrypted is an
 //     error, and stays as it is. Without the primary key nothing is written, so the log isn't trimmed either.
+//   - After Migrate, the database no longer samples content for its statistics. CheckStatistics reports exceptions.
 //   - Nothing of a shard is written while it has pinned rooms that the database may not hold. Its rows wait in the same way.
 //
 // # Left to others

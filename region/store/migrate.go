@@ -32,13 +32,9 @@ type Regions struct {
 // Migrate updates the tables to this version, and returns the migrations that it has run. It may run concurrently
 // with itself and with nodes of the previous version.
 func Migrate(ctx context.Context, url string, regions Regions) (names []string, err error) {
-	cfg, err := parse(url)
+	conn, err := connect(ctx, url)
 	if err != nil {
 		return nil, err
-	}
-	conn, err := pgx.ConnectConfig(ctx, cfg.ConnConfig)
-	if err != nil {
-		return nil, fmt.Errorf("store: %w", err)
 	}
 	defer func() { err = errors.Join(err, conn.Close(ctx)) }()
 	kind, err := serverOf(ctx, conn)
@@ -53,7 +49,7 @@ func Migrate(ctx context.Context, url string, regions Regions) (names []string, 
 			return nil, err
 		}
 	}
-	db := stdlib.OpenDB(*cfg.ConnConfig, stdlib.OptionAfterConnect(prepareMigrations))
+	db := stdlib.OpenDB(*conn.Config(), stdlib.OptionAfterConnect(prepareMigrations))
 	defer func() { err = errors.Join(err, db.Close()) }()
 	if names, err = run(ctx, db, kind); err != nil {
 		return names, err
@@ -66,7 +62,7 @@ func Migrate(ctx context.Context, url string, regions Regions) (names []string, 
 			return names, err
 		}
 	}
-	return names, nil
+	return names, removeSamples(ctx, conn)
 }
 
 // prepareMigrations changes two settings of CockroachDB. With them it creates goose's own table in a transaction, as

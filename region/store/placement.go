@@ -34,13 +34,9 @@ type placement struct {
 // CheckPlacement returns a warning for each way in which a database may store rows of a zone's regions outside that zone.
 // It checks the given zones, and those of the pinned rooms in the database.
 func CheckPlacement(ctx context.Context, url string, zones []Zone) (warnings []string, err error) {
-	cfg, err := parse(url)
+	conn, err := connect(ctx, url)
 	if err != nil {
 		return nil, err
-	}
-	conn, err := pgx.ConnectConfig(ctx, cfg.ConnConfig)
-	if err != nil {
-		return nil, fmt.Errorf("store: %w", err)
 	}
 	defer func() { err = errors.Join(err, conn.Close(ctx)) }()
 	stored, err := storedZones(ctx, conn)

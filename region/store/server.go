@@ -25,6 +25,19 @@ var (
 	cockroach = server{name: "CockroachDB", migrations: "migrations/cockroach", region: "crdb_internal_region"}
 )
 
+// connect opens a single connection, for a command.
+func connect(ctx context.Context, url string) (*pgx.Conn, error) {
+	cfg, err := parse(url)
+	if err != nil {
+		return nil, err
+	}
+	conn, err := pgx.ConnectConfig(ctx, cfg.ConnConfig)
+	if err != nil {
+		return nil, fmt.Errorf("store: %w", err)
+	}
+	return conn, nil
+}
+
 // serverOf returns the type of a server.
 func serverOf(ctx context.Context, conn *pgx.Conn) (server, error) {
 	version := ""
@@ -84,9 +97,11 @@ func (s server) addRegion(ctx context.Context, conn *pgx.Conn, region string) er
 		if partitionExists {
 			continue
 		}
-		_, err := conn.Exec(ctx, fmt.Sprintf("CREATE TABLE IF NOT EXISTS %s PARTITION OF %s FOR VALUES IN ('%s')", partition, table, region)) // a region's name cannot contain quotes
-		var pgErr *pgconn.PgError
-		if errors.As(err, &pgErr) && (pgErr.Code == "42P07" || pgErr.Code == "23505") {
+		// A region's name cannot contain quotes.
+		create := fmt.Sprintf("CREATE TABLE IF NOT EXISTS %s PARTITION OF %s FOR VALUES IN ('%s');",
+			partition, table, region)
+		_, err := conn.Exec(ctx, create+stopSampling(table, partition)) // in one transaction
+		if hasCode(err, duplicateTable) || hasCode(err, uniqueViolation) {
 			continue // another node has created it
 		}
 		if err != nil {
@@ -94,4 +109,20 @@ func (s server) addRegion(ctx context.Context, conn *pgx.Conn, region string) er
 		}
 	}
 	return nil
+}
+
+// SQLSTATE codes.
+const (
+	featureNotSupported   = "0A000"
+	uniqueViolation       = "23505"
+	insufficientPrivilege = "42501"
+	undefinedColumn       = "42703"
+	undefinedTable        = "42P01"
+	duplicateTable        = "42P07"
+)
+
+// hasCode reports whether err is an error of the server with a SQLSTATE code.
+func hasCode(err error, code string) bool {
+	var pgErr *pgconn.PgError
+	return errors.As(err, &pgErr) && pgErr.Code == code
 }

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/sony/gobreaker/v2"
 	"golang.org/x/time/rate"
@@ -155,8 +154,7 @@ func (s *Store) query(ctx context.Context, operation func(ctx context.Context, q
 
 // explainSchema adds the remedy to an error about a table or column that the database lacks after an upgrade.
 func explainSchema(err error) error {
-	var pgErr *pgconn.PgError
-	if errors.As(err, &pgErr) && (pgErr.Code == "42P01" || pgErr.Code == "42703") {
+	if hasCode(err, undefinedTable) || hasCode(err, undefinedColumn) {
 		return fmt.Errorf("the database schema is out of date: run parley store migrate: %w", err)
 	}
 	return err
@@ -193,7 +191,7 @@ func (s *Store) prepare(ctx context.Context) (map[string]string, error) {
 		return nil, err
 	}
 	if err := kind.addRegion(ctx, conn.Conn(), s.cfg.Region); err != nil {
-		return nil, err
+		return nil, explainSchema(err)
 	}
 	if queries, err = kind.queries(); err != nil {
 		return nil, err
