@@ -25,10 +25,12 @@ type placement struct {
 	database string   // its name
 	regions  []string // those that have a partition
 
-	isCockroach    bool
-	superRegions   map[string][]string // their regions, by name
-	isRestricted   bool                // PLACEMENT RESTRICTED
-	survivesRegion bool                // SURVIVE REGION FAILURE
+	isCockroach     bool
+	version         string              // as version() returns it
+	secondaryRegion string              // or ""
+	superRegions    map[string][]string // their regions, by name
+	isRestricted    bool                // PLACEMENT RESTRICTED
+	survivesRegion  bool                // SURVIVE REGION FAILURE
 }
 
 // CheckPlacement returns a warning for each way in which a database may store rows of a zone's regions outside that zone.
@@ -99,6 +101,11 @@ func readPlacement(ctx context.Context, conn *pgx.Conn) (p placement, err error)
 	}
 	p.isRestricted = strings.Contains(statement, "PLACEMENT RESTRICTED")
 	p.survivesRegion = strings.Contains(statement, "SURVIVE REGION FAILURE")
+	err = conn.QueryRow(ctx, `SELECT version(), coalesce(secondary_region, '') FROM [SHOW DATABASES]
+		WHERE database_name = current_database()`).Scan(&p.version, &p.secondaryRegion)
+	if err != nil {
+		return p, err
+	}
 	rows, err := conn.Query(ctx, "SELECT super_region_name, regions FROM [SHOW SUPER REGIONS FROM DATABASE "+database+"]")
 	if err != nil {
 		return p, err
@@ -146,8 +153,36 @@ func (p placement) replicaWarnings(zones []Zone) (warnings []string) {
 			warnings = append(warnings, fmt.Sprintf("CockroachDB may store replicas of rows from zone %s in %s. %s",
 				z, strings.Join(outside, ", "), p.remedy(z.Name, inside, superRegions)))
 		}
+		if len(inside) > 0 && len(inside) < len(p.regions) {
+			warnings = append(warnings, p.defectWarnings(z)...)
+		}
 	}
 	return warnings
+}
+
+// defectWarnings checks for the known defects that let replicas leave a zone even with the right super regions.
+func (p placement) defectWarnings(z Zone) (warnings []string) {
+	// https://github.com/cockroachdb/cockroach/pull/164285
+	if !p.isRestricted && !enforcesSuperRegions(p.version) {
+		warnings = append(warnings, fmt.Sprintf("CockroachDB before v26.2 may store replicas of rows from zone %s "+
+			"outside their super region. Upgrade it, and then set the super region again with ALTER SUPER REGION", z))
+	}
+	// https://github.com/cockroachdb/cockroach/issues/137310
+	if p.secondaryRegion != "" && !slices.Contains(z.Regions, p.secondaryRegion) {
+		warnings = append(warnings, fmt.Sprintf("CockroachDB may store replicas of rows from zone %s in the secondary "+
+			"region %s. Have an administrator run: ALTER DATABASE %s DROP SECONDARY REGION;",
+			z, p.secondaryRegion, pgx.Identifier{p.database}.Sanitize()))
+	}
+	return warnings
+}
+
+// enforcesSuperRegions reports whether a version, such as "CockroachDB CCL v26.2.1 (...)", is known to keep all
+// replicas inside their super region.
+func enforcesSuperRegions(version string) bool {
+	_, number, _ := strings.Cut(version, " v")
+	var year, release int
+	_, err := fmt.Sscanf(number, "%d.%d", &year, &release)
+	return err == nil && (year > 26 || year == 26 && release >= 2)
 }
 
 // replicasOf returns the regions that may have replicas of a region's rows, and its super region or "".

@@ -43,12 +43,46 @@ func TestCockroachDBMustKeepReplicasInsideAZone(t *testing.T) {
 				`ALTER DATABASE "parley" SURVIVE ZONE FAILURE; ` + enable + add,
 		},
 	} {
+		c.version = "CockroachDB CCL v26.2.0"
 		c.database, c.regions = "parley", []string{"eu-central", "eu-west", "us-east"}
 		got := c.replicaWarnings([]Zone{{"eu", []string{"eu-central", "eu-north", "eu-west"}}, {"asia", []string{"ap-south"}}})
 		if c.want == "" {
 			require.Empty(t, got, name)
 		} else {
 			require.Equal(t, []string{c.want}, got, name)
+		}
+	}
+}
+
+func TestKnownDefectsOfCockroachDBAreReported(t *testing.T) {
+	t.Parallel()
+	const (
+		old       = "CockroachDB before v26.2 may store replicas of rows from zone eu (eu-west) outside"
+		secondary = `region us-east. Have an administrator run: ALTER DATABASE "parley" DROP SECONDARY REGION;`
+	)
+	for _, c := range []struct {
+		placement
+		want []string
+	}{
+		{placement{version: "v26.2.0"}, nil},
+		{placement{version: "v26.10.1"}, nil},
+		{placement{version: "v27.1.0-beta.1"}, nil},
+		{placement{version: "v26.1.5"}, []string{old}},
+		{placement{version: "v25.4.11"}, []string{old}},
+		{placement{version: "unknown"}, []string{old}},
+		{placement{version: "v25.4.11", isRestricted: true}, nil},
+		{placement{version: "v26.2.0", secondaryRegion: "eu-west"}, nil},
+		{placement{version: "v26.2.0", secondaryRegion: "us-east"}, []string{secondary}},
+		{placement{version: "v26.1.5", secondaryRegion: "us-east"}, []string{old, secondary}},
+	} {
+		c.version = "CockroachDB CCL " + c.version + " (x86_64-pc-linux-gnu, built 2026/05/01 12:00:00, go1.25.5)"
+		c.database, c.regions = "parley", []string{"eu-west", "us-east"}
+		c.superRegions = map[string][]string{"eu": {"eu-west"}}
+		// Only the first zone has regions of the database both inside and outside.
+		got := c.replicaWarnings([]Zone{{"eu", []string{"eu-west"}}, {"all", c.regions}, {"ap", []string{"ap-south"}}})
+		require.Len(t, got, len(c.want), "%+v", c.placement)
+		for i, want := range c.want {
+			require.Contains(t, got[i], want)
 		}
 	}
 }
