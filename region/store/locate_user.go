@@ -6,7 +6,9 @@ import (
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -27,11 +29,17 @@ func (s *Store) LocateUser(ctx context.Context, user string) ([]UserData, error)
 }
 
 // LocateRecords returns the regions whose partitions have a user's profile, settings or other records of the account.
-func (s *Store) LocateRecords(ctx context.Context, user string) (regions []string, err error) {
-	err = s.query(ctx, func(ctx context.Context, queries map[string]string) error {
-		rows, err := s.pool.Query(ctx, queries["locate_records"], state.UserRecordKeys(user))
-		if err == nil {
-			regions, err = pgx.CollectRows(rows, pgx.RowTo[string])
+func (s *Store) LocateRecords(ctx context.Context, user string) ([]string, error) {
+	shards := make([]int, config.MaxShards) // all that any region can have, because the shard precedes the key
+	for i := range shards {
+		shards[i] = i
+	}
+	regions, keys := []string{}, state.UserRecordKeys(user)
+	err := s.queryEachRegion(ctx, func(ctx context.Context, queries map[string]string, region string) error {
+		found := false
+		err := s.pool.QueryRow(ctx, queries["locate_records"], region, shards, keys).Scan(&found)
+		if found {
+			regions = append(regions, region)
 		}
 		return err
 	})
@@ -44,26 +52,48 @@ func (s *Store) LocateRoom(ctx context.Context, conv event.Conv) ([]UserData, er
 }
 
 // locate runs the statement counts for a user or a conversation. The statement latest finds its latest event in a region.
-func (s *Store) locate(ctx context.Context, counts, latest string, subject any) (all []UserData, err error) {
-	err = s.query(ctx, func(ctx context.Context, queries map[string]string) error {
-		rows, err := s.pool.Query(ctx, queries[counts], subject)
+func (s *Store) locate(ctx context.Context, counts, latest string, subject any) ([]UserData, error) {
+	all := []UserData{}
+	err := s.queryEachRegion(ctx, func(ctx context.Context, queries map[string]string, region string) error {
+		data := UserData{Region: region}
+		err := s.pool.QueryRow(ctx, queries[counts], region, subject).Scan(&data.Events, &data.Conversations)
+		if err != nil || data.Events+data.Conversations == 0 {
+			return err
+		}
+		if queries["region_type"] == cockroach.region {
+			data.Replicas, err = s.replicas(ctx, queries[latest], region, subject)
+		}
+		all = append(all, data)
+		return err
+	})
+	return all, err
+}
+
+// queryEachRegion runs an operation for each region of the database, in the order of their names. Every index begins
+// with the region, so a statement for all regions at once would read whole tables.
+func (s *Store) queryEachRegion(
+	ctx context.Context, operation func(ctx context.Context, queries map[string]string, region string) error,
+) error {
+	return s.query(ctx, func(ctx context.Context, queries map[string]string) error {
+		list := partitionsOf
+		if queries["region_type"] == cockroach.region {
+			list = regionsOf
+		}
+		var regions []string
+		err := s.pool.AcquireFunc(ctx, func(conn *pgxpool.Conn) (err error) {
+			regions, err = list(ctx, conn.Conn())
+			return err
+		})
 		if err != nil {
 			return err
 		}
-		all, err = pgx.CollectRows(rows, func(row pgx.CollectableRow) (data UserData, err error) {
-			return data, row.Scan(&data.Region, &data.Events, &data.Conversations)
-		})
-		if err != nil || queries["region_type"] != cockroach.region {
-			return err
-		}
-		for i := range all {
-			if all[i].Replicas, err = s.replicas(ctx, queries[latest], all[i].Region, subject); err != nil {
+		for _, region := range regions {
+			if err := operation(ctx, queries, region); err != nil {
 				return err
 			}
 		}
 		return nil
 	})
-	return all, err
 }
 
 // replicas returns the localities of the CockroachDB nodes that hold the latest event of a subject in a region.

@@ -84,11 +84,7 @@ func readPlacement(ctx context.Context, conn *pgx.Conn) (p placement, err error)
 	}
 	p = placement{database: conn.Config().Database, isCockroach: kind == cockroach, superRegions: map[string][]string{}}
 	if !p.isCockroach {
-		rows, err := conn.Query(ctx, `SELECT substr(c.relname, length('events_') + 1) FROM pg_catalog.pg_inherits AS i
-			JOIN pg_catalog.pg_class AS c ON c.oid = i.inhrelid WHERE i.inhparent = 'events'::regclass ORDER BY 1`)
-		if err == nil {
-			p.regions, err = pgx.CollectRows(rows, pgx.RowTo[string])
-		}
+		p.regions, err = partitionsOf(ctx, conn)
 		return p, err
 	}
 	if p.regions, err = regionsOf(ctx, conn); err != nil {

@@ -29,9 +29,10 @@ func TestQueriesUseOnePartitionAndAnIndex(t *testing.T) {
 	rows(t, url, `
 		INSERT INTO records (region, shard, key, item, expires)
 		SELECT 'us-east', s % 2, int4send(s), '', s FROM generate_series(1, 10000) AS s RETURNING ''`)
-	rows(t, url, "ANALYZE records")
-	rows(t, url, "ANALYZE events")
-	rows(t, url, "ANALYZE members")
+	rows(t, url, `
+		INSERT INTO conversations (region, conv, kind, name)
+		SELECT 'us-east', md5(s::text)::uuid, 'room', '' FROM generate_series(1, 1000) AS s RETURNING ''`)
+	rows(t, url, "ANALYZE records, events, members, conversations")
 	queries, err := postgres.queries()
 	require.NoError(t, err)
 	conv := event.NewRoom()
@@ -45,6 +46,9 @@ func TestQueriesUseOnePartitionAndAnIndex(t *testing.T) {
 		"scan_events":     {"us-east", conv, 0, 0, "", scanRows},
 		"lock_events":     {"us-east", conv, 0, 0, "", conv, 100, 0, "", scanRows},
 		"records_expired": {"us-east", 0, 10, restoreRows},
+		"locate_records":  {"us-east", []int{0, 1}, [][]byte{[]byte("ann")}},
+		"locate_user":     {"us-east", "user1"},
+		"locate_room":     {"us-east", conv},
 		"homes":           {"us-east", []string{"user1"}, []string{"eu-west"}, rowsAtOnce},
 	} {
 		plan := strings.Join(rows(t, url, "EXPLAIN "+queries[name], args...), "\n")

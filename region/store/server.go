@@ -74,6 +74,16 @@ func (s server) queries() (map[string]string, error) {
 // tables lists the tables that have a partition for each region.
 var tables = []string{"conversations", "members", "events", "marks", "written", "older", "users", "records"}
 
+// partitionsOf returns the regions that have partitions in a PostgreSQL database.
+func partitionsOf(ctx context.Context, conn *pgx.Conn) ([]string, error) {
+	rows, err := conn.Query(ctx, `SELECT substr(c.relname, length('events_') + 1) FROM pg_catalog.pg_inherits AS i
+		JOIN pg_catalog.pg_class AS c ON c.oid = i.inhrelid WHERE i.inhparent = 'events'::regclass ORDER BY 1`)
+	if err != nil {
+		return nil, err
+	}
+	return pgx.CollectRows(rows, pgx.RowTo[string])
+}
+
 // addRegion creates missing partitions for a region in PostgreSQL. In CockroachDB an administrator adds regions: if
 // the region is missing, the error says how.
 func (s server) addRegion(ctx context.Context, conn *pgx.Conn, region string) error {

@@ -1,1 +1,2 @@
-SELECT DISTINCT region::text FROM records WHERE key = ANY ($1::bytea[]) ORDER BY 1
+SELECT EXISTS (
+  SELECT 1 FROM records WHERE region = $1::region_type AND shard = ANY ($2::int4[]) AND key = ANY ($3::bytea[]))

@@ -1,7 +1,2 @@
-SELECT region::text, sum(events)::int8, sum(conversations)::int8
-FROM (
-    SELECT region, count(*) AS events, 0 AS conversations FROM events WHERE author = $1 GROUP BY region
-    UNION ALL
-    SELECT region, 0, count(*) FROM members WHERE member = $1 GROUP BY region
-) AS found
-GROUP BY region ORDER BY 1
+SELECT (SELECT count(*) FROM events WHERE region = $1::region_type AND author = $2),
+  (SELECT count(*) FROM members WHERE region = $1::region_type AND member = $2)
