@@ -1,6 +1,7 @@
 package store
 
 import (
+	"bytes"
 	"context"
 	"math"
 
@@ -12,7 +13,7 @@ import (
 )
 
 const (
-	// rowsAtOnce is how many rows of a table one transaction deletes or updates. CockroachDB aborts or slows down
+	// rowsAtOnce is how many rows one transaction deletes or updates. CockroachDB aborts or slows down
 	// transactions that change many more.
 	rowsAtOnce = 10_000
 	// allRows is the limit for a statement that runs after applyInBatches and has few rows left to change.
@@ -23,50 +24,68 @@ const (
 // transactions of limited size. So the transaction of c stays small, even for long conversations and for users in many of them.
 // applyInBatches returns errPositionMoved if the position is no longer at, because another node has moved it.
 func (w *writer) applyInBatches(ctx context.Context, c *changes, at position) error {
-	var withAllMembers []event.Conv
-	if len(c.members) >= rowsAtOnce { // smaller rooms are not worth a transaction
-		withAllMembers = c.withAllMembers
+	if err := w.eraseInBatches(ctx, c, at); err != nil {
+		return err
 	}
-	moved, homes := c.movedUsers()
-	if len(c.dropped) == 0 && len(withAllMembers) == 0 && len(c.withDeletions) == 0 && len(moved) == 0 {
-		return nil
-	}
-	for more, first := true, true; more; first = false {
+	return w.s.changeSpans(ctx, c.spans(w.number), rowsAtOnce, func(queue queueFunc) error {
+		return w.s.transact(ctx, func(b *pgx.Batch, queries map[string]string) {
+			w.queuePosition(b, queries, at, at)
+			queue(b, queries)
+		})
+	})
+}
+
+// eraseInBatches stops the copying of older events to dropped conversations, and empties the events that c deletes.
+// These are no span, because a deletion can refer to any event of its conversation.
+func (w *writer) eraseInBatches(ctx context.Context, c *changes, at position) error {
+	for more, first := len(c.dropped)+len(c.withDeletions) > 0, true; more; first = false {
 		err := w.s.transact(ctx, func(b *pgx.Batch, queries map[string]string) {
 			more = false // a transaction may run again
-			change := func(query string, args ...any) {
-				b.Queue(queries[query], append(append([]any{w.s.cfg.Region}, args...), rowsAtOnce)...).Exec(func(tag pgconn.CommandTag) error {
-					more = more || tag.RowsAffected() == rowsAtOnce
-					return nil
-				})
-			}
 			w.queuePosition(b, queries, at, at)
-			if len(c.dropped) > 0 {
-				b.Queue(queries["delete_older"], w.s.cfg.Region, c.dropped) // so that no more events are copied there
-				for _, table := range []string{"events", "members", "marks"} {
-					change("delete_"+table+"_batch", c.dropped)
-				}
-				for _, conv := range c.dropped {
-					from, to := state.ThreadRecordsRange(conv)
-					change("delete_records_batch", w.number, from, to)
-				}
+			if first && len(c.dropped) > 0 {
+				b.Queue(queries["delete_older"], c.region, c.dropped)
 			}
-			if len(withAllMembers) > 0 {
-				change("delete_members_batch", withAllMembers)
+			if len(c.withDeletions) == 0 {
+				return
 			}
-			if len(c.withDeletions) > 0 {
-				if first {
-					c.queueEvents(b, queries) // includes the deletions that the next statement applies
-				}
-				change("erased", c.withDeletions)
+			if first {
+				c.queueEvents(b, queries) // includes the deletions that the next statement applies
 			}
-			if len(moved) > 0 {
-				change("homes", moved, homes)
-			}
+			b.Queue(queries["erased"], c.region, c.withDeletions, rowsAtOnce).Exec(func(tag pgconn.CommandTag) error {
+				more = tag.RowsAffected() == rowsAtOnce
+				return nil
+			})
 		})
 		if err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// spans returns the ranges of rows that the changes of a shard delete or update, and that may be long.
+func (c *changes) spans(shard int) (spans []span) {
+	const aboveAllUsers = "\x7f" // usernames are printable ASCII
+	ofAllUsers := func(name string, conv event.Conv) span {
+		return span{name: name, prefix: []any{conv}, after: "", end: aboveAllUsers}
+	}
+	for _, conv := range c.dropped {
+		from, to := state.ThreadRecordsRange(conv) // neither is the key of a record
+		spans = append(spans,
+			span{name: "delete_events", prefix: []any{conv}, after: int64(math.MinInt64), end: int64(math.MaxInt64)},
+			ofAllUsers("delete_members", conv),
+			ofAllUsers("delete_marks", conv),
+			span{name: "delete_records", prefix: []any{shard}, after: from, end: to})
+	}
+	if len(c.members) >= rowsAtOnce { // smaller rooms are not worth a transaction
+		for _, conv := range c.withAllMembers {
+			spans = append(spans, ofAllUsers("delete_members", conv))
+		}
+	}
+	first, last := event.Conv{}, event.Conv(bytes.Repeat([]byte{0xff}, len(event.Conv{})))
+	moved, homes := c.movedUsers()
+	for i, user := range moved {
+		spans = append(spans, span{name: "homes", prefix: []any{user}, after: first, end: last, args: []any{homes[i]}})
+	}
+	return spans
 }

@@ -125,7 +125,8 @@ func TestLongConversationIsDeletedInBatches(t *testing.T) {
 	for _, table := range []string{"events", "members", "marks"} {
 		require.Equal(t, []string{"7"}, rows(t, url, "SELECT count(*)::text FROM "+table))
 	}
-	require.Equal(t, []string{fmt.Sprint(rowsAtOnce)}, rows(t, url, "SELECT max(n)::text FROM deleted"))
+	require.Equal(t, []string{"true"},
+		rows(t, url, "SELECT (sum(n) <= $1)::text FROM deleted GROUP BY xmin::text ORDER BY 1 LIMIT 1", rowsAtOnce))
 }
 
 // The edits of a deleted message, and the memberships of a user who moves, are updated in transactions of limited

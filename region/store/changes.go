@@ -292,7 +292,7 @@ func (c *changes) queueHomes(b *pgx.Batch, queries map[string]string) {
 		b.Queue(queries["users_gone"], c.region, removed)
 	}
 	if moved, homes := c.movedUsers(); len(moved) > 0 {
-		b.Queue(queries["homes"], c.region, moved, homes, allRows)
+		b.Queue(queries["homes"], c.region, moved, homes)
 	}
 }
 

@@ -4,6 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -18,7 +20,7 @@ const (
 	expireInterval = 12 * time.Hour
 	// expireDelay is the pause before the first round of a leader.
 	expireDelay = 10 * time.Minute
-	// expirePause is the pause after each statement, and after each page of conversations.
+	// expirePause is the pause after each transaction, and after each page of conversations.
 	expirePause = 100 * time.Millisecond
 	// expirePage is how many conversations are examined at a time.
 	expirePage = 200
@@ -43,8 +45,8 @@ func (w *writer) expireRound(ctx context.Context) error {
 			return err
 		})
 		for _, x := range found {
-			for more := len(x.Older) > 0; more && err == nil; retry.Sleep(ctx, expirePause) {
-				more, err = w.expireSome(ctx, x)
+			if err == nil {
+				err = w.expire(ctx, x)
 			}
 		}
 		if err != nil || after.IsZero() {
@@ -54,19 +56,25 @@ func (w *writer) expireRound(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// expireSome removes the content of at most rowsAtOnce events, and reports whether there may be more.
-func (w *writer) expireSome(ctx context.Context, x state.Expiring) (more bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
-	defer cancel()
-	var origins []string
-	var seqs []int64
-	for _, p := range x.Older {
-		origins, seqs = append(origins, p.Origin), append(seqs, int64(p.Seq)) //nolint:gosec // at most event.MaxSeq
-	}
-	err = w.s.query(ctx, func(ctx context.Context, queries map[string]string) error {
-		tag, err := w.s.pool.Exec(ctx, queries["expired"], w.s.cfg.Region, x.Conv, origins, seqs, x.Before, rowsAtOnce)
-		more = tag.RowsAffected() == rowsAtOnce
-		return err
+// expire removes the content of the expired events below the history start of a conversation.
+func (w *writer) expire(ctx context.Context, x state.Expiring) error {
+	return w.s.changeSpans(ctx, expiredSpans(x), rowsAtOnce, func(queue queueFunc) error {
+		defer retry.Sleep(ctx, expirePause)
+		ctx, cancel := context.WithTimeout(ctx, writeTimeout)
+		defer cancel()
+		return w.s.query(ctx, func(ctx context.Context, queries map[string]string) error {
+			b := &pgx.Batch{}
+			queue(b, queries)
+			return w.s.pool.SendBatch(ctx, b).Close()
+		})
 	})
-	return more, err
+}
+
+// expiredSpans returns the events below the history start of a conversation, by origin.
+func expiredSpans(x state.Expiring) (spans []span) {
+	for _, p := range x.Older {
+		spans = append(spans,
+			span{name: "expired", prefix: []any{x.Conv, p.Origin}, after: 0, end: p.Seq, args: []any{x.Before}})
+	}
+	return spans
 }

@@ -42,14 +42,13 @@ func TestQueriesUseOnePartitionAndAnIndex(t *testing.T) {
 		"delete_members":  {"us-east", []event.Conv{conv}},
 		"delete_events":   {"us-east", []event.Conv{conv}},
 		"erased":          {"us-east", []event.Conv{conv}, rowsAtOnce},
-		"expired":         {"us-east", conv, []string{"us-east.1"}, []int64{5}, 10, rowsAtOnce},
 		"scan_events":     {"us-east", conv, 0, 0, "", scanRows},
 		"lock_events":     {"us-east", conv, 0, 0, "", conv, 100, 0, "", scanRows},
 		"records_expired": {"us-east", 0, 10, restoreRows},
 		"locate_records":  {"us-east", []int{0, 1}, [][]byte{[]byte("ann")}},
 		"locate_user":     {"us-east", "user1"},
 		"locate_room":     {"us-east", conv},
-		"homes":           {"us-east", []string{"user1"}, []string{"eu-west"}, rowsAtOnce},
+		"homes":           {"us-east", []string{"user1"}, []string{"eu-west"}},
 	} {
 		plan := strings.Join(rows(t, url, "EXPLAIN "+queries[name], args...), "\n")
 		require.Contains(t, plan, "us-east", name)

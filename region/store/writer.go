@@ -297,7 +297,7 @@ func (w *writer) signalOlderEvents(c *changes) {
 // A nil error means that the server has confirmed the COMMIT, on PostgreSQL and CockroachDB alike. After any other error
 // the transaction may have been committed: the caller must read again what it depends on, such as the position.
 // Serialization failures are certain not to be committed, and are retried here.
-func (s *Store) transact(ctx context.Context, queue func(*pgx.Batch, map[string]string)) error {
+func (s *Store) transact(ctx context.Context, queue queueFunc) error {
 	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
 	defer cancel()
 	return s.query(ctx, func(ctx context.Context, queries map[string]string) error {

@@ -1,2 +1,1 @@
-DELETE FROM records WHERE region = $1::region_type AND shard = $2 AND key IN (
-  SELECT key FROM records WHERE region = $1::region_type AND shard = $2 AND key >= $3 AND key < $4 LIMIT $5)
+DELETE FROM records WHERE region = $1::region_type AND shard = $2 AND key > $3 AND key <= $4
