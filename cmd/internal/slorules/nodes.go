@@ -2,6 +2,7 @@ package slorules
 
 import (
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -19,11 +20,16 @@ type nodeAlert struct {
 	description    string
 }
 
-// nodes returns the alerts for the metrics that nodes export about themselves and about each other.
-func (w *writer) nodes() []rule {
+// nodeAlerts returns the alerts for the metrics that nodes export about themselves and about each other.
+func (w *writer) nodeAlerts() []nodeAlert {
+	return slices.Concat(w.availability(), w.disks(), w.machines())
+}
+
+// nodes returns the rules for the node alerts with a given severity.
+func (w *writer) nodes(severity string) []rule {
 	var all []rule
-	for _, alerts := range [][]nodeAlert{w.availability(), w.disks(), w.machines()} {
-		for _, a := range alerts {
+	for _, a := range w.nodeAlerts() {
+		if a.severity == severity {
 			after := ""
 			if a.after > 0 {
 				after = w.time(a.after)
@@ -47,9 +53,12 @@ max by (region, node) (last_over_time(parley_ready[%s]) and on (job, instance) u
 and on (region, node, shard) parley_shard_votes == 1
 or
 (parley_shard_leader unless on (region, node, shard) parley_shard_applied_index) and on (region, shard) parley_shard_entry_version > 2`, w.time(2*time.Minute))
-	// If all voters of a shard are down, only the other nodes report it.
+	// If all voters of a shard are down, only the other nodes report it: as no replicas with log.replicas, and otherwise
+	// as silence.
+	const silent = "min by (region, shard) (parley_feed_silent_seconds) > 5"
 	const replicas = "max by (region, shard) (parley_shard_replicas)"
-	const noLeader = "sum by (region, shard) (parley_shard_leader) < 1\nor\n" + replicas + " == 0"
+	const noLeader = "sum by (region, shard) (parley_shard_leader) < 1\nor\n" + replicas + " == 0\nor\n" +
+		silent + " unless on (region, shard) parley_shard_leader"
 	const underReplicated = replicas + " < on (region) group_left max by (region) (parley_placement_replicas)"
 	// A region without a ready node has alerts of its own.
 	unreachable := fmt.Sprintf("%s > 0.3 unless min_over_time(%s[%s]) == 0",
@@ -59,7 +68,7 @@ or
 			"{{ $labels.node }} is not ready and is not serving clients", "Run parley status to see why."},
 		{"ParleyNodeGone", page, gone, 2 * time.Minute,
 			"{{ $labels.node }} in {{ $labels.region }} is not responding", "The node is down, hung or unreachable."},
-		{"ParleyRegionGone", page, w.regionGone(), 2 * time.Minute,
+		{"ParleyRegionGone", page, w.regionGone(), 30 * time.Second,
 			"No node in {{ $labels.region }} is responding", "Neither the other regions nor Prometheus can reach it."},
 		{"ParleyProbesFailing", page, unreachable, time.Minute,
 			"{{ $value | humanizePercentage }} of the probes of {{ $labels.region }} are failing",

@@ -41,10 +41,11 @@ type rule struct {
 	Annotations map[string]string `yaml:"annotations,omitempty"`
 }
 
-// step is the interval at which Prometheus evaluates the rules. baseWindow is the period of the recorded rates. Longer
-// periods are sums of them.
+// step is the interval at which Prometheus evaluates the rules, and pageStep the one for the node alerts that page.
+// baseWindow is the period of the recorded rates. Longer periods are sums of them.
 const (
 	step       = 30 * time.Second
+	pageStep   = 5 * time.Second
 	baseWindow = 5 * time.Minute
 )
 
@@ -57,7 +58,8 @@ func Write(out io.Writer, cfg Config) error {
 	f := file{Groups: []group{
 		{Name: "parley-objectives", Interval: w.time(step), Rules: slices.Concat(w.counts(), w.rates(), w.alerts())},
 		{Name: "parley-budgets", Interval: w.time(baseWindow), Rules: w.budgets()},
-		{Name: "parley-nodes", Interval: w.time(step), Rules: w.nodes()},
+		{Name: "parley-nodes", Interval: w.time(step), Rules: w.nodes(ticket)},
+		{Name: "parley-pages", Interval: w.pageInterval(), Rules: w.nodes(page)},
 	}}
 	text, err := yaml.MarshalWithOptions(f, yaml.Indent(2), yaml.IndentSequence(true), yaml.UseLiteralStyleIfMultiline(true))
 	if err != nil {
@@ -82,6 +84,11 @@ func (w *writer) time(d time.Duration) string {
 		}
 	}
 	return fmt.Sprint(max(1, d.Milliseconds()), "ms")
+}
+
+// pageInterval formats pageStep. Shorten doesn't take it below half a second, which would only keep Prometheus busy.
+func (w *writer) pageInterval() string {
+	return w.time(max(pageStep, time.Duration(w.Shorten)*time.Second/2))
 }
 
 // burnSeries returns the name of the series with the burn rates for a period. Shorten does not change it.

@@ -5,6 +5,7 @@ import (
 	"flag"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -44,7 +45,7 @@ func TestEachAlertLeadsToASectionOfTheManual(t *testing.T) {
 	text, err := os.ReadFile("../../../docs/alerts.md")
 	require.NoError(t, err)
 	w := &writer{Config{Objectives: o}}
-	for _, r := range append(w.alerts(), w.nodes()...) {
+	for _, r := range slices.Concat(w.alerts(), w.nodes(page), w.nodes(ticket)) {
 		_, section, found := strings.Cut(string(text), "\n## "+r.Alert+"\n")
 		require.True(t, found, r.Alert)
 		section, _, _ = strings.Cut(section, "\n## ")

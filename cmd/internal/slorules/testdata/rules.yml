@@ -169,60 +169,6 @@ groups:
   - name: parley-nodes
     interval: 30s
     rules:
-      - alert: ParleyNodeNotReady
-        expr: parley_ready == 0
-        for: 1m
-        labels:
-          severity: page
-        annotations:
-          description: Run parley status to see why.
-          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleynodenotready"
-          summary: "{{ $labels.node }} is not ready and is not serving clients"
-      - alert: ParleyNodeGone
-        expr: |-
-          max by (region, node) (label_replace(parley_voter_up, "node", "$1", "voter", "(.*)")) == 0
-          or
-          max by (region, node) (last_over_time(parley_ready[1d]) and on (job, instance) up == 0)
-        for: 2m
-        labels:
-          severity: page
-        annotations:
-          description: The node is down, hung or unreachable.
-          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleynodegone"
-          summary: "{{ $labels.node }} in {{ $labels.region }} is not responding"
-      - alert: ParleyRegionGone
-        expr: |-
-          max by (region) (label_replace(parley_link_up, "region", "$1", "to", "(.+)")) == 0 unless on (region) parley_ready
-          or
-          max by (region) (last_over_time(parley_ready[1d])) unless on () parley_ready
-        for: 2m
-        labels:
-          severity: page
-        annotations:
-          description: Neither the other regions nor Prometheus can reach it.
-          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyregiongone"
-          summary: No node in {{ $labels.region }} is responding
-      - alert: ParleyProbesFailing
-        expr: parley:probes_failed:ratio5m > 0.3 unless min_over_time(parley:region_up[5m]) == 0
-        for: 1m
-        labels:
-          severity: page
-        annotations:
-          description: Its nodes are ready, but no other region can send a message through its client URL. Check its load balancer, DNS and certificate.
-          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyprobesfailing"
-          summary: "{{ $value | humanizePercentage }} of the probes of {{ $labels.region }} are failing"
-      - alert: ParleyNoLeader
-        expr: |-
-          sum by (region, shard) (parley_shard_leader) < 1
-          or
-          max by (region, shard) (parley_shard_replicas) == 0
-        for: 30s
-        labels:
-          severity: page
-        annotations:
-          description: Its conversations are unavailable until a majority of its voters is up.
-          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleynoleader"
-          summary: Shard {{ $labels.shard }} in {{ $labels.region }} has no leader
       - alert: ParleyShardUnderReplicated
         expr: max by (region, shard) (parley_shard_replicas) < on (region) group_left max by (region) (parley_placement_replicas)
         for: 10m
@@ -245,24 +191,6 @@ groups:
           description: If another voter fails, the shard may have to wait for this one to catch up.
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyvoterbehind"
           summary: "{{ $labels.node }} is minutes behind on shard {{ $labels.shard }}"
-      - alert: ParleyFeedSilent
-        expr: parley_feed_silent_seconds > 5 and on (region, shard) sum by (region, shard) (parley_shard_leader) > 0
-        for: 30s
-        labels:
-          severity: page
-        annotations:
-          description: Its clients are not getting messages from this shard.
-          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyfeedsilent"
-          summary: "{{ $labels.node }} is not receiving data from shard {{ $labels.shard }}"
-      - alert: ParleyLinkDown
-        expr: max by (region, to) (parley_link_up) == 0
-        for: 1m
-        labels:
-          severity: page
-        annotations:
-          description: Messages from that region will arrive once the link is back up.
-          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleylinkdown"
-          summary: "{{ $labels.region }} cannot reach {{ $labels.to }}"
       - alert: ParleyLinkDetour
         expr: max by (region, to) (parley_link_detour) == 1
         for: 5m
@@ -281,15 +209,6 @@ groups:
           description: Replication is not keeping up with the other region's commit log.
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleylinkbehind"
           summary: "{{ $labels.region }} is {{ $value }} rows behind {{ $labels.to }}"
-      - alert: ParleyOverloaded
-        expr: sum by (region, node) (rate(parley_frames_refused_total{reason="load"}[5m])) > 0
-        for: 2m
-        labels:
-          severity: page
-        annotations:
-          description: It sheds typing and presence first, then history requests, and messages last.
-          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyoverloaded"
-          summary: "{{ $labels.node }} is overloaded and is rejecting {{ $value | humanize }} requests per second"
       - alert: ParleyDefect
         expr: sum by (region, node) (rate(parley_refusals_total{code="internal"}[5m])) > 0
         labels:
@@ -298,15 +217,6 @@ groups:
           description: This is a bug in Parley. Report it with the "request failed" lines from the node's logs.
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleydefect"
           summary: "{{ $labels.node }} is returning internal errors"
-      - alert: ParleyDiskLow
-        expr: parley_disk_free_bytes < parley_disk_reserve_bytes
-        for: 1m
-        labels:
-          severity: page
-        annotations:
-          description: A voter with more space takes over its shards. If there is none, new messages are rejected.
-          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleydisklow"
-          summary: "{{ $labels.node }} has {{ $value | humanize1024 }}B of disk space left"
       - alert: ParleyDiskLow
         expr: parley_disk_free_bytes < 5 * parley_disk_reserve_bytes
         for: 5m
@@ -355,15 +265,6 @@ groups:
           description: The commit log keeps growing, because it retains all rows that are not yet in the database.
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleystorebehind"
           summary: The database in {{ $labels.region }} is {{ $value | humanizeDuration }} behind
-      - alert: ParleyStoreNearLimit
-        expr: max by (region, shard) (last_over_time(parley_store_lag_bytes[2m])) / max by (region, shard) (last_over_time(parley_store_limit_bytes[2m])) > 0.7
-        for: 1m
-        labels:
-          severity: page
-        annotations:
-          description: At 100%, new messages are rejected.
-          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleystorenearlimit"
-          summary: The database backlog for shard {{ $labels.shard }} in {{ $labels.region }} is {{ $value | humanizePercentage }} full
       - alert: ParleyExportBehind
         expr: max by (region, target) (last_over_time(parley_export_lag_seconds[2m])) > 600
         for: 5m
@@ -373,15 +274,6 @@ groups:
           description: Chat is not affected. The commit log retains the events until the export target recovers.
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyexportbehind"
           summary: The export from {{ $labels.region }} to {{ $labels.target }} is {{ $value | humanizeDuration }} behind
-      - alert: ParleySignInDown
-        expr: max by (region) (parley_sign_in_service_up) == 0
-        for: 5m
-        labels:
-          severity: page
-        annotations:
-          description: The provider in auth.oidc is not responding. Users who are already signed in are not affected.
-          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleysignindown"
-          summary: Sign-in is unavailable in {{ $labels.region }}
       - alert: ParleyPurgeOverdue
         expr: parley_purge_pending_seconds > parley_purge_within_seconds
         for: 5m
@@ -420,16 +312,6 @@ groups:
           summary: The clock on {{ $labels.node }} is off by {{ $value | humanizeDuration }}
       - alert: ParleyCertificateEnds
         expr: |-
-          parley_certificate_expiry_timestamp_seconds - time() < 259200
-          unless parley_certificate_expiry_timestamp_seconds - time() > 0.15 * (parley_certificate_expiry_timestamp_seconds - parley_certificate_start_timestamp_seconds)
-        labels:
-          severity: page
-        annotations:
-          description: Once it expires, other nodes or clients will reject its connections.
-          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleycertificateends"
-          summary: The {{ $labels.certificate }} certificate of {{ $labels.node }} expires in {{ $value | humanizeDuration }}
-      - alert: ParleyCertificateEnds
-        expr: |-
           parley_certificate_expiry_timestamp_seconds - time() < 2505600
           unless parley_certificate_expiry_timestamp_seconds - time() > 0.3 * (parley_certificate_expiry_timestamp_seconds - parley_certificate_start_timestamp_seconds)
         labels:
@@ -447,3 +329,126 @@ groups:
           description: An upgrade was not completed. Run parley status to see each node's version.
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyversionsdiffer"
           summary: "{{ $value }} different versions have been running for a day"
+  - name: parley-pages
+    interval: 5s
+    rules:
+      - alert: ParleyNodeNotReady
+        expr: parley_ready == 0
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          description: Run parley status to see why.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleynodenotready"
+          summary: "{{ $labels.node }} is not ready and is not serving clients"
+      - alert: ParleyNodeGone
+        expr: |-
+          max by (region, node) (label_replace(parley_voter_up, "node", "$1", "voter", "(.*)")) == 0
+          or
+          max by (region, node) (last_over_time(parley_ready[1d]) and on (job, instance) up == 0)
+        for: 2m
+        labels:
+          severity: page
+        annotations:
+          description: The node is down, hung or unreachable.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleynodegone"
+          summary: "{{ $labels.node }} in {{ $labels.region }} is not responding"
+      - alert: ParleyRegionGone
+        expr: |-
+          max by (region) (label_replace(parley_link_up, "region", "$1", "to", "(.+)")) == 0 unless on (region) parley_ready
+          or
+          max by (region) (last_over_time(parley_ready[1d])) unless on () parley_ready
+        for: 30s
+        labels:
+          severity: page
+        annotations:
+          description: Neither the other regions nor Prometheus can reach it.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyregiongone"
+          summary: No node in {{ $labels.region }} is responding
+      - alert: ParleyProbesFailing
+        expr: parley:probes_failed:ratio5m > 0.3 unless min_over_time(parley:region_up[5m]) == 0
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          description: Its nodes are ready, but no other region can send a message through its client URL. Check its load balancer, DNS and certificate.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyprobesfailing"
+          summary: "{{ $value | humanizePercentage }} of the probes of {{ $labels.region }} are failing"
+      - alert: ParleyNoLeader
+        expr: |-
+          sum by (region, shard) (parley_shard_leader) < 1
+          or
+          max by (region, shard) (parley_shard_replicas) == 0
+          or
+          min by (region, shard) (parley_feed_silent_seconds) > 5 unless on (region, shard) parley_shard_leader
+        for: 30s
+        labels:
+          severity: page
+        annotations:
+          description: Its conversations are unavailable until a majority of its voters is up.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleynoleader"
+          summary: Shard {{ $labels.shard }} in {{ $labels.region }} has no leader
+      - alert: ParleyFeedSilent
+        expr: parley_feed_silent_seconds > 5 and on (region, shard) sum by (region, shard) (parley_shard_leader) > 0
+        for: 30s
+        labels:
+          severity: page
+        annotations:
+          description: Its clients are not getting messages from this shard.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyfeedsilent"
+          summary: "{{ $labels.node }} is not receiving data from shard {{ $labels.shard }}"
+      - alert: ParleyLinkDown
+        expr: max by (region, to) (parley_link_up) == 0
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          description: Messages from that region will arrive once the link is back up.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleylinkdown"
+          summary: "{{ $labels.region }} cannot reach {{ $labels.to }}"
+      - alert: ParleyOverloaded
+        expr: sum by (region, node) (rate(parley_frames_refused_total{reason="load"}[5m])) > 0
+        for: 2m
+        labels:
+          severity: page
+        annotations:
+          description: It sheds typing and presence first, then history requests, and messages last.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyoverloaded"
+          summary: "{{ $labels.node }} is overloaded and is rejecting {{ $value | humanize }} requests per second"
+      - alert: ParleyDiskLow
+        expr: parley_disk_free_bytes < parley_disk_reserve_bytes
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          description: A voter with more space takes over its shards. If there is none, new messages are rejected.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleydisklow"
+          summary: "{{ $labels.node }} has {{ $value | humanize1024 }}B of disk space left"
+      - alert: ParleyStoreNearLimit
+        expr: max by (region, shard) (last_over_time(parley_store_lag_bytes[2m])) / max by (region, shard) (last_over_time(parley_store_limit_bytes[2m])) > 0.7
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          description: At 100%, new messages are rejected.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleystorenearlimit"
+          summary: The database backlog for shard {{ $labels.shard }} in {{ $labels.region }} is {{ $value | humanizePercentage }} full
+      - alert: ParleySignInDown
+        expr: max by (region) (parley_sign_in_service_up) == 0
+        for: 5m
+        labels:
+          severity: page
+        annotations:
+          description: The provider in auth.oidc is not responding. Users who are already signed in are not affected.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleysignindown"
+          summary: Sign-in is unavailable in {{ $labels.region }}
+      - alert: ParleyCertificateEnds
+        expr: |-
+          parley_certificate_expiry_timestamp_seconds - time() < 259200
+          unless parley_certificate_expiry_timestamp_seconds - time() > 0.15 * (parley_certificate_expiry_timestamp_seconds - parley_certificate_start_timestamp_seconds)
+        labels:
+          severity: page
+        annotations:
+          description: Once it expires, other nodes or clients will reject its connections.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleycertificateends"
+          summary: The {{ $labels.certificate }} certificate of {{ $labels.node }} expires in {{ $value | humanizeDuration }}

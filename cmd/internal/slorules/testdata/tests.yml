@@ -101,6 +101,16 @@ tests:
               description: It has fewer than log.replicas, so it tolerates fewer failures. Run parley status to see why.
               runbook_url: https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyshardunderreplicated
 
+  - name: us-east has only edge nodes left. The voters of eu-west work, but are not scraped
+    interval: 30s
+    input_series:
+      - { series: 'parley_feed_silent_seconds{region="us-east", node="us-east-9", shard="0"}', values: '0+30x4' }
+      - { series: 'parley_feed_silent_seconds{region="eu-west", node="eu-west-9", shard="0"}', values: '1x4' }
+    promql_expr_test:
+      - expr: count by (alertname, region) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples: [ { labels: '{alertname="ParleyNoLeader", region="us-east"}', value: 1 } ]
+
   - name: a node is gone, and another one hangs
     interval: 30s
     input_series:
