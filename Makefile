@@ -145,6 +145,10 @@ check-simulation: ## run the simulation's scenarios that need PostgreSQL, and a 
 check-slo: ## test the alerts against a real Prometheus and real nodes (2 minutes)
 	$(SLOW) check-slo
 
+.PHONY: check-pages
+check-pages: ## check that a lost region or quorum sends one page through a real Alertmanager (10 minutes, as root on Linux)
+	unshare --mount $(SLOW) check-pages -timeout 30m
+
 # FAULTS=cut,kill causes only those. SAVE=1 replaces the recordings that make test replays.
 FAULTS ?=
 SAVE   ?=

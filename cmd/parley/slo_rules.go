@@ -1,6 +1,11 @@
 package main
 
 import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -10,25 +15,41 @@ import (
 )
 
 func newSLORules() *cobra.Command {
-	file, shorten := "", 0
+	var (
+		file, alertmanager string
+		cfg                slorules.Config
+	)
 	c := &cobra.Command{
 		Use:   "rules",
-		Short: "Generate Prometheus recording rules and alerts",
+		Short: "Generate alert rules for Prometheus and Alertmanager",
 		Long: `Generate Prometheus recording rules and alerts, for error budgets that burn too fast and for nodes,
 shards and links that need attention. docs/alerts.md explains each alert. Prometheus must retain data
-for at least the longest objective window.`,
+for at least the longest objective window.
+
+With --alertmanager, also write routes and inhibition rules to add to alertmanager.yml, so that a fault
+sends one page, which names its cause. Install both outputs together.`,
 		Example: `  parley slo rules > /etc/prometheus/parley.rules.yml
+  parley slo rules --alertmanager parley.alertmanager.yml --receiver on-call > parley.rules.yml
   parley slo rules --shorten 60 > trial.rules.yml             # an hour becomes a minute, to test alerts`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if shorten < 1 || shorten > 60 {
-				return usagef("--shorten %d: want 1 to 60", shorten)
+			if cfg.Shorten < 1 || cfg.Shorten > 60 {
+				return usagef("--shorten %d: want 1 to 60", cfg.Shorten)
+			}
+			if (alertmanager == "") != (cfg.Receiver == "") {
+				return usagef("--alertmanager and --receiver: want both, or neither")
 			}
 			o, err := config.LoadObjectives(file)
 			if err != nil {
 				return err
 			}
-			if err := slorules.Write(cmd.OutOrStdout(), slorules.Config{Objectives: o, Shorten: shorten}); err != nil {
+			cfg.Objectives = o
+			if alertmanager != "" {
+				if err := writeAlertmanagerRules(alertmanager, cfg); err != nil {
+					return fmt.Errorf("--alertmanager: %w", err)
+				}
+			}
+			if err := slorules.Write(cmd.OutOrStdout(), cfg); err != nil {
 				return err
 			}
 			if len(o.Regions()) == 0 {
@@ -40,8 +61,27 @@ for at least the longest objective window.`,
 		},
 	}
 	addObjectivesFlag(c, &file)
-	c.Flags().IntVar(&shorten, "shorten", 1, "divide all durations by this factor, to test alerts")
+	c.Flags().IntVar(&cfg.Shorten, "shorten", 1, "divide all durations by this factor, to test alerts")
+	c.Flags().StringVar(&alertmanager, "alertmanager", "", "also write rules for Alertmanager to this `file`")
+	c.Flags().StringVar(&cfg.Receiver, "receiver", "", "`name` of the receiver in alertmanager.yml that gets the pages")
 	return c
+}
+
+// writeAlertmanagerRules writes the rules for Alertmanager to a file. It replaces only a file that it wrote itself,
+// because the path of the user's own alertmanager.yml is an easy mistake.
+func writeAlertmanagerRules(file string, cfg slorules.Config) error {
+	var text bytes.Buffer
+	if err := slorules.WriteAlertmanager(&text, cfg); err != nil {
+		return err
+	}
+	old, err := os.ReadFile(file) //nolint:gosec // the user names it
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if len(old) > 0 && !slorules.IsAlertmanagerFile(old) {
+		return fmt.Errorf("%s has other settings: want a new file, such as parley.alertmanager.yml", file)
+	}
+	return os.WriteFile(file, text.Bytes(), 0o644) //nolint:gosec // it has no secrets
 }
 
 func newSLODashboard() *cobra.Command {

@@ -105,3 +105,29 @@ func TestObjectivesCanBeCopied(t *testing.T) {
 	require.NoError(t, os.WriteFile(file, []byte(got.Out), 0o600))
 	require.Equal(t, parley(t, "slo", "check").Out, parley(t, "slo", "check", file).Out)
 }
+
+func TestSLORulesWritesAlertmanagerRulesOnlyOnRequest(t *testing.T) {
+	require.NotContains(t, parley(t, "slo", "rules").Out, "ParleyKnownCause", "nothing would discard it")
+	file := filepath.Join(t.TempDir(), "alertmanager.yml")
+	require.Equal(t, exitUsage, parley(t, "slo", "rules", "--alertmanager", file).Code)
+	require.Equal(t, exitUsage, parley(t, "slo", "rules", "--receiver", "on-call").Code)
+	var text []byte
+	for _, receiver := range []string{"on-call", "pager"} {
+		got := parley(t, "slo", "rules", "--alertmanager", file, "--receiver", receiver)
+		require.Zero(t, got.Code, got.Errors)
+		require.Contains(t, got.Out, "alert: ParleyKnownCause")
+		var err error
+		text, err = os.ReadFile(file)
+		require.NoError(t, err)
+		require.Contains(t, string(text), "receiver: "+receiver)
+	}
+
+	own := bytes.Replace(text, []byte("\nroute:\n"), []byte("\nroute:\n  receiver: mail\n"), 1)
+	require.NoError(t, os.WriteFile(file, own, 0o600))
+	got := parley(t, "slo", "rules", "--alertmanager", file, "--receiver", "pager")
+	require.Equal(t, exitFailed, got.Code)
+	require.Contains(t, got.Errors, "want a new file")
+	text, err := os.ReadFile(file)
+	require.NoError(t, err)
+	require.Equal(t, own, text, "the user's own configuration stays")
+}

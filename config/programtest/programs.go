@@ -72,7 +72,7 @@ var Programs = []Program{
 	{Name: "ip", Debian: "iproute2", Only: "check-aws check-disk check-package check-reports"},
 	{Name: "mkfs.ext4", Debian: "e2fsprogs", Only: "check-reports"},
 	{Name: "nft", Debian: "nftables", Only: "check-reports"},
-	{Name: "prometheus", Debian: "prometheus", Only: "check-incidents check-slo"},
+	{Name: "prometheus", Debian: "prometheus", Only: "check-incidents check-pages check-slo"},
 	{Name: "ssh-keygen", Debian: "openssh-client", Only: "check-aws"},
 	{Name: "strace", Debian: "strace", Only: "check-incidents"},
 	{Name: "systemd-analyze", Debian: "systemd", Only: "check-package"},

@@ -70,6 +70,8 @@ or
 			"{{ $labels.node }} in {{ $labels.region }} is not responding", "The node is down, hung or unreachable."},
 		{"ParleyRegionGone", page, w.regionGone(), 30 * time.Second,
 			"No node in {{ $labels.region }} is responding", "Neither the other regions nor Prometheus can reach it."},
+		{"ParleyAllRegionsGone", page, "count(" + w.vanished() + ") > 1", 30 * time.Second,
+			"Prometheus cannot reach any of the {{ $value }} regions", "Check its network and its targets first."},
 		{"ParleyProbesFailing", page, unreachable, time.Minute,
 			"{{ $value | humanizePercentage }} of the probes of {{ $labels.region }} are failing",
 			"Its nodes are ready, but no other region can send a message through its client URL. " +
@@ -198,5 +200,11 @@ func (w *writer) regionGone() string {
 	// one has vanished from its targets, it reports the regions that it had. A region that is removed leaves others.
 	return fmt.Sprintf(`max by (region) (label_replace(parley_link_up, "region", "$1", "to", "(.+)")) == 0 unless on (region) parley_ready
 or
-max by (region) (last_over_time(parley_ready[%s])) unless on () parley_ready`, w.time(24*time.Hour))
+%s`, w.vanished())
+}
+
+// vanished returns a query for the regions that Prometheus had, if it has no node at all now.
+func (w *writer) vanished() string {
+	return fmt.Sprintf("max by (region) (last_over_time(parley_ready[%s])) unless on () parley_ready",
+		w.time(24*time.Hour))
 }

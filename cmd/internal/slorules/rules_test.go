@@ -45,7 +45,10 @@ func TestEachAlertLeadsToASectionOfTheManual(t *testing.T) {
 	text, err := os.ReadFile("../../../docs/alerts.md")
 	require.NoError(t, err)
 	w := &writer{Config{Objectives: o}}
-	for _, r := range slices.Concat(w.alerts(), w.nodes(page), w.nodes(ticket)) {
+	for _, r := range slices.Concat(w.alerts(), w.nodes(page), w.nodes(ticket), w.knownCauses()) {
+		if r.Alert == "" {
+			continue
+		}
 		_, section, found := strings.Cut(string(text), "\n## "+r.Alert+"\n")
 		require.True(t, found, r.Alert)
 		section, _, _ = strings.Cut(section, "\n## ")
@@ -63,7 +66,7 @@ func TestShortenedRulesAreValid(t *testing.T) {
 	for _, shorten := range []int{1, 7, 60} {
 		file := t.TempDir() + "/rules.yml"
 		var text bytes.Buffer
-		require.NoError(t, Write(&text, Config{Objectives: o, Shorten: shorten}))
+		require.NoError(t, Write(&text, Config{Objectives: o, Shorten: shorten, Receiver: "on-call"}))
 		require.Contains(t, text.String(), `le=~\"1|1[.]0\"`)
 		require.NoError(t, os.WriteFile(file, text.Bytes(), 0o600))
 		out, err := exec.Command("promtool", "check", "rules", file).CombinedOutput()

@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cmd/internal/slorules"
+	"github.com/parley-chat/parley/cmd/internal/slorules/alertmanagertest"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/edge/auth"
@@ -50,7 +51,9 @@ func TestIncidents(t *testing.T) {
 	migrated := parley(t, "store", "migrate", "--store", url, "--region", "us-east")
 	require.Zero(t, migrated.Code, migrated.Errors)
 	s := startStage(t, url)
-	p := runPrometheus(t, s.rules(t), s.targets()...)
+	rules, routes := s.rules(t)
+	pager := alertmanagertest.Start(t, routes)
+	p := runPrometheus(t, rules, quickScrapes+alertingTo(pager), s.targets()...)
 	said := s.chat()
 	isHealthy := true // false once the stage has failed to recover, which would fail all later incidents
 	for _, in := range s.incidents(p, database, said) {
@@ -66,7 +69,7 @@ func TestIncidents(t *testing.T) {
 			if isHealthy = s.waitHealthy(p); !isHealthy {
 				return
 			}
-			w := s.watch(p)
+			w, earlier := s.watch(p), len(pager.Pages())
 			end := in.cause()
 			for _, alert := range in.alerts {
 				came := func() bool { return slices.ContainsFunc(w.seen(), func(g sign) bool { return g.isAlert(alert) }) }
@@ -81,6 +84,15 @@ func TestIncidents(t *testing.T) {
 			for _, line := range w.table() {
 				t.Log(line)
 			}
+			// In shortened time, the consequences come and go with the load of the machine. A page may also get updates.
+			pages := make(map[string]bool)
+			for _, page := range pager.Pages()[earlier:] {
+				t.Logf("%5.1f s  page     %s", page.At.Sub(w.began).Seconds(), page.Group)
+				if name, _, _ := strings.Cut(page.Group, " "); !slices.Contains(consequences, name) {
+					pages[page.Group] = true
+				}
+			}
+			assert.LessOrEqual(t, len(pages), 1, "one fault has sent several pages: %v", pages)
 			var may []string
 			if len(in.alerts) > 0 {
 				may = slices.Concat(in.alerts, in.also, consequences)
@@ -108,13 +120,12 @@ func (s *stage) waitHealthy(p *monitor) bool {
 	}, 3*time.Minute, time.Second)
 }
 
-// rules returns the shortened rules. Those that wait for an hour or a day are shortened further.
-func (s *stage) rules(t *testing.T) string {
-	written := parley(t, "slo", "rules", "--shorten", fmt.Sprint(shortened), "--objectives", s.objectives())
-	require.Zero(t, written.Code, written.Errors)
+// rules returns the shortened rules for Prometheus and Alertmanager. Those that wait for an hour or a day are shortened
+// further.
+func (s *stage) rules(t *testing.T) (all, routes string) {
+	all, routes = generateRules(t, "--shorten", fmt.Sprint(shortened), "--objectives", s.objectives())
 	objectives, err := config.LoadObjectives(s.objectives())
 	require.NoError(t, err)
-	all := written.Out
 	for alert, shorten := range map[string]int{"ParleyDiskFilling": 240, "ParleyVersionsDiffer": 8640} { // more than --shorten allows
 		var faster strings.Builder
 		require.NoError(t, slorules.Write(&faster, slorules.Config{Objectives: objectives, Shorten: shorten}))
@@ -122,7 +133,7 @@ func (s *stage) rules(t *testing.T) string {
 		require.Regexp(t, rule, all)
 		all = rule.ReplaceAllLiteralString(all, rule.FindString(faster.String()))
 	}
-	return all
+	return all, routes
 }
 
 // countLogged returns how often the nodes have logged a message since their last start.
@@ -418,7 +429,7 @@ func (s *stage) incidents(p *monitor, database *storetest.Server, said *atomic.I
 			return func() { down(false, 3) }
 		},
 	}, {
-		name: "all targets vanish", alerts: []string{"ParleyRegionGone"},
+		name: "all targets vanish", alerts: []string{"ParleyAllRegionsGone", "ParleyRegionGone"},
 		cause: func() func() {
 			p.scrape()
 			return func() { p.scrape(s.targets()...) }

@@ -87,17 +87,19 @@ func startPrometheus(t *testing.T, d *devProcess, promised string) *monitor {
 			targets = append(targets, strings.TrimPrefix(n.Admin, "http://"))
 		}
 	}
-	return runPrometheus(t, rules.Out, targets...)
+	return runPrometheus(t, rules.Out, quickScrapes, targets...)
 }
 
-// runPrometheus starts a server with a file of rules, which scrapes some nodes.
-func runPrometheus(t testing.TB, rules string, targets ...string) *monitor {
+// quickScrapes are the settings for shortened rules.
+const quickScrapes = "global: { scrape_interval: 2s, scrape_timeout: 2s }\n"
+
+// runPrometheus starts a server with a file of rules and a part of prometheus.yml, which scrapes some nodes.
+func runPrometheus(t testing.TB, rules, settings string, targets ...string) *monitor {
 	t.Helper()
 	p := &monitor{t: t, dir: t.TempDir()}
 	require.NoError(t, os.WriteFile(filepath.Join(p.dir, "rules.yml"), []byte(rules), 0o600))
 	p.scrape(targets...)
-	require.NoError(t, os.WriteFile(filepath.Join(p.dir, "prometheus.yml"), []byte(`
-global: { scrape_interval: 2s, scrape_timeout: 2s }
+	require.NoError(t, os.WriteFile(filepath.Join(p.dir, "prometheus.yml"), []byte(settings+`
 rule_files: [ rules.yml ]
 scrape_configs: [ { job_name: parley, file_sd_configs: [ { files: [ targets.json ] } ] } ]
 `), 0o600))
@@ -155,7 +157,7 @@ func (p *monitor) firing(ctx context.Context) []sign {
 	}
 	var all []sign
 	for _, a := range answer.Data.Alerts {
-		if a.State == "firing" {
+		if a.State == "firing" && a.Labels["severity"] != "none" {
 			_, section, _ := strings.Cut(a.Annotations["runbook_url"], "docs/")
 			all = append(all, sign{where: "alert", text: fmt.Sprintf("%s %s %s -> %s", a.Labels["alertname"], a.Labels["severity"], labelsOf(a.Labels), section)})
 		}

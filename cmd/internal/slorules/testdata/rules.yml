@@ -365,6 +365,15 @@ groups:
           description: Neither the other regions nor Prometheus can reach it.
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyregiongone"
           summary: No node in {{ $labels.region }} is responding
+      - alert: ParleyAllRegionsGone
+        expr: count(max by (region) (last_over_time(parley_ready[1d])) unless on () parley_ready) > 1
+        for: 30s
+        labels:
+          severity: page
+        annotations:
+          description: Check its network and its targets first.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyallregionsgone"
+          summary: Prometheus cannot reach any of the {{ $value }} regions
       - alert: ParleyProbesFailing
         expr: parley:probes_failed:ratio5m > 0.3 unless min_over_time(parley:region_up[5m]) == 0
         for: 1m

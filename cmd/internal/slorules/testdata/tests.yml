@@ -156,6 +156,16 @@ tests:
           - { labels: 'ALERTS{alertname="ParleyBudgetBurnsFast", alertstate="firing", severity="page", slo="availability", region="us-east"}', value: 1 }
           - { labels: 'ALERTS{alertname="ParleyBudgetBurnsSlowly", alertstate="firing", severity="ticket", slo="availability", region="us-east"}', value: 1 }
 
+  - name: two regions vanish from the targets
+    interval: 30s
+    input_series:
+      - { series: 'parley_ready{region="us-east", node="us-east-1"}', values: '1 stale' }
+      - { series: 'parley_ready{region="eu-west", node="eu-west-1"}', values: '1 stale' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertname=~".*Gone", alertstate="firing"})
+        eval_time: 1m
+        exp_samples: [ { labels: '{alertname="ParleyAllRegionsGone"}', value: 1 }, { labels: '{alertname="ParleyRegionGone"}', value: 2 } ]
+
   - name: a region is removed from the links and the targets
     interval: 30s
     input_series:
