@@ -146,7 +146,7 @@ check-slo: ## test the alerts against a real Prometheus and real nodes (2 minute
 	$(SLOW) check-slo
 
 .PHONY: check-pages
-check-pages: ## check that a lost region or quorum sends one page through a real Alertmanager (10 minutes, as root on Linux)
+check-pages: ## check that a lost region or quorum sends one page through a real Alertmanager (12 minutes, as root on Linux)
 	unshare --mount $(SLOW) check-pages -timeout 30m
 
 # FAULTS=cut,kill causes only those. SAVE=1 replaces the recordings that make test replays.

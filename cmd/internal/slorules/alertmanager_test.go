@@ -99,9 +99,11 @@ func TestAlertmanagerSendsOnePageForEachFault(t *testing.T) {
 			firing: append([]string{"NodeNotReady region=us node=us-2"}, fullDisk...),
 			want:   []string{"DiskLow us", "NodeNotReady us"},
 		}, {
-			name:   "tickets and other services keep the user's routes",
-			firing: []string{"RegionGone region=eu", "DiskLow region=eu severity=ticket", "Shop alertname=Shop region=eu"},
-			want:   []string{"RegionGone eu", "inbox: DiskLow", "inbox: Shop"},
+			name: "tickets and other services keep the user's routes",
+			firing: []string{
+				"RegionGone region=eu", "DiskLow region=eu severity=ticket", "Shop alertname=Shop region=eu",
+			},
+			want: []string{"RegionGone eu", "inbox: DiskLow", "inbox: Shop"},
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -110,7 +110,7 @@ scrape_configs: [ { job_name: parley, file_sd_configs: [ { files: [ targets.json
 	require.NoError(t, l.Close())
 	p.url = "http://" + address
 	server := exec.CommandContext(t.Context(), "prometheus", "--config.file", filepath.Join(p.dir, "prometheus.yml"),
-		"--storage.tsdb.path", filepath.Join(p.dir, "data"), "--web.listen-address", address)
+		"--storage.tsdb.path", filepath.Join(p.dir, "data"), "--web.listen-address", address, "--log.level", "warn")
 	var said strings.Builder
 	server.Stderr = &said
 	require.NoError(t, server.Start())
