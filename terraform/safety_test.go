@@ -81,7 +81,16 @@ func TestRegionIsInGeoDNSOnlyWhileItCanServeClients(t *testing.T) {
 func TestRemovedRegionIsUnlinkedAndCannotBeApplied(t *testing.T) {
 	remove := func(regions []cty.Value) { regions[1] = with(regions[1], "stage", cty.StringVal("removed")) }
 	require.ErrorContains(t, withEntries(t, "eu-west", remove).all(), "eu-west is being removed")
-	links := planned(t, withEntries(t, "us-east", remove), "local.links").AsValueMap()
-	require.Len(t, links, 1)
-	require.Contains(t, links, "ap-south")
+	others := planned(t, withEntries(t, "us-east", remove), "local.others").AsValueMap()
+	require.Len(t, others, 1)
+	require.Contains(t, others, "ap-south")
+}
+
+// Sign-ups wait for every region in links, and decommissioning database nodes takes hours.
+func TestEmptiedRegionKeepsItsNetworkButNotItsLinks(t *testing.T) {
+	root := withEntries(t, "us-east", func(regions []cty.Value) {
+		regions[1] = with(regions[1], "stage", cty.StringVal("emptied"))
+	})
+	require.NotContains(t, planned(t, root, "local.links").AsValueMap(), "eu-west")
+	require.Contains(t, planned(t, called(t, root, "link"), "local.connections").AsValueMap(), "eu-west")
 }

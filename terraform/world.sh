@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034,SC2154
+# shellcheck shell=bash disable=SC2016,SC2034,SC2154
 # What add-region and remove-region share: world.yaml, the state root, and a plan of steps that can be repeated.
 # Both scripts set name to the region, and run in this directory.
 set -euo pipefail
@@ -74,6 +74,22 @@ query() { jq -r --arg name "$name" "$1" <<<"$world"; }
 
 # field KEY [REGION]: prints a value of a region's entry, or nothing.
 field() { name=${2:-$name} query ".regions[] | select(.name == \$name) | .$1 // empty"; }
+
+# parameters REGION AWS_REGION: prints the names of a region's parameters.
+parameters() {
+  aws ssm get-parameters-by-path --region "$2" --path "/parley/$1" --output json | jq -r '.Parameters[].Name'
+}
+
+# exists REGION AWS_REGION: prints something if the region has been applied.
+exists() { parameters "$@" | sed -n '\|/parley.yaml$|p'; }
+
+# refuse_unfinished CONDITION: fails if an entry that meets a jq condition has a stage.
+refuse_unfinished() {
+  local command
+  command=$(query "first(.regions[] | select(.stage != null and ($1))) |"'
+    "\(if .stage == "joining" then "add" else "remove" end)-region \(.name)"')
+  [ -z "$command" ] || fail "Another change is unfinished: run $command first"
+}
 
 # edit_entry CHANGES: changes the region's entry in world.yaml. CHANGES is a JSON object of new keys, which may also replace
 # the stage or set it to null. If CHANGES itself is null, the entry is deleted.

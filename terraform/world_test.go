@@ -35,6 +35,7 @@ regions:
     addresses: ["192.0.2.4"]
     authority: "A\nB\n"
 `
+	emptySum = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
 	addThird = "add-region sa-east --aws sa-east-1 --cidr=10.4.0.0/16 --key key.pub"
 )
 
@@ -60,8 +61,8 @@ func newCheckout(t *testing.T, world string) checkout {
 	}
 	c.write("regions/world.yaml", world)
 	c.write("regions/us-east/main.tf", `variable "package" { default = { url = "https://example.net/p.deb", sha256 = "`+
-		strings.Repeat("0", 64)+`" } }`+"\n"+`variable "key_name" { default = "operators" }`)
-	for _, name := range []string{"regions/eu-west/main.tf", "regions/sa-east/.keep", "state/main.tf", "events"} {
+		emptySum+`" } }`+"\n"+`variable "key_name" { default = "operators" }`)
+	for _, name := range []string{"regions/eu-west/main.tf", "regions/sa-east/outputs.tf", "state/main.tf", "events"} {
 		c.write(name, "")
 	}
 	c.write("key.pub", "ssh-ed25519 AAAA")
@@ -168,6 +169,10 @@ func TestNothingChangesUnlessThePreconditionsHoldAndTheOperatorAgrees(t *testing
 		{command: addThird + " --yes --prefix other", want: "want test, which the existing buckets have"},
 		{command: addThird + " --yes --key events", want: "want a file with an ED25519 or RSA public key"},
 		{command: addThird + " --yes --package https://example.net/q.deb", want: "--sha256"},
+		{
+			command: addThird + " --yes --package https://example.net/q.deb --sha256 " + strings.Repeat("0", 64),
+			want:    "want " + emptySum,
+		},
 		{command: addThird + " --yes", file: "no-state", want: "state/terraform.tfstate is missing"},
 		{command: addThird + " --yes", more: "    stage: leaving\n", want: "run remove-region eu-west first"},
 		{
@@ -175,6 +180,16 @@ func TestNothingChangesUnlessThePreconditionsHoldAndTheOperatorAgrees(t *testing
 			want: "run add-region ap-south first",
 		},
 		{command: remove + " --to us-east --dry-run", more: thirdRegion, want: "2. Move its users to us-east"},
+		{command: remove + " --to us-east", more: "    stage: emptied\n" + thirdRegion, want: "run remove-region eu-west first"},
+		{
+			command: "remove-region ap-south --yes", more: unrecorded, file: "events", text: "put /parley/ap-south/parley.yaml\n",
+			want: "ap-south may have users",
+		},
+		{command: "remove-region ap-south --dry-run", more: unrecorded, want: "2. Delete its entry"},
+		{
+			command: remove + " --to us-east --lost --dry-run", more: thirdRegion, file: "regions/sa-east/main.tf",
+			text: "  cockroach = {}\n", want: "3. Unlink and stop Parley, and pause",
+		},
 		{command: remove, more: thirdRegion, want: "want the users' new home, one of: us-east eu-west"},
 		{command: remove + " --to sa-east", more: thirdRegion, want: "want the users' new home"},
 		{command: remove + " --to us-east", more: thirdRegion, file: "blocked", text: "a standby", want: "a standby"},

@@ -16,7 +16,8 @@ import (
 // released is the commit whose modules create the first region.
 const released = "9ac2b742"
 
-var checksum = strings.Repeat("0", 64)
+// checksum is that of the empty package that the stand-in for curl downloads.
+const checksum = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
 
 // Each step starts from the world that the step before has left.
 func TestRegionsAreAddedChangedAndRemoved(t *testing.T) {

@@ -2,8 +2,8 @@
 #
 #   joining  It exists, but the other regions may not be linked to it yet.
 #   leaving  Its users are moving to another region.
-#   emptied  Its users have moved. It is still linked, because its database nodes may still be needed.
-#   removed  The other regions drop their links to it, and it can only be destroyed.
+#   emptied  Its users have moved. Parley drops its links, but the network stays for its database nodes.
+#   removed  The other regions disconnect from it, and it can only be destroyed.
 locals {
   # The others can't have linked to a region whose VPC they don't know.
   stage   = local.self.stage == null && local.self.vpc == null && length(keys(local.others)) > 0 ? "joining" : local.self.stage

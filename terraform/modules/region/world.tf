@@ -28,6 +28,6 @@ locals {
   links = {
     for name, region in local.others : name => var.world.link == "internet" ? ["${name}.${var.world.domain}:7946"] : [
       for voter in values(local.voters[name]) : "${voter.address}:7946"
-    ]
+    ] if region.stage != "emptied"
   }
 }
