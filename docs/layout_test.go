@@ -109,7 +109,7 @@ func TestPackagesAreInternalWhereGoAllowsIt(t *testing.T) {
 	// These directories are mostly not Go: a schema for integrators, the JavaScript client, and test scripts.
 	exempt := []string{"edge/wire/wirepb", "edge/client/js", "edge/client/conformance", "edge/web/browser"}
 	exempt = append(exempt, publicPackages...)
-	exempt = append(exempt, "cmd/parley/processtest") // has only tests, so there is nothing to import
+	exempt = append(exempt, "cmd/parley/processtest", "terraform/awstest") // only tests, so nothing to import
 	all := packages(t)
 	for _, p := range all {
 		top, _, _ := strings.Cut(p.ImportPath, "/")
