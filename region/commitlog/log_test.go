@@ -17,12 +17,18 @@ const segmentBytes = 256 << 10
 
 var discard = slog.New(slog.DiscardHandler)
 
+// open opens a log with a single voter. It is closed at the end of the test, unless the test has done that.
 func open(t testing.TB, dir string, shards int) *Log {
 	t.Helper()
 	l, err := Open(t.Context(), Config{
 		Region: "us-east", Dir: dir, Shards: shards, SegmentBytes: segmentBytes, Logger: slog.New(slog.DiscardHandler),
 	})
 	require.NoError(t, err)
+	t.Cleanup(func() {
+		if l.closed.Err() == nil {
+			require.NoError(t, l.Close())
+		}
+	})
 	require.NoError(t, l.WaitLeadership(t.Context()))
 	return l
 }
