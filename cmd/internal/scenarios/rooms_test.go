@@ -2,10 +2,12 @@ package scenarios
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -34,6 +36,23 @@ func (s *site) directory() (names []string) {
 	return append(names, all.Unreachable...)
 }
 
+// waitForNewcomers waits until all users so far have been added to the default rooms.
+func (w *world) waitForNewcomers() {
+	w.t.Helper()
+	for _, s := range w.sites {
+		for _, sh := range s.Shards() {
+			w.Eventually(s.Name()+" has welcomed its new users", func() bool {
+				var waiting []*logpb.Newcomer
+				err := sh.ReadAsLeader(w.ctx, func(view commitlog.LeaderView) (err error) {
+					waiting, err = view.Newcomers(time.Now().Add(time.Hour).UnixMilli())
+					return err
+				})
+				return err == nil && len(waiting) == 0
+			})
+		}
+	}
+}
+
 func TestRoomsOfAllRegionsAreListedJoinedAndDeleted(t *testing.T) {
 	run(t, zoneHeldBy("aa", "bb"), func(t *testing.T, w *world) {
 		aa, bb, cc := w.aa, w.bb, w.cc
@@ -47,6 +66,7 @@ func TestRoomsOfAllRegionsAreListedJoinedAndDeleted(t *testing.T) {
 		cid := &logpb.Member{User: "cid", Home: "cc"}
 		require.Equal(t, state.NotPublic(), cc.Rooms.Join(w.ctx, legal.id, cid))
 
+		w.waitForNewcomers() // or they would join the default rooms, and their regions would list those
 		require.NoError(t, cc.nodes.Admin().SetDefaultRoom(w.ctx, art.id.String(), true))
 		require.NoError(t, bb.nodes.Admin().SetDefaultRoom(w.ctx, legal.id.String(), true))
 		bb.stop()
