@@ -53,7 +53,13 @@ func startNodesWith(t *testing.T, change func(name string, cfg *commitlog.Config
 	return r
 }
 
+// runningRegions bounds the regions that run at the same time. With the race detector and half a core, the idle work of
+// six regions leaves none of them the time to finish an election.
+var runningRegions = make(chan struct{}, 2)
+
 func newNodes(t *testing.T, founders ...string) *nodes {
+	runningRegions <- struct{}{}
+	t.Cleanup(func() { <-runningRegions })
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	r := &nodes{t: t, ctx: ctx, dir: t.TempDir(), first: founders, all: make(map[string]*Cluster), found: make(map[string]*gossip.Members), clock: make(map[string]*clock.Settable)}
 	t.Cleanup(func() {
@@ -142,6 +148,7 @@ func (r *nodes) do(node string, room event.Conv, cmd *logpb.Command) {
 	for {
 		result, err := r.all[node].Shards()[room.Shard(3)].AppendSync(r.ctx, cmd)
 		if errors.Is(err, shard.ErrUnavailable) {
+			require.True(r.t, retry.Sleep(r.ctx, retryDelay), "through %s: %v", node, err)
 			continue // the outcome is unknown; the key prevents a duplicate
 		}
 		require.NoError(r.t, err)
