@@ -104,8 +104,10 @@ func TestLatencyIsWithinItsUncertaintyWithSkewedClocks(t *testing.T) {
 		t.Logf("%.1f to %.1f ms, ± %v; at most %v", 1000*least, 1000*most, uncertainty, longest)
 		require.Less(t, uncertainty, skew)
 		require.GreaterOrEqual(t, least*(1+slo.Accuracy), (way - uncertainty).Seconds())
-		counted := way / 2 // a node counts a delivery after it has written it, when the client may have it already
-		require.LessOrEqual(t, most*(1-slo.Accuracy), (longest + uncertainty + counted).Seconds())
+		// A node counts a delivery after it has written it, when the client may have had it for a while. But it does
+		// so before it writes the next one, so the shortest delivery is within two.
+		require.LessOrEqual(t, least*(1-slo.Accuracy), (2*longest + uncertainty).Seconds())
+		require.Less(t, most, skew.Seconds())
 		return ""
 	})
 }
