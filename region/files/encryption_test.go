@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"io/fs"
 	"log/slog"
 	"math/rand/v2"
 	"path"
@@ -337,7 +338,8 @@ func TestALongWriteEndsWithItsKey(t *testing.T) {
 		_ = to.Close()
 	}()
 	require.ErrorIs(t, f.vault().put(t.Context(), fileDir+"us-east.1", from, 1), keyring.ErrPrimaryChanged)
-	require.NotContains(t, rawObjects(t, f.cfg.Bucket), fileDir+"us-east.1")
+	_, err := f.cfg.Bucket.Open(t.Context(), fileDir+"us-east.1")
+	require.ErrorIs(t, err, fs.ErrNotExist)
 }
 
 func TestUnreadableFilesAreErrorsAndStay(t *testing.T) {
