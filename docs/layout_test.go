@@ -27,7 +27,7 @@ var layers = [][]string{
 		"region/notify", "region/purge", "region/retention", "region/search", "region/store",
 	},
 	{"region"},
-	{"region/shard", "region/querypb"},
+	{"region/job", "region/shard", "region/querypb"},
 	{"region/commitlog", "region/internal/disk", "region/internal/lsm"},
 	{"config", "docs", "region/keyring", "region/transport"},
 	{"region/commitlog/logpb", "region/storage"},

@@ -1,0 +1,17 @@
+// Package job runs the periodic background work of a node, and reports when each job last succeeded.
+//
+// # Guarantees
+//
+//   - The attempts of one call of Runner.Run never overlap.
+//   - While jobs succeed, they run at multiples of their intervals (clock.UntilTick), so that they share wake-ups.
+//   - A job has metrics only while it runs on this node. One that runs for several shards reports the worst of them.
+//
+// # Left to others
+//
+// An attempt has no time limit, because some take hours. It sets deadlines for its own requests, and calls
+// ReportProgress so that it does not look stuck.
+//
+// # Ownership
+//
+// A Runner is safe for concurrent use. It holds no lock during an attempt.
+package job
