@@ -22,6 +22,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/transport"
 	"github.com/parley-chat/parley/region/transport/rpc"
@@ -57,7 +58,9 @@ type Config struct {
 	// OnStarting is called before the cluster waits for a leader of each shard. LocalShards and Conn can be used from
 	// then on. It may be nil.
 	OnStarting func(*Cluster)
-	Logger     *slog.Logger
+	// Jobs runs the periodic work. Nil means a runner whose metrics are not exported.
+	Jobs   *job.Runner
+	Logger *slog.Logger
 
 	beforeStep func(context.Context, *logpb.ReplicaMove) // called by the controller, for tests; may be nil
 }
@@ -100,6 +103,7 @@ type conn struct {
 // only as long as a request would. The caller must close the cluster.
 func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 	cfg.ManageInterval = cmp.Or(cfg.ManageInterval, defaultManageInterval)
+	cfg.Jobs = cmp.Or(cfg.Jobs, &job.Runner{Logger: cfg.Logger})
 	access := Access{Region: cfg.Log.Region, Members: cfg.Members, Voters: cfg.Voters, Logger: cfg.Logger, Refused: &transport.Refusals{}}
 	c := &Cluster{
 		cfg:           cfg,

@@ -12,10 +12,9 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
-	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/region/job"
 )
 
 // FinalizeUpgrade makes all shards use the newest version of entries. After that no node can return to an earlier
@@ -61,8 +60,15 @@ func (s *service) upgrade(ctx context.Context, shard *commitlog.Shard, l *commit
 
 // autoFinalize finalizes upgrades without an operator, until ctx ends.
 func (c *Cluster) autoFinalize(ctx context.Context) {
-	f := newFinalizer(c.cfg.FinalizeAfter, c.cfg.Logger)
-	for retry.Sleep(ctx, clock.UntilTick(c.cfg.ManageInterval)) {
+	f := &finalizer{after: c.cfg.FinalizeAfter, log: c.cfg.Logger}
+	j := job.Job{
+		Name:       "upgrade",
+		Failure:    "cannot finalize the upgrade yet",
+		Interval:   c.cfg.ManageInterval,
+		Delay:      c.cfg.ManageInterval,
+		MaxBackoff: c.cfg.ManageInterval,
+	}
+	c.cfg.Jobs.Run(ctx, j, func(ctx context.Context) error {
 		var shards []shardVersion
 		for _, s := range c.LocalShards() {
 			shard := shardVersion{Format: s.Format(), number: s.Number()}
@@ -71,8 +77,8 @@ func (c *Cluster) autoFinalize(ctx context.Context) {
 			}
 			shards = append(shards, shard)
 		}
-		f.check(ctx, shards)
-	}
+		return f.check(ctx, shards)
+	})
 }
 
 // shardVersion is a shard as the finalizer sees it.
@@ -88,25 +94,19 @@ func (s shardVersion) canUpgrade() bool { return !s.isUpgraded() && s.Possible >
 
 // finalizer decides when a voter upgrades the shards that it leads. It belongs to the goroutine of autoFinalize.
 type finalizer struct {
-	after    time.Duration // Config.FinalizeAfter
-	log      *slog.Logger
-	failures *retry.FailureLog
+	after time.Duration // Config.FinalizeAfter
+	log   *slog.Logger
 
 	possibleSince time.Time // since when all voters support a newer version, whichever of them has led; zero if they do not
-}
-
-func newFinalizer(after time.Duration, log *slog.Logger) *finalizer {
-	return &finalizer{after: after, log: log, failures: retry.NewFailureLog(log, "cannot finalize the upgrade yet")}
 }
 
 // check upgrades the shards that this node leads, once all voters have supported the new version for long enough. It does
 // not wait if another shard is upgraded, because no voter can go back then anyway. Only this program's version counts:
 // while some voters support only a version in between, the time for a rollback has not begun.
-func (f *finalizer) check(ctx context.Context, shards []shardVersion) {
+func (f *finalizer) check(ctx context.Context, shards []shardVersion) error {
 	if !slices.ContainsFunc(shards, shardVersion.canUpgrade) {
 		f.possibleSince = time.Time{}
-		f.failures.Reset()
-		return
+		return nil
 	}
 	if f.possibleSince.IsZero() {
 		f.possibleSince = time.Now()
@@ -123,5 +123,5 @@ func (f *finalizer) check(ctx context.Context, shards []shardVersion) {
 		}
 		f.log.Info("upgrade finalized: voters can no longer be rolled back", "shard", s.number, "version", s.Possible)
 	}
-	f.failures.Record(errors.Join(errs...))
+	return errors.Join(errs...)
 }

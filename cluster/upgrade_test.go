@@ -46,14 +46,14 @@ func TestShardsAreFinalizedTogether(t *testing.T) {
 		}, day},
 	} {
 		clocktest.Bubble(t, func(t *testing.T) {
-			f, start := newFinalizer(day, slog.New(slog.DiscardHandler)), time.Now()
+			f, start := &finalizer{after: day, log: slog.New(slog.DiscardHandler)}, time.Now()
 			var after time.Duration
 			upgrade := func(context.Context) error { after = time.Since(start); return nil }
 			for hour := 0; after == 0 && hour < 100; hour++ {
 				pending := commitlog.Format{InUse: 2, Possible: state.Version}
 				shards := []shardVersion{{pending, upgrade, 0}, {pending, nil, 1}}
 				c.change(hour, shards)
-				f.check(t.Context(), shards)
+				require.NoError(t, f.check(t.Context(), shards))
 				retry.Sleep(t.Context(), time.Hour) // virtual time
 			}
 			require.Equal(t, c.want, after, name)

@@ -21,6 +21,7 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/transport/rpc"
 )
 
@@ -43,7 +44,7 @@ func filesIn(t *testing.T, dir string) (change func(*Config), stop func()) {
 		leads := func(ctx context.Context, _ int) (<-chan struct{}, error) { return nil, ctx.Err() }
 		go func() {
 			defer close(ended)
-			c.Files.Run(ctx, c.Region, leads)
+			c.Files.Run(ctx, c.Region, &job.Runner{Leadership: leads, Logger: slog.New(slog.DiscardHandler)})
 		}()
 	}
 	return change, func() {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/retry"
 )
 
@@ -30,7 +31,7 @@ func (s *Server) noteSeenLocked(sess *session) {
 // RecordSeen stores when people were last connected, until ctx is done.
 func (s *Server) RecordSeen(ctx context.Context) {
 	for refreshed, isRunning := time.Now(), true; isRunning; {
-		isRunning = retry.Sleep(ctx, seenInterval)
+		isRunning = retry.Sleep(ctx, clock.UntilTick(seenInterval))
 		withConnected := time.Since(refreshed) >= stillSeenInterval
 		if withConnected {
 			refreshed = time.Now()

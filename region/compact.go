@@ -2,12 +2,12 @@ package region
 
 import (
 	"context"
-	"log/slog"
 	"math"
 	"sync/atomic"
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -25,6 +25,13 @@ const (
 	maxRowBytes = 1 << 30
 )
 
+var compactJob = job.Job{
+	Name:     "compaction",
+	Failure:  "cannot compact the commit log: retrying",
+	Interval: compactInterval,
+	Delay:    compactInterval,
+}
+
 // Compactor removes rows from the commit log.
 type Compactor struct {
 	shards  shard.Set
@@ -37,40 +44,29 @@ func (c *Compactor) SetExports(targets []string) { c.exports.Store(&targets) }
 
 // Run removes rows from the log that all readers have applied, or that exceed maxRowAge or maxRowBytes. It works
 // on the shards that this node leads, until ctx is done. stored is Background.StoredUpTo.
-func (c *Compactor) Run(
-	ctx context.Context, leadership shard.LeadershipFunc, stored func(shard int) uint64, log *slog.Logger,
-) {
+func (c *Compactor) Run(ctx context.Context, jobs *job.Runner, stored func(shard int) uint64) {
 	if stored == nil {
 		stored = func(int) uint64 { return math.MaxUint64 } // without a database, no row has to wait for one
 	}
-	leadership.RunPerShard(ctx, len(c.shards), func(ctx context.Context, number int) {
+	jobs.Leadership.RunPerShard(ctx, len(c.shards), func(ctx context.Context, number int) {
 		sh := c.shards[number]
-		tick := time.NewTicker(compactInterval)
-		defer tick.Stop()
 		var end, removed uint64 // the last row, and the last row removed, at the latest compaction
-		var checkedAt time.Time
+		var compactedAt time.Time
 		var indexed uint32 // the version of entries with which earlier data was last indexed completely
-		for {
-			select {
-			case <-tick.C:
-			case <-ctx.Done():
-				return
-			}
+		jobs.Run(ctx, compactJob, func(ctx context.Context) error {
 			if b, err := sh.Bootstrap(ctx); err == nil && b.GetInUse() > indexed && indexEarlier(ctx, sh) {
 				indexed = b.GetInUse()
 			}
-			now, err := sh.LastRow(ctx)
-			if err == nil && now == end && (removed+1 >= end || time.Since(checkedAt) < minRowAge) {
-				continue // nothing has changed in an idle log
+			last, err := sh.LastRow(ctx)
+			if err != nil || last == end && (removed+1 >= end || time.Since(compactedAt) < minRowAge) {
+				return err // nothing has changed in an idle log
 			}
+			upto, err := c.compact(ctx, sh, stored(number))
 			if err == nil {
-				end, checkedAt = now, time.Now()
-				removed, err = c.compact(ctx, sh, stored(number))
+				end, removed, compactedAt = last, upto, time.Now()
 			}
-			if err != nil && ctx.Err() == nil {
-				log.Warn("cannot compact the commit log: retrying", "shard", number, "err", err)
-			}
-		}
+			return err
+		}, "shard", number)
 	})
 }
 
@@ -95,6 +91,7 @@ func (c *Compactor) compact(ctx context.Context, sh shard.Shard, stored uint64) 
 			return removed, nil
 		}
 		removed = result.Progress
+		job.ReportProgress(ctx)
 	}
 }
 
@@ -107,5 +104,6 @@ func indexEarlier(ctx context.Context, sh shard.Shard) bool {
 		if err != nil || result.Refusal != nil || result.Progress == 0 {
 			return err == nil && result.Refusal == nil
 		}
+		job.ReportProgress(ctx)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/region/clock/clocktest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/regiontest"
 )
 
@@ -39,7 +40,8 @@ func TestLeaderSweepsAfterTheUpgradeIsFinalized(t *testing.T) {
 		defer compacting.Wait()
 		defer cancel()
 		leads := func(context.Context, int) (<-chan struct{}, error) { return ctx.Done(), nil }
-		compacting.Go(func() { r.Compactor.Run(ctx, leads, func(int) uint64 { return 0 }, logger) })
+		jobs := &job.Runner{Leadership: leads, Logger: logger}
+		compacting.Go(func() { r.Compactor.Run(ctx, jobs, func(int) uint64 { return 0 }) })
 		hasBotAfterATick := func() bool {
 			time.Sleep(compactInterval + time.Second) // virtual time
 			view, err := sh.View(ctx, room, "bob:bot")

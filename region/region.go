@@ -2,7 +2,6 @@ package region
 
 import (
 	"context"
-	"log/slog"
 	"sync"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/internal/invitations"
 	"github.com/parley-chat/parley/region/internal/zones"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/removal"
 	"github.com/parley-chat/parley/region/rooms"
@@ -116,24 +116,23 @@ func (r *Region) UserShard(user string) shard.Shard { return r.shards.OfUser(use
 
 // Background configures Region.Run.
 type Background struct {
-	Leadership shard.LeadershipFunc
+	Jobs *job.Runner
 	// StandbyAfter is how long a region must be unreachable before this region, if it is its standby, takes over.
 	StandbyAfter time.Duration
 	// StoredUpTo returns the last row of a shard that the database no longer needs. It is nil without a database.
 	StoredUpTo func(shard int) uint64
-	Logger     *slog.Logger
 }
 
 // Run does the background work of the shards that this node leads, until ctx is done.
 func (r *Region) Run(ctx context.Context, b Background) {
 	var running sync.WaitGroup
-	running.Go(func() { r.Failovers.Decide(ctx, b.StandbyAfter, b.Leadership, b.Logger) })
-	running.Go(func() { r.Standby.Prepare(ctx, b.Leadership, b.Logger) })
-	running.Go(func() { r.Moves.EndInterrupted(ctx, b.Leadership, b.Logger) })
-	running.Go(func() { r.Logins.SettleReservations(ctx, b.Leadership, b.Logger) })
-	running.Go(func() { r.SignUp.Run(ctx, b.Leadership, b.Logger) })
-	running.Go(func() { r.History.Backfill(ctx, b.Leadership, b.Logger) })
-	running.Go(func() { r.Rooms.Run(ctx, b.Leadership, b.Logger) })
-	running.Go(func() { r.Compactor.Run(ctx, b.Leadership, b.StoredUpTo, b.Logger) })
+	running.Go(func() { r.Failovers.Decide(ctx, b.StandbyAfter, b.Jobs.Leadership, b.Jobs.Logger) })
+	running.Go(func() { r.Standby.Prepare(ctx, b.Jobs) })
+	running.Go(func() { r.Moves.EndInterrupted(ctx, b.Jobs) })
+	running.Go(func() { r.Logins.SettleReservations(ctx, b.Jobs) })
+	running.Go(func() { r.SignUp.Run(ctx, b.Jobs) })
+	running.Go(func() { r.History.Backfill(ctx, b.Jobs) })
+	running.Go(func() { r.Rooms.Run(ctx, b.Jobs) })
+	running.Go(func() { r.Compactor.Run(ctx, b.Jobs, b.StoredUpTo) })
 	running.Wait()
 }

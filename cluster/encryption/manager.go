@@ -8,13 +8,16 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/cluster/report"
+	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
@@ -26,6 +29,14 @@ const (
 	// stepTimeout limits the wait for shard 0, for other regions and for the counts of other nodes.
 	stepTimeout = 2 * time.Second
 )
+
+var releaseJob = job.Job{
+	Name:       "key_release",
+	Failure:    "cannot release unused encryption keys",
+	Interval:   pollInterval,
+	Delay:      pollInterval,
+	MaxBackoff: pollInterval,
+}
 
 // Members is the region's gossip.
 type Members interface {
@@ -84,21 +95,15 @@ func Announcement(keys keyring.Keys) string {
 }
 
 // Run follows and changes the region's keys in use until ctx ends. The leader of shard 0 releases drained keys.
-func (m *Manager) Run(ctx context.Context, leadership shard.LeadershipFunc) {
-	released := make(chan struct{})
-	go func() {
-		defer close(released)
-		leadership.RunWhileLeader(ctx, 0, func(ctx context.Context) {
-			failures := retry.NewFailureLog(m.cfg.Logger, "cannot release unused encryption keys")
-			for retry.Sleep(ctx, pollInterval) {
-				failures.Record(m.releaseDrained(ctx))
-			}
-		})
-	}()
-	defer func() { <-released }()
+func (m *Manager) Run(ctx context.Context, jobs *job.Runner) {
+	var releasing sync.WaitGroup
+	defer releasing.Wait()
+	releasing.Go(func() {
+		jobs.Leadership.RunWhileLeader(ctx, 0, func(ctx context.Context) { jobs.Run(ctx, releaseJob, m.releaseDrained) })
+	})
 	failures := retry.NewFailureLog(m.cfg.Logger, "cannot follow the region's encryption keys")
 	for delays := retry.New(pendingInterval, pollInterval); ; {
-		wait := pollInterval
+		wait := clock.UntilTick(pollInterval)
 		if _, err := m.cfg.Keyring.Primary(); err != nil || *m.waiting.Load() != "" {
 			wait = delays.NextBackOff()
 		}

@@ -28,6 +28,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/regiontest"
 	"github.com/parley-chat/parley/region/transport/rpc"
 )
@@ -66,10 +67,11 @@ func StartNode(dir string) (url string, stop func(), err error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	running.Go(func() {
-		cfg.Files.Run(ctx, cfg.Region, func(ctx context.Context, _ int) (<-chan struct{}, error) {
+		leads := func(ctx context.Context, _ int) (<-chan struct{}, error) {
 			<-ctx.Done() // it never leads, so nothing is cleaned up
 			return nil, ctx.Err()
-		})
+		}
+		cfg.Files.Run(ctx, cfg.Region, &job.Runner{Leadership: leads, Logger: slog.New(slog.DiscardHandler)})
 	})
 	server := edge.New(cfg)
 	cfg.Presence.Start(nil, nil, server)

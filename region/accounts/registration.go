@@ -5,13 +5,13 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"log/slog"
 	"strings"
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/signup"
@@ -237,16 +237,18 @@ func (ls *Logins) outcome(ctx context.Context, x *logpb.Reservation) (*logpb.Log
 	return nil, err
 }
 
+var settleJob = job.Job{
+	Name:       "interrupted_registrations",
+	Failure:    "cannot resolve interrupted registrations: retrying",
+	Interval:   settleInterval,
+	MaxBackoff: 10 * time.Second,
+}
+
 // SettleReservations ends the reservations that interrupted registrations have left. It works on the shards that this
 // node leads, until ctx is done.
-func (ls *Logins) SettleReservations(ctx context.Context, leadership shard.LeadershipFunc, log *slog.Logger) {
-	leadership.RunPerShard(ctx, len(ls.shards), func(ctx context.Context, number int) {
-		for retry.Sleep(ctx, settleInterval) {
-			if err := ls.SettleBefore(ctx, number, time.Now().Add(-settleAfter)); err != nil && ctx.Err() == nil {
-				log.Warn("cannot resolve interrupted registrations: retrying",
-					"shard", number, "err", err, "retry", settleInterval)
-			}
-		}
+func (ls *Logins) SettleReservations(ctx context.Context, jobs *job.Runner) {
+	jobs.RunPerShard(ctx, len(ls.shards), settleJob, func(ctx context.Context, number int) error {
+		return ls.SettleBefore(ctx, number, time.Now().Add(-settleAfter))
 	})
 }
 

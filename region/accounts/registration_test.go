@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/clock/clocktest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -35,7 +36,8 @@ func TestAbandonedReservationEndsWithinAMinute(t *testing.T) {
 		var settling sync.WaitGroup
 		t.Cleanup(settling.Wait)
 		alwaysLeads := func(context.Context, int) (<-chan struct{}, error) { return make(chan struct{}), nil }
-		settling.Go(func() { r.Logins.SettleReservations(t.Context(), alwaysLeads, slog.New(slog.DiscardHandler)) })
+		jobs := &job.Runner{Leadership: alwaysLeads, Logger: slog.New(slog.DiscardHandler)}
+		settling.Go(func() { r.Logins.SettleReservations(t.Context(), jobs) })
 
 		<-time.After(20 * time.Second)
 		require.ErrorIs(t, r.Homes.RegisterLocally(t.Context(), "ben"), shard.ErrNameReserved, "it may be under way")

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/region"
-	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
@@ -32,51 +32,45 @@ const (
 	maxFetchRetries = 5
 )
 
+var (
+	deleteJob = job.Job{
+		Name:     "files_deletion",
+		Failure:  "cannot remove deleted files",
+		Interval: deleteInterval,
+		Delay:    deleteInterval,
+	}
+	cleanJob = job.Job{
+		Name:     "files_cleanup",
+		Failure:  "cannot clean up file storage",
+		Interval: cleanInterval,
+		Delay:    time.Second,
+	}
+	settleJob = job.Job{
+		Name:     "files_replication",
+		Failure:  "some files are not yet replicated to all regions that should store them",
+		Interval: settleInterval,
+		Delay:    time.Second,
+	}
+)
+
 // Run brings files to the regions that keep them, removes those that are no longer needed, and fetches the files of new
 // messages. It works while this node leads shards of the region's log, and returns when ctx has ended.
-func (f *Files) Run(ctx context.Context, r *region.Region, leadership shard.LeadershipFunc) {
+func (f *Files) Run(ctx context.Context, r *region.Region, jobs *job.Runner) {
 	f.region.Store(r)
-	var running sync.WaitGroup
-	defer running.Wait()
-	running.Go(func() {
-		leadership.RunWhileLeader(ctx, 0, func(ctx context.Context) {
-			f.repeat(ctx, "cannot clean up file storage", cleanInterval, f.Clean)
-		})
-	})
-	running.Go(func() {
-		leadership.RunWhileLeader(ctx, 0, func(ctx context.Context) {
-			defer f.metrics.unsettled.Reset()
-			f.repeat(ctx, "some files are not yet replicated to all regions that should store them",
-				settleInterval, newSweeper(f).step)
-		})
-	})
-	for i, shard := range r.Shards() {
-		running.Go(func() {
-			leadership.RunWhileLeader(ctx, i, func(ctx context.Context) {
-				var following sync.WaitGroup
-				defer following.Wait()
-				following.Go(func() { f.follow(ctx, shard, &following) })
-				f.repeat(ctx, "cannot remove deleted files", deleteInterval, func(ctx context.Context) error { return f.removeDeleted(ctx, shard) })
+	jobs.Leadership.RunPerShard(ctx, len(r.Shards()), func(ctx context.Context, number int) {
+		var running sync.WaitGroup
+		defer running.Wait()
+		if number == 0 {
+			running.Go(func() { jobs.Run(ctx, cleanJob, f.Clean) })
+			running.Go(func() {
+				defer f.metrics.unsettled.Reset()
+				jobs.Run(ctx, settleJob, newSweeper(f).step)
 			})
-		})
-	}
-}
-
-// repeat calls work at an interval, and less often while it fails, until ctx ends. failure is the message for the log.
-func (f *Files) repeat(ctx context.Context, failure string, interval time.Duration, work func(context.Context) error) {
-	delays, failures := retry.New(deleteInterval, time.Minute), retry.NewFailureLog(f.logger, failure)
-	for wait := deleteInterval; retry.Sleep(ctx, wait); {
-		err := work(ctx)
-		if ctx.Err() != nil {
-			return
 		}
-		failures.Record(err)
-		if wait = clock.UntilTick(interval); err == nil {
-			delays.Reset()
-		} else {
-			wait = delays.NextBackOff()
-		}
-	}
+		shard := r.Shards()[number]
+		running.Go(func() { f.follow(ctx, shard, &running) })
+		jobs.Run(ctx, deleteJob, func(ctx context.Context) error { return f.removeDeleted(ctx, shard) }, "shard", number)
+	})
 }
 
 // removeDeleted removes the files of deleted messages of a shard, in all regions. A file stays if another message has it.

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/parley-chat/parley/region/files/internal/filespb"
+	"github.com/parley-chat/parley/region/job"
 )
 
 const (
@@ -69,20 +70,22 @@ func (s *sweeper) keyOf(id string) uint64 { return maphash.String(s.seed, id) }
 // pause keeps a task from taking more than a small part of the time, however large the bucket is.
 type pause struct {
 	until time.Time
-	files int // how many the task has listed
+	files int   // how many the task has listed
+	err   error // of its last run
 }
 
-// run runs a task unless it pauses. With few files it never does: it was then slow because it waited for a region.
+// run runs a task unless it pauses, and returns its latest result. With few files it never pauses: it was then slow
+// because it waited for a region.
 func (p *pause) run(task func() error) error {
 	start := time.Now()
 	if start.Before(p.until) {
-		return nil
+		return p.err
 	}
-	err := task()
+	p.err = task()
 	if took := time.Since(start); took > time.Second && p.files > maxLocated {
 		p.until = time.Now().Add(min(sweepIdle*took, maxSweepPause))
 	}
-	return err
+	return p.err
 }
 
 // step does what is due.
@@ -229,7 +232,10 @@ func (f *Files) eachFile(ctx context.Context, ids []string, visit func(*findings
 		var visiting errgroup.Group
 		visiting.SetLimit(maxSettling)
 		for _, x := range found {
-			visiting.Go(func() error { return visit(x) })
+			visiting.Go(func() error {
+				defer job.ReportProgress(ctx)
+				return visit(x)
+			})
 		}
 		if err := visiting.Wait(); failure == nil {
 			failure = err

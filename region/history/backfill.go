@@ -3,21 +3,17 @@ package history
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"slices"
 	"time"
 
-	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
 )
 
 const (
-	// backfillInterval is how often a shard is checked for pending backfills.
-	backfillInterval = 250 * time.Millisecond
 	// maxBackfillEvents and maxBackfillBytes bound the events that one request copies.
 	maxBackfillEvents = 500
 	maxBackfillBytes  = 1 << 20
@@ -26,32 +22,23 @@ const (
 	maxBackfillChanges = 200
 )
 
+var backfillJob = job.Job{
+	Name:       "backfill",
+	Failure:    "cannot backfill: retrying",
+	Interval:   250 * time.Millisecond,
+	MaxBackoff: 10 * time.Second,
+}
+
 // Backfill copies events from below the history starts of conversations to this region, when a member has moved here.
 // It works on the shards that this node leads, one conversation at a time, until ctx is done.
-func (h *History) Backfill(ctx context.Context, leadership shard.LeadershipFunc, log *slog.Logger) {
-	leadership.RunPerShard(ctx, len(h.shards), func(ctx context.Context, number int) {
-		delays := retry.New(backfillInterval, 10*time.Second)
-		failures := retry.NewFailureLog(log.With("shard", number), "cannot backfill: retrying")
-		wait := clock.UntilTick(backfillInterval)
-		for retry.Sleep(ctx, wait) {
-			err := h.backfillShard(ctx, h.shards[number])
-			if ctx.Err() != nil {
-				return
-			}
-			failures.Record(err)
-			if wait = clock.UntilTick(backfillInterval); err == nil {
-				delays.Reset()
-			} else {
-				wait = delays.NextBackOff()
-			}
-		}
-	})
+func (h *History) Backfill(ctx context.Context, jobs *job.Runner) {
+	jobs.RunPerShard(ctx, len(h.shards), backfillJob, h.backfillShard)
 }
 
 // backfillShard copies all pending events page by page, the newest first. An interrupted backfill keeps the pages
 // that it has copied.
-func (h *History) backfillShard(ctx context.Context, sh shard.Shard) error {
-	for {
+func (h *History) backfillShard(ctx context.Context, number int) error {
+	for sh := h.shards[number]; ; {
 		convs, err := sh.PendingBackfills(ctx, 16)
 		if err != nil || len(convs) == 0 {
 			return err
@@ -75,6 +62,7 @@ func (h *History) backfillConversation(ctx context.Context, sh shard.Shard, conv
 		if err := h.BackfillPage(ctx, sh, c); err != nil {
 			return err
 		}
+		job.ReportProgress(ctx)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/regiontest"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -67,7 +68,7 @@ func TestBackfillAsksAllRegions(t *testing.T) {
 		defer close(done)
 		leads := func(ctx context.Context, _ int) (<-chan struct{}, error) { return make(chan struct{}), ctx.Err() }
 		r := region.New("aa", []shard.Shard{sh}, &regionsWithLostLog{said: e})
-		r.History.Backfill(ctx, leads, slog.New(slog.DiscardHandler))
+		r.History.Backfill(ctx, &job.Runner{Leadership: leads, Logger: slog.New(slog.DiscardHandler)})
 	}()
 	defer func() { cancel(); <-done }()
 	for filled := false; !filled; {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -18,33 +19,28 @@ const (
 	// maxMoveAge is the time between the latest attempt of an interrupted move and its end. docs/operate/regions.md
 	// documents this value.
 	maxMoveAge = 24 * time.Hour
-	// endMovesInterval is how often the log is searched for interrupted moves. endMoveTimeout limits the time for
-	// one move; the next search continues it.
-	endMovesInterval, endMoveTimeout = 10 * time.Minute, time.Minute
+	// endMoveTimeout limits the time for one move; the next search continues it.
+	endMoveTimeout = time.Minute
 	// maxParallelMoves is how many moves are ended in parallel. endMovesLimit is how many one search ends.
 	maxParallelMoves, endMovesLimit = 8, 1000
 )
 
+var endMovesJob = job.Job{
+	Name:       "interrupted_moves",
+	Failure:    "cannot resolve interrupted moves: retrying",
+	Interval:   10 * time.Minute,
+	Delay:      10 * time.Minute,
+	MaxBackoff: 5 * time.Minute,
+}
+
 // EndInterrupted ends moves that were interrupted and not attempted again for maxMoveAge. It works
 // on the shards that this node leads, until ctx is done.
-func (m *Moves) EndInterrupted(ctx context.Context, leadership shard.LeadershipFunc, log *slog.Logger) {
+func (m *Moves) EndInterrupted(ctx context.Context, jobs *job.Runner) {
 	if m.peers.IsStandalone() {
 		return
 	}
-	leadership.RunPerShard(ctx, len(m.shards), func(ctx context.Context, number int) {
-		tick := time.NewTicker(endMovesInterval)
-		defer tick.Stop()
-		for {
-			select {
-			case <-tick.C:
-			case <-ctx.Done():
-				return
-			}
-			if err := m.EndBefore(ctx, number, time.Now().Add(-maxMoveAge), log); err != nil && ctx.Err() == nil {
-				log.Warn("cannot resolve interrupted moves: retrying",
-					"shard", number, "err", err, "retry", endMovesInterval)
-			}
-		}
+	jobs.RunPerShard(ctx, len(m.shards), endMovesJob, func(ctx context.Context, number int) error {
+		return m.EndBefore(ctx, number, time.Now().Add(-maxMoveAge), jobs.Logger)
 	})
 }
 

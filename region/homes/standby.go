@@ -3,7 +3,6 @@ package homes
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"sync/atomic"
 	"time"
 
@@ -11,8 +10,8 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/retry"
-	"github.com/parley-chat/parley/region/shard"
 )
 
 // A region may have a standby region, which serves its users while it is lost. For the log, the standby is the next
@@ -31,6 +30,13 @@ const (
 	// them: copying their conversations delays other messages.
 	standbyAtOnce, standbyPause = 4, 20 * time.Millisecond
 )
+
+var standbyJob = job.Job{
+	Name:       "standby",
+	Failure:    "cannot prepare the standby for some users: retrying",
+	Interval:   standbyInterval,
+	MaxBackoff: standbyInterval,
+}
 
 // Standby prepares the standby of this region to serve its users.
 type Standby struct {
@@ -51,24 +57,22 @@ func (s *Standby) Name() string { return s.standby }
 // Prepare gives the standby to the users who do not have it. It works on the shards that this node leads,
 // until ctx is done. If no standby is configured, it removes a former one from the users, and that region drops its
 // replicas.
-func (s *Standby) Prepare(ctx context.Context, leadership shard.LeadershipFunc, log *slog.Logger) {
+func (s *Standby) Prepare(ctx context.Context, jobs *job.Runner) {
 	if s.peers.IsStandalone() {
 		return
 	}
-	leadership.RunPerShard(ctx, len(s.shards), func(ctx context.Context, number int) {
-		failures := retry.NewFailureLog(log.With("shard", number, "standby", s.standby),
-			"cannot prepare the standby for some users: retrying")
-		for ctx.Err() == nil {
+	jobs.Leadership.RunPerShard(ctx, len(s.shards), func(ctx context.Context, number int) {
+		isDone, idleUntil := false, time.Time{}
+		jobs.Run(ctx, standbyJob, func(ctx context.Context) error {
+			if isDone || !retry.Sleep(ctx, time.Until(idleUntil)) {
+				return nil
+			}
 			start := time.Now()
 			err := s.prepareShard(ctx, number)
-			if ctx.Err() == nil {
-				failures.Record(err)
-			}
-			if err == nil && s.standby == "" {
-				<-ctx.Done() // no user can get one
-			}
-			retry.Sleep(ctx, max(standbyInterval, min(standbyIdle*time.Since(start), maxStandbyInterval)))
-		}
+			isDone = err == nil && s.standby == "" // no user can get one
+			idleUntil = time.Now().Add(min(standbyIdle*time.Since(start), maxStandbyInterval))
+			return err
+		}, "shard", number, "standby", s.standby)
 	})
 }
 
@@ -101,6 +105,7 @@ func (s *Standby) prepareShard(ctx context.Context, number int) error {
 				if err := change(ctx, u); err != nil {
 					return err
 				}
+				job.ReportProgress(ctx)
 				retry.Sleep(ctx, standbyPause)
 				return nil
 			})

@@ -13,12 +13,12 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
 )
 
 const (
-	// passInterval is the pause between two passes over a shard.
+	// passInterval is how often a pass over a shard begins.
 	passInterval = time.Minute
 	// roundInterval is how often a round of passes over all conversations of a shard begins.
 	roundInterval = time.Hour
@@ -28,6 +28,13 @@ const (
 	// maxNamed is how many conversations a command names.
 	maxNamed = 200
 )
+
+var sweepJob = job.Job{
+	Name:     "retention",
+	Failure:  "cannot delete expired messages: retrying",
+	Interval: passInterval,
+	Delay:    passInterval,
+}
 
 // Sweeper enforces retention in the shards that this node leads. It is a prometheus.Collector.
 type Sweeper struct {
@@ -48,18 +55,15 @@ func NewSweeper(shards shard.Set, log *slog.Logger) *Sweeper {
 }
 
 // Run deletes expired messages until ctx is done.
-func (s *Sweeper) Run(ctx context.Context, leadership shard.LeadershipFunc) {
-	leadership.RunPerShard(ctx, len(s.shards), func(ctx context.Context, number int) {
+func (s *Sweeper) Run(ctx context.Context, jobs *job.Runner) {
+	jobs.Leadership.RunPerShard(ctx, len(s.shards), func(ctx context.Context, number int) {
 		defer s.lag.DeleteLabelValues(strconv.Itoa(number))
-		w := s.newSweep(number)
-		failures := retry.NewFailureLog(w.log, "cannot delete expired messages: retrying")
-		for last := time.Now(); retry.Sleep(ctx, passInterval); {
+		w, last := s.newSweep(number), time.Now()
+		jobs.Run(ctx, sweepJob, func(ctx context.Context) error {
 			elapsed := time.Since(last)
 			last = last.Add(elapsed)
-			if err := w.pass(ctx, elapsed); ctx.Err() == nil {
-				failures.Record(err)
-			}
-		}
+			return w.pass(ctx, elapsed)
+		}, "shard", number)
 	})
 }
 

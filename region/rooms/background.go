@@ -7,37 +7,34 @@ import (
 	"sync"
 	"time"
 
-	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
 )
 
-const (
-	// workInterval is how often a shard is checked for newcomers and deleted rooms.
-	workInterval = 500 * time.Millisecond
-	// joinTimeout bounds the joins to one default room.
-	joinTimeout = 10 * time.Second
-)
+// joinTimeout bounds the joins to one default room.
+const joinTimeout = 10 * time.Second
+
+var roomsJob = job.Job{
+	Name:       "rooms",
+	Failure:    "cannot update default or deleted rooms: retrying",
+	Interval:   500 * time.Millisecond,
+	MaxBackoff: 2 * time.Second,
+}
 
 // Run adds new users to the default rooms, makes deletions final, and removes the remaining events of deleted rooms. It
 // works on the shards that this node leads, until ctx is done.
-func (r *Rooms) Run(ctx context.Context, leadership shard.LeadershipFunc, log *slog.Logger) {
-	leadership.RunPerShard(ctx, len(r.cfg.Shards), func(ctx context.Context, number int) {
-		log := log.With("shard", number)
-		finalizer := newFinalizer(r.cfg, number)
+func (r *Rooms) Run(ctx context.Context, jobs *job.Runner) {
+	jobs.Leadership.RunPerShard(ctx, len(r.cfg.Shards), func(ctx context.Context, number int) {
+		finalizer, log := newFinalizer(r.cfg, number), jobs.Logger.With("shard", number)
 		var running sync.WaitGroup
 		defer running.Wait()
-		running.Go(func() { finalizer.run(ctx, log) })
-		failures := retry.NewFailureLog(log, "cannot update default or deleted rooms: retrying")
-		for retry.Sleep(ctx, clock.UntilTick(workInterval)) {
-			if err := r.work(ctx, r.cfg.Shards[number], finalizer, log); ctx.Err() == nil {
-				failures.Record(err)
-			}
-		}
+		running.Go(func() { finalizer.run(ctx, jobs) })
+		work := func(ctx context.Context) error { return r.work(ctx, r.cfg.Shards[number], finalizer, log) }
+		jobs.Run(ctx, roomsJob, work, "shard", number)
 	})
 }
 
@@ -69,6 +66,7 @@ func (r *Rooms) work(ctx context.Context, sh shard.Shard, finalizer *finalizer, 
 		if err != nil || len(newcomers) < state.MaxJoins && deleted.IsZero() {
 			return err
 		}
+		job.ReportProgress(ctx)
 	}
 }
 

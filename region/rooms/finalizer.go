@@ -4,14 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -35,8 +34,8 @@ type finalizer struct {
 	number    int // of the shard
 	shard     shard.Shard
 	startedAt time.Time
-	hidden    chan []*logpb.HiddenRoom // holds one list; later ones are dropped until run takes it
-	round     *round                   // nil unless a deletion of this region is waiting
+	wake      job.Signal
+	round     *round // nil unless a deletion of this region is waiting
 }
 
 // round collects the confirmations of some deletions. Later deletions wait for the next round.
@@ -52,39 +51,40 @@ func newFinalizer(cfg Config, number int) *finalizer {
 		number:    number,
 		shard:     cfg.Shards[number],
 		startedAt: time.Now(),
-		hidden:    make(chan []*logpb.HiddenRoom, 1),
+		wake:      job.NewSignal(),
 	}
 }
 
-// wakeIfNeeded passes the shard's hidden rooms to run, if there are any. It never waits.
+// wakeIfNeeded makes run take a step if the shard has hidden rooms. It never waits.
 func (f *finalizer) wakeIfNeeded(view commitlog.LeaderView) error {
 	rooms, err := view.HiddenRooms()
-	if err == nil && len(rooms) > 0 {
-		select {
-		case f.hidden <- rooms:
-		default:
-		}
+	if len(rooms) > 0 {
+		f.wake.Send()
 	}
 	return err
 }
 
-// run takes a step for each call of wakeIfNeeded, until ctx is done.
-func (f *finalizer) run(ctx context.Context, log *slog.Logger) {
-	failures := retry.NewFailureLog(log, "cannot finalize the deletion of a room yet: retrying")
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case rooms := <-f.hidden:
-			if err := f.step(ctx, rooms, time.Now()); ctx.Err() == nil {
-				failures.Record(err)
-			}
-		}
+// run takes steps until ctx is done.
+func (f *finalizer) run(ctx context.Context, jobs *job.Runner) {
+	j := job.Job{
+		Name:     "room_deletions",
+		Failure:  "cannot finalize the deletion of a room yet: retrying",
+		Interval: time.Minute,
+		Wake:     f.wake,
 	}
+	jobs.Run(ctx, j, func(ctx context.Context) error { return f.step(ctx, time.Now()) }, "shard", f.number)
 }
 
-// step finalizes the deletions that are overdue or confirmed. hidden may be out of date.
-func (f *finalizer) step(ctx context.Context, hidden []*logpb.HiddenRoom, now time.Time) error {
+// step finalizes the deletions that are overdue or confirmed.
+func (f *finalizer) step(ctx context.Context, now time.Time) error {
+	var hidden []*logpb.HiddenRoom
+	err := f.shard.ReadAsLeader(ctx, func(view commitlog.LeaderView) (err error) {
+		hidden, err = view.HiddenRooms()
+		return err
+	})
+	if err != nil {
+		return err
+	}
 	var overdue, own []*logpb.HiddenRoom
 	for _, x := range hidden {
 		if now.Sub(time.UnixMilli(x.GetSince())) >= state.MaxHidden && now.Sub(f.startedAt) >= catchUpTime {

@@ -70,7 +70,8 @@ func (d *deletion) replicate(batch *logpb.ReplicationBatch) {
 func (d *deletion) isFinalAfter(wait time.Duration) bool {
 	ctx := d.t.Context()
 	require.NoError(d.t, d.shard.ReadAsLeader(ctx, func(v commitlog.LeaderView) error { return d.wakeIfNeeded(v) }))
-	if err := d.step(ctx, <-d.hidden, time.Now().Add(wait)); err != nil {
+	<-d.wake
+	if err := d.step(ctx, time.Now().Add(wait)); err != nil {
 		require.ErrorIs(d.t, err, shard.ErrUnavailable)
 	}
 	view, err := d.shard.Conversation(ctx, d.room)

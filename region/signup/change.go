@@ -6,15 +6,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
-	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -38,25 +37,24 @@ const (
 )
 
 // Run makes the rules of the shards that this node leads follow the configuration, until ctx is done.
-func (a *Agreement) Run(ctx context.Context, leadership shard.LeadershipFunc, log *slog.Logger) {
-	leadership.RunPerShard(ctx, len(a.shards), func(ctx context.Context, number int) {
-		failures := retry.NewFailureLog(log.With("shard", number), "cannot agree on the regions for sign-up: retrying")
-		delays := retry.New(100*time.Millisecond, 2*checkInterval)
-		for wait := time.Duration(0); retry.Sleep(ctx, wait); {
-			b, err := a.shards[number].Bootstrap(ctx)
-			list := a.configured()
-			if err != nil || hasAgreed(b, list) {
-				failures.Reset()
-				wait = clock.UntilTick(checkInterval)
-				continue
-			}
-			if err = a.step(ctx, number, b, list); err == nil {
-				delays.Reset()
-			}
-			if wait = delays.NextBackOff(); ctx.Err() == nil {
-				failures.Record(err)
-			}
+func (a *Agreement) Run(ctx context.Context, jobs *job.Runner) {
+	jobs.Leadership.RunPerShard(ctx, len(a.shards), func(ctx context.Context, number int) {
+		j := job.Job{
+			Name:       "sign_up_regions",
+			Failure:    "cannot agree on the regions for sign-up: retrying",
+			Interval:   checkInterval,
+			MaxBackoff: 2 * checkInterval,
+			Wake:       job.NewSignal(),
 		}
+		jobs.Run(ctx, j, func(ctx context.Context) error {
+			b, err := a.shards[number].Bootstrap(ctx)
+			if list := a.configured(); err == nil && !hasAgreed(b, list) {
+				if err = a.step(ctx, number, b, list); err == nil {
+					j.Wake.Send() // for the next step
+				}
+			}
+			return err
+		}, "shard", number)
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/retry"
 )
 
@@ -16,24 +17,17 @@ import (
 // region have no rows, so the writer looks for them.
 
 const (
-	// expireInterval is the pause between two rounds over all conversations of a shard.
-	expireInterval = 12 * time.Hour
-	// expireDelay is the pause before the first round of a leader.
-	expireDelay = 10 * time.Minute
 	// expirePause is the pause after each transaction, and after each page of conversations.
 	expirePause = 100 * time.Millisecond
 	// expirePage is how many conversations are examined at a time.
 	expirePage = 200
 )
 
-// expireOlderEvents runs expireRound regularly. It returns only after an error.
-func (w *writer) expireOlderEvents(ctx context.Context) error {
-	for wait := expireDelay; retry.Sleep(ctx, wait); wait = expireInterval {
-		if err := w.expireRound(ctx); err != nil {
-			return err
-		}
-	}
-	return ctx.Err()
+var expireJob = job.Job{
+	Name:     "database_retention",
+	Failure:  "cannot delete expired messages from the database: retrying",
+	Interval: 12 * time.Hour,
+	Delay:    10 * time.Minute,
 }
 
 // expireRound removes the content of the expired events below the history starts of the shard's conversations.
@@ -52,6 +46,7 @@ func (w *writer) expireRound(ctx context.Context) error {
 		if err != nil || after.IsZero() {
 			return err
 		}
+		job.ReportProgress(ctx)
 	}
 	return ctx.Err()
 }
@@ -60,6 +55,7 @@ func (w *writer) expireRound(ctx context.Context) error {
 func (w *writer) expire(ctx context.Context, x state.Expiring) error {
 	return w.s.changeSpans(ctx, expiredSpans(x), rowsAtOnce, func(queue queueFunc) error {
 		defer retry.Sleep(ctx, expirePause)
+		defer job.ReportProgress(ctx)
 		ctx, cancel := context.WithTimeout(ctx, writeTimeout)
 		defer cancel()
 		return w.s.query(ctx, func(ctx context.Context, queries map[string]string) error {

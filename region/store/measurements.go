@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/slo"
 )
@@ -19,6 +20,12 @@ const (
 	measurementRetention = 400 * 24 * time.Hour
 )
 
+var measurementsJob = job.Job{
+	Name:     "database_measurements",
+	Failure:  "cannot write latency measurements to the database: retrying",
+	Interval: time.Minute,
+}
+
 // MeasurementsFunc calls visit for the measurements in the region's log, from the minute from up to the minute upto. Minutes are
 // counted since 1970.
 type MeasurementsFunc func(ctx context.Context, from, upto int64, visit func(*logpb.Measurements) error) error
@@ -28,41 +35,33 @@ type MeasurementsFunc func(ctx context.Context, from, upto int64, visit func(*lo
 func (s *Store) WriteMeasurements(leadership shard.LeadershipFunc, readMeasurements MeasurementsFunc) {
 	s.running.Go(func() {
 		leadership.RunWhileLeader(s.ctx, 0, func(ctx context.Context) {
-			w := &writer{s: s, log: s.cfg.Logger}
-			w.retry(ctx, "cannot write latency measurements to the database: retrying",
-				func(ctx context.Context) error { return s.writeMeasurements(ctx, readMeasurements) })
+			var from int64
+			s.cfg.Jobs.Run(ctx, measurementsJob, func(ctx context.Context) (err error) {
+				from, err = s.writeMeasurements(ctx, from, readMeasurements)
+				return err
+			})
 		})
 	})
 }
 
-// writeMeasurements writes measurements until an error occurs.
-func (s *Store) writeMeasurements(ctx context.Context, readMeasurements MeasurementsFunc) error {
-	from, err := s.firstMissingMinute(ctx)
+// writeMeasurements writes the measurements from a minute on, and returns the minute for the next call. With 0, which
+// it returns after an error, it asks the database where to begin.
+func (s *Store) writeMeasurements(ctx context.Context, from int64, read MeasurementsFunc) (next int64, err error) {
+	if from == 0 {
+		from, err = s.firstMissingMinute(ctx)
+	}
+	now := time.Now().Unix() / 60
+	for ; err == nil && from < now; from += maxMinutesPerWrite {
+		err = s.writeMinutes(ctx, from, min(now, from+maxMinutesPerWrite), read)
+	}
+	next = now - rewrittenEveryMinute
+	if err == nil && now%60 == 0 {
+		next, err = now-rewrittenHourly, s.deleteOldMeasurements(ctx)
+	}
 	if err != nil {
-		return err
+		return 0, err
 	}
-	tick := time.NewTicker(time.Minute)
-	defer tick.Stop()
-	for {
-		now := time.Now().Unix() / 60
-		for ; from < now; from += maxMinutesPerWrite {
-			if err := s.writeMinutes(ctx, from, min(now, from+maxMinutesPerWrite), readMeasurements); err != nil {
-				return err
-			}
-		}
-		from = now - rewrittenEveryMinute
-		if now%60 == 0 {
-			from = now - rewrittenHourly
-			if err := s.deleteOldMeasurements(ctx); err != nil {
-				return err
-			}
-		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	}
+	return next, nil
 }
 
 // firstMissingMinute returns the first minute that the database may lack. If the database is empty, it returns the first minute

@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -75,30 +76,23 @@ func (s *Store) decryptContents(conv event.Conv, sealed map[event.ID][]byte, fou
 	return nil
 }
 
-// trimContent removes the content of older events from the log, once the database has it. It returns only after an
-// error.
-func (w *writer) trimContent(ctx context.Context) error {
-	interval := min(max(w.s.cfg.KeepContent/20, 50*time.Millisecond), time.Minute)
-	tick := time.NewTicker(interval)
-	defer tick.Stop()
-	trimmedUpTo := uint64(0) // last row examined
+// trimContent removes the content of older events from the log, once the database has it. It returns when ctx
+// ends.
+func (w *writer) trimContent(ctx context.Context) {
+	keep := w.s.cfg.KeepContent
+	interval := min(max(keep/20, 50*time.Millisecond), time.Minute)
+	j := job.Job{Name: "trimming", Failure: "cannot trim the commit log: retrying", Interval: interval, Delay: interval}
 	w.trimmedUpTo.Store(0)
-	for {
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-		for trimmedUpTo < w.writtenUpTo.Load() {
-			r, err := w.shard.AppendSync(ctx, &logpb.Command{TrimContent: &logpb.TrimContent{Upto: w.writtenUpTo.Load(), Before: time.Now().Add(-w.s.cfg.KeepContent).UnixMilli()}})
-			if err != nil {
+	w.s.cfg.Jobs.Run(ctx, j, func(ctx context.Context) error {
+		for w.trimmedUpTo.Load() < w.writtenUpTo.Load() {
+			trim := &logpb.TrimContent{Upto: w.writtenUpTo.Load(), Before: time.Now().Add(-keep).UnixMilli()}
+			r, err := w.shard.AppendSync(ctx, &logpb.Command{TrimContent: trim})
+			if err != nil || r.Progress <= w.trimmedUpTo.Load() { // later events are too recent
 				return err
 			}
-			if r.Progress <= trimmedUpTo {
-				break // later events are too recent
-			}
-			trimmedUpTo = r.Progress
-			w.trimmedUpTo.Store(trimmedUpTo)
+			w.trimmedUpTo.Store(r.Progress)
+			job.ReportProgress(ctx)
 		}
-	}
+		return nil
+	}, "shard", w.number)
 }

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 	"github.com/sony/gobreaker/v2"
 	"golang.org/x/time/rate"
 
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/storage"
@@ -36,7 +38,9 @@ type Config struct {
 	Place func() storage.Place
 	// Keyring encrypts content. Nil means that nothing is encrypted.
 	Keyring *keyring.Keyring
-	Logger  *slog.Logger
+	// Jobs runs the periodic work. Nil means a runner whose metrics are not exported.
+	Jobs   *job.Runner
+	Logger *slog.Logger
 }
 
 const (
@@ -81,6 +85,7 @@ func Open(cfg Config) (*Store, error) {
 	if cfg.Place == nil {
 		cfg.Place = func() storage.Place { return storage.Place{Kind: storage.Database, Setting: "store.zone"} }
 	}
+	cfg.Jobs = cmp.Or(cfg.Jobs, &job.Runner{Logger: cfg.Logger})
 	s := &Store{cfg: cfg, unreadableLog: rate.Sometimes{Interval: time.Minute}}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	if s.pool, err = pgxpool.NewWithConfig(s.ctx, c); err != nil {

@@ -65,15 +65,13 @@ func (s *Store) Follow(r *region.Region, leadership shard.LeadershipFunc) {
 				background.Go(func() {
 					w.retry(ctx, "cannot copy older events to the database: retrying", w.copyOlderEvents)
 				})
-				background.Go(func() {
-					w.retry(ctx, "cannot delete expired messages from the database: retrying", w.expireOlderEvents)
-				})
+				background.Go(func() { s.cfg.Jobs.Run(ctx, expireJob, w.expireRound, "shard", i) })
 				background.Go(func() { w.checkBacklog(ctx) })
 				if i == 0 {
 					background.Go(func() { rotation.Run(ctx, 0, s.rotate) })
 				}
 				if s.cfg.KeepContent > 0 {
-					background.Go(func() { w.retry(ctx, "cannot trim the commit log: retrying", w.trimContent) })
+					background.Go(func() { w.trimContent(ctx) })
 				}
 				w.retry(ctx, "cannot write to the database: retrying", func(ctx context.Context) error {
 					err := w.follow(ctx)

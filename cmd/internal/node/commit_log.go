@@ -55,6 +55,7 @@ func commitLogPart(n *Node) part {
 				MaxEntryVersion: n.dev.MaxEntryVersion,
 				IndexProgress:   n.indexProgress,
 				OnStarting:      n.publishStartingStatus,
+				Jobs:            n.jobs,
 				Logger:          n.log,
 			})
 			if err == nil {

@@ -23,6 +23,7 @@ func databasePart(n *Node) part {
 				Place:           n.placeOf(storage.Database),
 				OnUnavailable:   n.beginDatabaseOutage,
 				Keyring:         n.keyring,
+				Jobs:            n.jobs,
 				Logger:          n.log,
 			})
 			if err == nil {

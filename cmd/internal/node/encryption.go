@@ -30,7 +30,7 @@ func encryptionPart(n *Node) part {
 			return err
 		},
 		status: func(s *report.Sources) { s.Encryption = n.encryption.Status },
-		run:    func(ctx context.Context) { n.encryption.Run(ctx, n.cluster.WaitLeadership) },
+		run:    func(ctx context.Context) { n.encryption.Run(ctx, n.jobs) },
 		reload: func(r *reload) {
 			if err := n.encryption.SetKeys(r.loaded.encryptionKeys, r.loaded.lostKeys); err != nil {
 				n.log.Warn("cannot announce the encryption key to the other nodes", "err", err)

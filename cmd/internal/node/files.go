@@ -12,6 +12,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/retry"
@@ -63,7 +64,7 @@ func filesPart(n *Node) part {
 			var watching sync.WaitGroup
 			watching.Go(func() { n.watchFileStorage(ctx) })
 			watching.Go(func() { n.rotate(ctx, rotation, n.files.Reencrypt) })
-			n.files.Run(ctx, n.region, n.cluster.WaitLeadership)
+			n.files.Run(ctx, n.region, n.jobs)
 			watching.Wait()
 		},
 	}
@@ -142,7 +143,7 @@ func (n *Node) compareFileStorage(id string) error {
 // startup cannot find all such nodes: the storage may be unavailable then, and a node without file storage is allowed
 // to start, so that an operator can add the setting one node at a time.
 func (n *Node) watchFileStorage(ctx context.Context) {
-	for retry.Sleep(ctx, time.Minute) {
+	for retry.Sleep(ctx, clock.UntilTick(time.Minute)) {
 		if err := n.checkFileStorage(ctx); err != nil {
 			n.log.Error("some files are not available on all nodes", "err", err)
 		}

@@ -30,6 +30,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/files"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/link"
 	"github.com/parley-chat/parley/region/notify"
@@ -102,6 +103,7 @@ type Node struct {
 	http       httpServers
 	members    *gossip.Members
 	metrics    metrics
+	jobs       *job.Runner
 	peerServer *grpc.Server // for other nodes and regions
 	report     *report.Reporter
 	inventory  *inventory.Inventory
@@ -168,6 +170,10 @@ func New(ctx context.Context, cfg *config.Config, opts Options) (_ *Node, err er
 	n.storage.Store(storageOf(cfg))
 	n.commitLog = n.commitLogConfig()
 	n.metrics = newMetrics(cfg.Region, cfg.Node, n.loaded.certificateValidities)
+	n.jobs = &job.Runner{Logger: n.log, Leadership: func(ctx context.Context, shard int) (<-chan struct{}, error) {
+		return n.cluster.WaitLeadership(ctx, shard) // the cluster starts later
+	}}
+	n.metrics.register(n.jobs)
 	n.peerServer = n.newPeerServer()
 	n.report = report.Register(n.peerServer, cfg.Node, n.members)
 	n.inventory = inventory.Register(n.peerServer)

@@ -61,7 +61,7 @@ func failoversPart(n *Node) part {
 // backfills, interrupted moves, and compaction.
 func maintenancePart(n *Node) part {
 	return part{run: func(ctx context.Context) {
-		work := region.Background{Leadership: n.cluster.WaitLeadership, StandbyAfter: n.cfg.StandbyAfter, Logger: n.log}
+		work := region.Background{Jobs: n.jobs, StandbyAfter: n.cfg.StandbyAfter}
 		if n.database != nil {
 			work.StoredUpTo = n.database.WrittenUpTo
 		}

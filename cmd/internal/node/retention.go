@@ -15,6 +15,6 @@ func retentionPart(n *Node) part {
 			n.metrics.register(sweeper)
 			return nil
 		},
-		run: func(ctx context.Context) { sweeper.Run(ctx, n.cluster.WaitLeadership) },
+		run: func(ctx context.Context) { sweeper.Run(ctx, n.jobs) },
 	}
 }

@@ -60,6 +60,7 @@ func TestNodeReportsItselfAndItsPeersToPrometheus(t *testing.T) {
 		`parley_closes_total{code="4002",node="us-east-1",region="us-east"} 0`,
 		`parley_commit_ticks_total{node="us-east-1",region="us-east"} `,
 		`parley_commit_seconds_bucket{node="us-east-1",region="us-east",le="+Inf"} `,
+		`parley_job_interval_seconds{name="compaction",node="us-east-1",region="us-east"} 60`,
 		"go_goroutines ", "process_resident_memory_bytes ",
 	} {
 		require.Contains(t, string(text), "\n"+want)
