@@ -22,7 +22,7 @@ type nodeAlert struct {
 
 // nodeAlerts returns the alerts for the metrics that nodes export about themselves and about each other.
 func (w *writer) nodeAlerts() []nodeAlert {
-	return slices.Concat(w.availability(), w.disks(), w.machines())
+	return slices.Concat(w.availability(), w.disks(), w.machines(), w.jobs())
 }
 
 // nodes returns the rules for the node alerts with a given severity.
@@ -192,6 +192,23 @@ func (*writer) machines() []nodeAlert {
 			"{{ $value }} different versions have been running for a day",
 			"An upgrade was not completed. Run parley status to see each node's version."},
 	}
+}
+
+// jobs returns the alert about periodic background work.
+func (w *writer) jobs() []nodeAlert {
+	// The maximum bridges attempts that make progress and then fail. Jobs need other shards, other regions and the
+	// database, so an outage of those explains their failures. After a repair, the alert waits for the longest backoff.
+	// Shorten leaves the threshold alone, because it doesn't speed up the jobs.
+	failing := fmt.Sprintf(`max by (region, name) (
+  max_over_time(parley_job_last_success_age_seconds[%s]) - parley_job_interval_seconds > 600
+  unless (parley_job_interval_seconds{name=~"database_.+"}
+    and on (region) ALERTS{alertname="ParleyStoreBehind", alertstate="firing"})
+)
+unless on (region) ALERTS{alertname="ParleyLinkDown", alertstate="firing"}
+unless on () ALERTS{alertname="ParleyNoLeader", alertstate="firing"}`, w.time(baseWindow))
+	return []nodeAlert{{"ParleyJobFailing", ticket, failing, 20 * time.Minute,
+		"The background job {{ $labels.name }} in {{ $labels.region }} is {{ $value | humanizeDuration }} overdue",
+		"It keeps failing or is stuck. The logs of the node that runs it have the error."}}
 }
 
 // regionGone returns a query for the regions of which Prometheus has no node.

@@ -329,6 +329,22 @@ groups:
           description: An upgrade was not completed. Run parley status to see each node's version.
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyversionsdiffer"
           summary: "{{ $value }} different versions have been running for a day"
+      - alert: ParleyJobFailing
+        expr: |-
+          max by (region, name) (
+            max_over_time(parley_job_last_success_age_seconds[5m]) - parley_job_interval_seconds > 600
+            unless (parley_job_interval_seconds{name=~"database_.+"}
+              and on (region) ALERTS{alertname="ParleyStoreBehind", alertstate="firing"})
+          )
+          unless on (region) ALERTS{alertname="ParleyLinkDown", alertstate="firing"}
+          unless on () ALERTS{alertname="ParleyNoLeader", alertstate="firing"}
+        for: 20m
+        labels:
+          severity: ticket
+        annotations:
+          description: It keeps failing or is stuck. The logs of the node that runs it have the error.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyjobfailing"
+          summary: The background job {{ $labels.name }} in {{ $labels.region }} is {{ $value | humanizeDuration }} overdue
   - name: parley-pages
     interval: 5s
     rules:

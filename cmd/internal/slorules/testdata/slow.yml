@@ -94,3 +94,34 @@ tests:
       - expr: count(ALERTS{alertname="ParleyBackupLate", alertstate="firing"})
         eval_time: 4h30m
         exp_samples: [ { labels: '{}', value: 2 } ]
+
+  - name: jobs are overdue, run twice a day, move to another leader, and wait for a link or the database
+    interval: 5m
+    input_series:
+      - { series: 'parley_job_last_success_age_seconds{region="us-east", node="1", name="retention"}', values: '0+300x8' }
+      - { series: 'parley_job_interval_seconds{region="us-east", node="1", name="retention"}', values: '60x8' }
+      - { series: 'parley_job_last_success_age_seconds{region="us-east", node="2", name="retention"}', values: '30x8' }
+      - { series: 'parley_job_interval_seconds{region="us-east", node="2", name="retention"}', values: '60x8' }
+      - { series: 'parley_job_last_success_age_seconds{region="us-east", node="1", name="twice_a_day"}', values: '40000+300x8' }
+      - { series: 'parley_job_interval_seconds{region="us-east", node="1", name="twice_a_day"}', values: '43200x8' }
+      - { series: 'parley_job_last_success_age_seconds{region="us-east", node="1", name="moved"}', values: '0+300x4 stale' }
+      - { series: 'parley_job_interval_seconds{region="us-east", node="1", name="moved"}', values: '60x4 stale' }
+      - { series: 'parley_job_last_success_age_seconds{region="us-east", node="1", name="database_measurements"}', values: '0+300x8' }
+      - { series: 'parley_job_interval_seconds{region="us-east", node="1", name="database_measurements"}', values: '60x8' }
+      - { series: 'parley_store_lag_seconds{region="us-east", node="1", shard="0"}', values: '0+300x8' }
+      - { series: 'parley_job_last_success_age_seconds{region="eu-west", node="1", name="standby"}', values: '0+300x8' }
+      - { series: 'parley_job_interval_seconds{region="eu-west", node="1", name="standby"}', values: '10x8' }
+      - { series: 'parley_link_up{region="eu-west", node="1", to="ap-south"}', values: '0x8' }
+    promql_expr_test:
+      - expr: count by (region, name) (ALERTS{alertname="ParleyJobFailing", alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [ { labels: '{region="us-east", name="retention"}', value: 1 } ]
+
+  - name: a job waits for a shard of another region, and has time to catch up afterward
+    interval: 5m
+    input_series:
+      - { series: 'parley_job_last_success_age_seconds{region="us-east", node="1", name="standby"}', values: '0+300x9 5x3' }
+      - { series: 'parley_job_interval_seconds{region="us-east", node="1", name="standby"}', values: '10x13' }
+      - { series: 'parley_shard_leader{region="eu-west", node="1", shard="0"}', values: '0x7 1x5' }
+    promql_expr_test:
+      - { expr: 'count_over_time(ALERTS{alertname="ParleyJobFailing", alertstate="firing"}[1h])', eval_time: 1h, exp_samples: [] }
