@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/link/linkpb"
@@ -136,30 +138,20 @@ func (l *Links) replacePeers(addresses map[string][]string) (removed []*peer, er
 }
 
 // Clocks returns how far the clocks of those regions that answer are ahead.
-func (l *Links) Clocks(ctx context.Context) []clock.Offset {
-	var (
-		mu  sync.Mutex
-		all []clock.Offset
-		wg  sync.WaitGroup
-	)
-	for _, p := range l.allPeers() {
-		wg.Go(func() {
-			ctx, cancel, err := p.whileReachable(ctx)
-			if err != nil {
-				return
-			}
-			defer cancel()
-			if _, err := p.greet(ctx); err != nil {
-				return
-			}
-			if ahead, uncertainty, known := p.clock.Ahead(p.now()); known {
-				mu.Lock()
-				defer mu.Unlock()
-				all = append(all, clock.Offset{Ahead: ahead, Uncertainty: uncertainty})
-			}
-		})
+func (l *Links) Clocks(ctx context.Context) (all []clock.Offset) {
+	greet := func(ctx context.Context, p *peer) (*linkpb.GreetReply, error) {
+		ctx, cancel, err := p.whileReachable(ctx)
+		if err != nil {
+			return nil, err
+		}
+		defer cancel()
+		return p.greet(ctx)
 	}
-	wg.Wait()
+	for _, a := range fanout.Stream(ctx, askTimeout, l.sortedPeers(), greet) {
+		if ahead, uncertainty, known := a.From.clock.Ahead(a.From.now()); known && a.Err == nil {
+			all = append(all, clock.Offset{Ahead: ahead, Uncertainty: uncertainty})
+		}
+	}
 	return all
 }
 
@@ -179,6 +171,14 @@ func (l *Links) allPeers() map[string]*peer {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.peers
+}
+
+// askTimeout bounds a request to all regions if its caller has no earlier deadline.
+const askTimeout = 10 * time.Second
+
+// sortedPeers returns the other regions, sorted by name.
+func (l *Links) sortedPeers() []*peer {
+	return slices.SortedFunc(maps.Values(l.allPeers()), func(a, b *peer) int { return cmp.Compare(a.name, b.name) })
 }
 
 // IsUnreachable reports whether no address of a region answers. A cut is detected when this node next needs the region.
@@ -257,31 +257,18 @@ func (l *Links) peer(name string) (*peer, error) {
 
 // Home implements homes.Remote.
 func (l *Links) Home(ctx context.Context, user string, lost map[string]string) (string, error) {
-	type answer struct {
-		home   string
-		err    error
-		isAway bool
-	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	peers := maps.Clone(l.allPeers())
-	maps.DeleteFunc(peers, func(name string, _ *peer) bool { return lost[name] != "" })
-	answers := make(chan answer, len(peers))
-	for _, p := range peers {
-		go func() {
-			home, err := p.home(ctx, &linkpb.HomeRequest{User: user})
-			answers <- answer{home, err, err != nil && p.isAway(l.cfg.AwayAfter)}
-		}()
+	peers := slices.DeleteFunc(l.sortedPeers(), func(p *peer) bool { return lost[p.name] != "" })
+	ask := func(ctx context.Context, p *peer) (string, error) {
+		return p.home(ctx, &linkpb.HomeRequest{User: user})
 	}
 	var errs []error
 	areAway := true // each region that did not answer has been unreachable for AwayAfter
-	for range peers {
-		a := <-answers
-		if a.home != "" {
-			return a.home, nil
+	for _, a := range fanout.Stream(ctx, askTimeout, peers, ask) {
+		if a.Value != "" {
+			return a.Value, nil
 		}
-		if a.err != nil {
-			errs, areAway = append(errs, a.err), areAway && a.isAway
+		if a.Err != nil {
+			errs, areAway = append(errs, a.Err), areAway && a.From.isAway(l.cfg.AwayAfter)
 		}
 	}
 	if len(errs) > 0 && areAway {

@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
-	"sync"
 	"time"
 
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
@@ -28,42 +26,21 @@ type Status struct {
 // Statuses returns the status of the links to all other regions, by name. A region that does not answer before ctx
 // ends has an error.
 func (l *Links) Statuses(ctx context.Context) []Status {
-	peers := l.allPeers()
-	all := make([]Status, 0, len(peers))
-	var (
-		mu sync.Mutex
-		wg sync.WaitGroup
-	)
-	for _, p := range peers {
-		wg.Go(func() {
-			s := l.status(ctx, p)
-			mu.Lock()
-			defer mu.Unlock()
-			all = append(all, s)
-		})
-	}
-	wg.Wait()
-	slices.SortFunc(all, func(a, b Status) int { return strings.Compare(a.Region, b.Region) })
+	all, _ := fanout.All(ctx, askTimeout, l.sortedPeers(), func(ctx context.Context, p *peer) (Status, error) {
+		return l.status(ctx, p), nil
+	})
 	return all
 }
 
 // VersionErrors implements peers.Links. It returns the regions in which entries of a version have no effect yet, with the reasons.
 func (l *Links) VersionErrors(ctx context.Context, version uint32) map[string]error {
-	var (
-		mu sync.Mutex
-		wg sync.WaitGroup
-	)
+	check := func(ctx context.Context, p *peer) (struct{}, error) { return struct{}{}, p.checkVersion(ctx, version) }
 	errs := make(map[string]error)
-	for name, p := range l.allPeers() {
-		wg.Go(func() {
-			if err := p.checkVersion(ctx, version); err != nil {
-				mu.Lock()
-				defer mu.Unlock()
-				errs[name] = err
-			}
-		})
+	for _, a := range fanout.Each(ctx, askTimeout, l.sortedPeers(), check) {
+		if a.Err != nil {
+			errs[a.From.name] = a.Err
+		}
 	}
-	wg.Wait()
 	return errs
 }
 
