@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -16,6 +15,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/retry"
 )
 
@@ -133,14 +133,10 @@ func (p *controller) createTable(ctx context.Context) error {
 
 // survey returns the voters of each shard as its leader knows them, or nil for a shard whose leader does not answer.
 func (p *controller) survey(ctx context.Context) []*clusterpb.VotersReply {
-	ctx, cancel := context.WithTimeout(ctx, p.cluster.cfg.Log.ElectionTime())
-	defer cancel()
-	all := make([]*clusterpb.VotersReply, len(p.cluster.shards))
-	var wg sync.WaitGroup
-	for number := range all {
-		wg.Go(func() { all[number], _ = p.cluster.askLeaderForVoters(ctx, number, false) })
+	ask := func(ctx context.Context, number int) (*clusterpb.VotersReply, error) {
+		return p.cluster.askLeaderForVoters(ctx, number, false)
 	}
-	wg.Wait()
+	all, _ := fanout.Partial(ctx, p.cluster.cfg.Log.ElectionTime(), fanout.Numbers(len(p.cluster.shards)), ask)
 	return all
 }
 

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -16,6 +15,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -37,24 +37,21 @@ func (c *Cluster) changePool(ctx context.Context, request *clusterpb.VotersReque
 
 // placedVoters returns the voters of each shard. For a shard without a leader, it returns those of the table.
 func (c *Cluster) placedVoters(ctx context.Context, table *logpb.Placement) []Voters {
-	all := make([]Voters, len(table.GetShards()))
-	var wg sync.WaitGroup
-	for i, s := range table.GetShards() {
-		wg.Go(func() {
-			err := c.callLeader(ctx, c.cfg.Log.ElectionTime(), i, func(leader clusterpb.NodeClient) error {
-				r, err := leader.Voters(ctx, &clusterpb.VotersRequest{Shard: uint32(i)}) //nolint:gosec // a small number
-				all[i] = toVoters(r)
-				return fromStatus(err)
-			})
-			if err == nil {
-				return
-			}
-			for _, name := range s.GetVoters() {
-				all[i].Voters = append(all[i].Voters, commitlog.Voter{Name: name, Votes: true})
-			}
+	shards := table.GetShards()
+	ask := func(ctx context.Context, i int) (voters Voters, _ error) {
+		err := c.callLeader(ctx, c.cfg.Log.ElectionTime(), i, func(leader clusterpb.NodeClient) error {
+			r, err := leader.Voters(ctx, &clusterpb.VotersRequest{Shard: uint32(i)}) //nolint:gosec // a small number
+			voters = toVoters(r)
+			return fromStatus(err)
 		})
+		if err != nil {
+			for _, name := range shards[i].GetVoters() {
+				voters.Voters = append(voters.Voters, commitlog.Voter{Name: name, Votes: true})
+			}
+		}
+		return voters, err
 	}
-	wg.Wait()
+	all, _ := fanout.Partial(ctx, shard.Timeout, fanout.Numbers(len(shards)), ask)
 	return all
 }
 

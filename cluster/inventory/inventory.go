@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -19,6 +18,7 @@ import (
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/storage"
@@ -143,32 +143,26 @@ func (x *Inventory) ask(
 	remote func(context.Context, inventorypb.InventoryClient) (*inventorypb.Found, error),
 ) (answered, files []string) {
 	s := x.sources.Load()
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	answers, errs := make([]*inventorypb.Found, len(regions)), make([]error, len(regions))
-	var asking sync.WaitGroup
-	for i, name := range regions {
-		asking.Go(func() {
-			if name == s.Region.Name() {
-				answers[i], errs[i] = local(ctx)
-				return
-			}
-			var conn grpc.ClientConnInterface
-			if conn, errs[i] = s.Others.Conn(name); errs[i] == nil {
-				answers[i], errs[i] = remote(ctx, inventorypb.NewInventoryClient(conn))
-			}
-		})
+	ask := func(ctx context.Context, name string) (*inventorypb.Found, error) {
+		if name == s.Region.Name() {
+			return local(ctx)
+		}
+		conn, err := s.Others.Conn(name)
+		if err != nil {
+			return nil, err
+		}
+		return remote(ctx, inventorypb.NewInventoryClient(conn))
 	}
-	asking.Wait()
-	for i, name := range regions {
-		if errs[i] != nil {
-			result.Problems = append(result.Problems, Problem{name, noAnswerReason(errs[i])})
+	answers := fanout.Each(ctx, requestTimeout, regions, ask)
+	for _, a := range answers {
+		if a.Err != nil {
+			result.Problems = append(result.Problems, Problem{a.From, noAnswerReason(a.Err)})
 		} else {
-			answered, files = append(answered, name), append(files, answers[i].GetFiles()...)
+			answered, files = append(answered, a.From), append(files, a.Value.GetFiles()...)
 		}
 	}
-	for i, name := range regions {
-		result.add(name, answers[i], answered)
+	for _, a := range answers {
+		result.add(a.From, a.Value, answered)
 	}
 	return answered, files
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/signup"
@@ -64,15 +65,8 @@ type Bindings struct {
 // Select returns the bindings that q selects, as this region knows them. With an error, it returns those of the
 // shards that have answered.
 func (bs *Bindings) Select(ctx context.Context, q *logpb.BindingsQuery) ([]*logpb.Binding, error) {
-	found := make([][]*logpb.Binding, len(bs.shards))
-	var reads errgroup.Group
-	for i, sh := range bs.shards {
-		reads.Go(func() (err error) {
-			found[i], err = sh.Bindings(ctx, q)
-			return err
-		})
-	}
-	err := reads.Wait()
+	read := func(ctx context.Context, sh shard.Shard) ([]*logpb.Binding, error) { return sh.Bindings(ctx, q) }
+	found, err := fanout.Partial(ctx, shard.Timeout, bs.shards, read)
 	return slices.Concat(found...), err
 }
 
@@ -214,18 +208,10 @@ func (bs *Bindings) askOthers(ctx context.Context, q *logpb.BindingsQuery) ([]*l
 	if bs.remote == nil {
 		return nil, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, askBindingsTimeout)
-	defer cancel()
-	names := bs.peers.Names()
-	answers := make([][]*logpb.Binding, len(names))
-	var asking errgroup.Group
-	for i, name := range names {
-		asking.Go(func() (err error) {
-			answers[i], err = bs.remote.Bindings(ctx, name, q)
-			return err
-		})
+	ask := func(ctx context.Context, name string) ([]*logpb.Binding, error) {
+		return bs.remote.Bindings(ctx, name, q)
 	}
-	err := asking.Wait()
+	answers, err := fanout.Partial(ctx, askBindingsTimeout, bs.peers.Names(), ask)
 	return slices.Concat(answers...), err
 }
 

@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -22,9 +22,7 @@ import (
 func (a *Accounts) Deactivate(ctx context.Context, user string, now, tokensExpire time.Time) error {
 	login, err := readLogin(ctx, a.shards.OfUser(user), user)
 	if errors.Is(err, shard.ErrLost) { // nobody can sign in as the user, and any other shard ends their sessions
-		_ = a.inOtherShards(user, func(sh shard.Shard) error { // fails anyway
-			return putAccount(ctx, sh, &logpb.Account{User: user, Deactivated: now.UnixMilli()})
-		})
+		_ = a.copyAccount(ctx, user, &logpb.Account{User: user, Deactivated: now.UnixMilli()}) // fails anyway
 	}
 	if err != nil {
 		return fmt.Errorf("deactivate %s: %w", user, err)
@@ -52,7 +50,7 @@ func (a *Accounts) Deactivate(ctx context.Context, user string, now, tokensExpir
 			revocations = append(revocations, BotRevocation(b, now))
 		}
 	}
-	errs := []error{err, a.inOtherShards(user, func(sh shard.Shard) error { return putAccount(ctx, sh, account) })}
+	errs := []error{err, a.copyAccount(ctx, user, account)}
 	for _, x := range revocations {
 		errs = append(errs, revokeIn(ctx, a.revocationShard(x), x))
 	}
@@ -69,7 +67,7 @@ func (a *Accounts) Reactivate(ctx context.Context, user string, now time.Time) (
 	}
 	wasDeactivated = state.IsDeactivated(account)
 	account.Reactivated = max(now.UnixMilli(), account.GetDeactivated()+1)
-	if err := a.inOtherShards(user, func(sh shard.Shard) error { return putAccount(ctx, sh, account) }); err != nil {
+	if err := a.copyAccount(ctx, user, account); err != nil {
 		return wasDeactivated, err
 	}
 	return wasDeactivated, putAccount(ctx, a.shards.OfUser(user), account) // this lets the user in
@@ -82,14 +80,19 @@ func putAccount(ctx context.Context, sh shard.Shard, account *logpb.Account) err
 	return nil
 }
 
+// copyAccount writes a user's account to all shards but their own.
+func (a *Accounts) copyAccount(ctx context.Context, user string, account *logpb.Account) error {
+	return a.inOtherShards(ctx, user, func(ctx context.Context, sh shard.Shard) error {
+		return putAccount(ctx, sh, account)
+	})
+}
+
+// shardFunc sends a request to one shard.
+type shardFunc = func(context.Context, shard.Shard) error
+
 // inOtherShards calls write for all shards but that of a name, in parallel, so that a shard without a leader does not
 // hold up the others. It returns the first error.
-func (a *Accounts) inOtherShards(name string, write func(shard.Shard) error) error {
-	var writing errgroup.Group
-	for i, sh := range a.shards {
-		if i != event.UserShard(name, len(a.shards)) {
-			writing.Go(func() error { return write(sh) })
-		}
-	}
-	return writing.Wait()
+func (a *Accounts) inOtherShards(ctx context.Context, name string, write shardFunc) error {
+	own := event.UserShard(name, len(a.shards))
+	return fanout.Do(ctx, shard.Timeout, slices.Concat(a.shards[:own], a.shards[own+1:]), write)
 }

@@ -80,7 +80,7 @@ func (a *Accounts) decideRole(ctx context.Context, user string, isGrant bool) er
 	if err := putAccount(ctx, own, account); err != nil {
 		return err
 	}
-	if err := a.inOtherShards(user, func(sh shard.Shard) error { return putAccount(ctx, sh, account) }); err != nil {
+	if err := a.copyAccount(ctx, user, account); err != nil {
 		return fmt.Errorf("incomplete: run the same command again: %w", err)
 	}
 	return nil

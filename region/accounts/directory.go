@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/querypb"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -52,10 +52,7 @@ func (d *Directory) Profiles(ctx context.Context, users []string) ([]*logpb.Prof
 		number := event.UserShard(user, len(d.shards))
 		byShard[number] = append(byShard[number], user)
 	}
-	return d.profiles(ctx, func(number int) *querypb.ProfilesQuery {
-		if len(byShard[number]) == 0 {
-			return nil
-		}
+	return d.profiles(ctx, slices.Collect(maps.Keys(byShard)), func(number int) *querypb.ProfilesQuery {
 		return &querypb.ProfilesQuery{Users: byShard[number]}
 	})
 }
@@ -66,7 +63,7 @@ func (d *Directory) FindProfiles(ctx context.Context, words []string, limit int)
 	if len(words) == 0 {
 		return nil, nil
 	}
-	found, err := d.profiles(ctx, func(int) *querypb.ProfilesQuery {
+	found, err := d.profiles(ctx, fanout.Numbers(len(d.shards)), func(int) *querypb.ProfilesQuery {
 		return &querypb.ProfilesQuery{Words: words, Limit: uint32(limit)} //nolint:gosec // a small count
 	})
 	slices.SortFunc(found, func(a, b *logpb.Profile) int {
@@ -75,21 +72,14 @@ func (d *Directory) FindProfiles(ctx context.Context, words []string, limit int)
 	return found, err
 }
 
-// profiles sends each shard the query that queryFor returns. It skips shards for which that is nil.
+// profiles sends some shards the query that queryFor returns. With an error, it returns what the other shards have.
 func (d *Directory) profiles(
-	ctx context.Context, queryFor func(shard int) *querypb.ProfilesQuery,
+	ctx context.Context, numbers []int, queryFor func(shard int) *querypb.ProfilesQuery,
 ) ([]*logpb.Profile, error) {
-	found := make([][]*logpb.Profile, len(d.shards))
-	reads, ctx := errgroup.WithContext(ctx)
-	for i, sh := range d.shards {
-		if request := queryFor(i); request != nil {
-			reads.Go(func() (err error) {
-				found[i], err = sh.Profiles(ctx, request)
-				return err
-			})
-		}
+	ask := func(ctx context.Context, i int) ([]*logpb.Profile, error) {
+		return d.shards[i].Profiles(ctx, queryFor(i))
 	}
-	err := reads.Wait()
+	found, err := fanout.Partial(ctx, shard.Timeout, numbers, ask)
 	return slices.Concat(found...), err
 }
 
@@ -107,18 +97,15 @@ func (d *Directory) eraseProfile(ctx context.Context, user string) error {
 // sends one query to each shard. If a lost shard could change the result for some users, it returns the other contacts
 // and shard.ErrLost.
 func (d *Directory) Contacts(ctx context.Context, user string, others []string) (map[string]state.Contact, error) {
-	found, isLost := make([][]state.Contact, len(d.shards)), make([]bool, len(d.shards))
-	group, ctx := errgroup.WithContext(ctx)
-	for i, sh := range d.shards {
-		group.Go(func() (err error) {
-			found[i], err = sh.Contacts(ctx, user, others)
-			if isLost[i] = errors.Is(err, shard.ErrLost); isLost[i] {
-				return nil
-			}
-			return err
-		})
-	}
-	if err := group.Wait(); err != nil {
+	numbers, isLost := fanout.Numbers(len(d.shards)), make([]bool, len(d.shards))
+	found, err := fanout.All(ctx, shard.Timeout, numbers, func(ctx context.Context, i int) ([]state.Contact, error) {
+		contacts, err := d.shards[i].Contacts(ctx, user, others)
+		if isLost[i] = errors.Is(err, shard.ErrLost); isLost[i] {
+			err = nil
+		}
+		return contacts, err
+	})
+	if err != nil {
 		return nil, err
 	}
 	all := make(map[string]state.Contact, len(others))
@@ -132,7 +119,6 @@ func (d *Directory) Contacts(ctx context.Context, user string, others []string) 
 	if !slices.Contains(isLost, true) {
 		return all, nil
 	}
-	var err error
 	for _, other := range others {
 		c, mayBeBlocked := all[other], isLost[event.Direct(user, other).Shard(len(d.shards))]
 		if other != user && (mayBeBlocked || !c.KnowsUser && !c.IsBlocked) {

@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
@@ -98,13 +99,13 @@ func (er *Eraser) EraseLocal(ctx context.Context, user string, onlyCount bool) (
 
 // catchUp waits until this region has read the logs of all regions that answer, for eraseCatchUpTimeout at most.
 func (er *Eraser) catchUp(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, eraseCatchUpTimeout)
-	defer cancel()
-	for _, name := range er.peers.Names() {
-		if _, err := er.peers.LastRows(ctx, name); err == nil {
-			_ = er.peers.WaitReplicated(ctx, name) // at worst, a message is deleted and counted twice
+	// After an error, a message is at worst deleted and counted twice.
+	_ = fanout.Do(ctx, eraseCatchUpTimeout, er.peers.Names(), func(ctx context.Context, name string) error {
+		if _, err := er.peers.LastRows(ctx, name); err != nil {
+			return err
 		}
-	}
+		return er.peers.WaitReplicated(ctx, name)
+	})
 }
 
 // erasure is one run of EraseLocal.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"golang.org/x/sync/errgroup"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/parley-chat/parley/region/commitlog"
@@ -56,19 +55,6 @@ var refusalErrors = map[state.Code]error{
 	state.NotFound:     ErrNoAccount,
 }
 
-// askAll sends a request to regions in parallel.
-func (ls *Logins) askAll(ctx context.Context, regions []string, q *logpb.LoginRequest) ([]*logpb.Login, error) {
-	records := make([]*logpb.Login, len(regions))
-	var asking errgroup.Group
-	for i, region := range regions {
-		asking.Go(func() (err error) {
-			records[i], err = ls.ask(ctx, region, q)
-			return err
-		})
-	}
-	return records, asking.Wait()
-}
-
 // ServeLocal handles a request from any region in this one.
 func (ls *Logins) ServeLocal(ctx context.Context, q *logpb.LoginRequest) (*logpb.LoginReply, error) {
 	var record *logpb.Login
@@ -87,7 +73,7 @@ func (ls *Logins) ServeLocal(ctx context.Context, q *logpb.LoginRequest) (*logpb
 	case q.GetReserve() != nil:
 		votesAmong, err = ls.signUp.Vote(ctx, func() error { return ls.reserveLocal(ctx, q.GetReserve()) })
 	case q.GetRelease() != nil:
-		err = ls.inAllShards(q.GetRelease().GetUser(), execute(ctx, &logpb.Command{ReleaseName: q.GetRelease()}))
+		err = ls.inAllShards(ctx, q.GetRelease().GetUser(), execute(&logpb.Command{ReleaseName: q.GetRelease()}))
 	case q.GetClaim() != nil:
 		err = ls.claimLocal(ctx, q.GetClaim())
 	default:
@@ -156,16 +142,16 @@ func waitRestored(ctx context.Context, sh shard.Shard, isIrreversible bool) erro
 }
 
 // inAllShards calls do for a user's shard and, if that succeeds, for the others in parallel.
-func (ls *Logins) inAllShards(user string, do func(shard.Shard) error) error {
-	if err := do(ls.shards.OfUser(user)); err != nil {
+func (ls *Logins) inAllShards(ctx context.Context, user string, do shardFunc) error {
+	if err := do(ctx, ls.shards.OfUser(user)); err != nil {
 		return err
 	}
-	return ls.accounts.inOtherShards(user, do)
+	return ls.accounts.inOtherShards(ctx, user, do)
 }
 
 // execute returns a function that executes a command in a shard.
-func execute(ctx context.Context, cmd *logpb.Command) func(shard.Shard) error {
-	return func(sh shard.Shard) error {
+func execute(cmd *logpb.Command) shardFunc {
+	return func(ctx context.Context, sh shard.Shard) error {
 		_, err := sh.Execute(ctx, proto.CloneOf(cmd)) // each append gets its own request ID
 		return err
 	}

@@ -9,10 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/signup"
@@ -152,18 +151,14 @@ func (ls *Logins) FindByEmail(ctx context.Context, address string) (all []*Login
 // find returns the records with a term, sorted by user. With an error, it returns those of the shards that have
 // answered. It calls onFound for each shard that has some.
 func (ls *Logins) find(ctx context.Context, term string, onFound func()) ([]*logpb.Login, error) {
-	byShard := make([][]*logpb.Login, len(ls.shards))
-	var reads errgroup.Group
-	for i, sh := range ls.shards {
-		reads.Go(func() error {
-			found, err := sh.Logins(ctx, &logpb.LoginsQuery{Term: term})
-			if byShard[i] = found.GetLogins(); len(byShard[i]) > 0 {
-				onFound()
-			}
-			return err
-		})
+	read := func(ctx context.Context, sh shard.Shard) ([]*logpb.Login, error) {
+		found, err := sh.Logins(ctx, &logpb.LoginsQuery{Term: term})
+		if len(found.GetLogins()) > 0 {
+			onFound()
+		}
+		return found.GetLogins(), err
 	}
-	err := reads.Wait()
+	byShard, err := fanout.Partial(ctx, shard.Timeout, ls.shards, read)
 	all := slices.Concat(byShard...)
 	slices.SortFunc(all, func(a, b *logpb.Login) int { return strings.Compare(a.GetUser(), b.GetUser()) })
 	return all, err

@@ -9,12 +9,17 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/signup"
 )
 
-// stragglerWait is how long a step of a registration waits for further regions once its outcome is clear.
-const stragglerWait = 200 * time.Millisecond
+const (
+	// askLoginsTimeout is how long a step of a registration waits for a region.
+	askLoginsTimeout = 30 * time.Second
+	// stragglerWait is how long it waits for further regions once its outcome is clear.
+	stragglerWait = 200 * time.Millisecond
+)
 
 // askQuorum sends a check or a reservation to all regions, and succeeds if enough of them grant it. It returns those
 // that have, also with an error.
@@ -59,29 +64,17 @@ func (ls *Logins) finish(ctx context.Context, holders signup.Grants, q *logpb.Lo
 func (ls *Logins) gather(
 	ctx context.Context, regions []string, q *logpb.LoginRequest, grants signup.Grants, isClear func(error) bool,
 ) (failure error) {
-	type answer struct {
-		region string
-		reply  *logpb.LoginReply
-		err    error
-	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	answers := make(chan answer, len(regions))
-	for _, region := range regions {
-		go func() {
-			reply, err := ls.send(ctx, region, q)
-			answers <- answer{region, reply, err}
-		}()
-	}
+	send := func(ctx context.Context, region string) (*logpb.LoginReply, error) { return ls.send(ctx, region, q) }
 	var giveUp *time.Timer
-	for range regions {
-		a := <-answers
-		if a.err == nil {
-			grants[a.region] = a.reply.GetVotesAmong()
-		} else if failure == nil || errors.Is(a.err, ErrNameTaken) {
-			failure = a.err
+	for _, a := range fanout.Stream(ctx, askLoginsTimeout, regions, send) {
+		if a.Err == nil {
+			grants[a.From] = a.Value.GetVotesAmong()
+		} else if failure == nil || errors.Is(a.Err, ErrNameTaken) {
+			failure = a.Err
 		}
-		if isClear(a.err) && giveUp == nil {
+		if isClear(a.Err) && giveUp == nil {
 			giveUp = time.AfterFunc(stragglerWait, cancel)
 		}
 	}

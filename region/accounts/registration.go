@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
@@ -82,7 +83,9 @@ func (ls *Logins) CheckName(ctx context.Context, name string) error {
 
 // checkLocal returns a refusal if this region knows a user with a name.
 func (ls *Logins) checkLocal(ctx context.Context, name string) error {
-	return ls.inAllShards(name, func(sh shard.Shard) error { return ls.checkFree(ctx, sh, name) })
+	return ls.inAllShards(ctx, name, func(ctx context.Context, sh shard.Shard) error {
+		return ls.checkFree(ctx, sh, name)
+	})
 }
 
 // checkFree returns a refusal if a shard knows a user with a name.
@@ -188,14 +191,14 @@ func (ls *Logins) reserveLocal(ctx context.Context, x *logpb.Reservation) error 
 	if !ls.isLinked(x.GetRegion()) { // settle would take it for a removed region
 		return fmt.Errorf("%w: %s has no link to %s", shard.ErrUnavailable, ls.name, x.GetRegion())
 	}
-	reserve := execute(ctx, &logpb.Command{ReserveName: x})
-	return ls.inAllShards(x.GetUser(), func(sh shard.Shard) error {
+	reserve := execute(&logpb.Command{ReserveName: x})
+	return ls.inAllShards(ctx, x.GetUser(), func(ctx context.Context, sh shard.Shard) error {
 		waiting, cancel := context.WithTimeout(ctx, reconcileTimeout)
 		defer cancel()
 		if err := waitRestored(waiting, sh, true); err != nil { // the database may have the only copy of the name
 			return fmt.Errorf("%w: %s has not caught up with its database: %w", shard.ErrUnavailable, ls.name, err)
 		}
-		return reserve(sh)
+		return reserve(ctx, sh)
 	})
 }
 
@@ -205,7 +208,7 @@ func (ls *Logins) claimLocal(ctx context.Context, record *logpb.Login) error {
 	if _, err := ls.shards.OfUser(user).Execute(ctx, &logpb.Command{MergeLogin: record}); err != nil {
 		return err
 	}
-	return ls.accounts.inOtherShards(user, execute(ctx, &logpb.Command{MergeLogin: state.ClaimOf(record)}))
+	return ls.accounts.inOtherShards(ctx, user, execute(&logpb.Command{MergeLogin: state.ClaimOf(record)}))
 }
 
 // abandon finishes a registration whose deciding command has failed, and may or may not have been applied.
@@ -228,7 +231,8 @@ func (ls *Logins) outcome(ctx context.Context, x *logpb.Reservation) (*logpb.Log
 	if !ls.isLinked(x.GetRegion()) {
 		regions, q = ls.regions(), &logpb.LoginRequest{Read: x.GetUser()}
 	}
-	records, err := ls.askAll(ctx, regions, q)
+	ask := func(ctx context.Context, region string) (*logpb.Login, error) { return ls.ask(ctx, region, q) }
+	records, err := fanout.Partial(ctx, askLoginsTimeout, regions, ask)
 	for _, record := range records {
 		if state.IsClaimed(record) {
 			return record, nil

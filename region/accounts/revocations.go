@@ -47,7 +47,7 @@ func (a *Accounts) Revoke(ctx context.Context, x *logpb.Revocation) error {
 // copyRevocation writes a revocation to all shards but the one in which sign-ins look for it.
 func (a *Accounts) copyRevocation(ctx context.Context, x *logpb.Revocation) error {
 	name := cmp.Or(x.GetTokenId(), x.GetUser())
-	return a.inOtherShards(name, func(sh shard.Shard) error { return revokeIn(ctx, sh, x) })
+	return a.inOtherShards(ctx, name, func(ctx context.Context, sh shard.Shard) error { return revokeIn(ctx, sh, x) })
 }
 
 // RevokeTokenOf is Revoke for one token whose user is known. The token stays valid until its push subscriptions have

@@ -2,36 +2,31 @@ package accounts
 
 import (
 	"context"
-	"errors"
 	"slices"
-	"sync"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fanout"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 // RecordSeen stores that people are connected to this region now, or were a moment ago. It does nothing until the
 // region's upgrade is finalized.
 func (a *Accounts) RecordSeen(ctx context.Context, users []string) error {
-	byShard := make(map[int][]string)
+	byShard := make([][]string, len(a.shards))
 	for _, user := range users {
 		number := event.UserShard(user, len(a.shards))
 		byShard[number] = append(byShard[number], user)
 	}
-	errs := make([]error, len(a.shards))
-	var writing sync.WaitGroup
-	for number, users := range byShard {
-		writing.Go(func() {
-			for some := range slices.Chunk(users, state.MaxSeen) {
-				if errs[number] = a.setSeen(ctx, &logpb.Seen{Users: some}); errs[number] != nil {
-					return
-				}
+	return fanout.Do(ctx, shard.Timeout, byShard, func(ctx context.Context, users []string) error {
+		for some := range slices.Chunk(users, state.MaxSeen) {
+			if err := a.setSeen(ctx, &logpb.Seen{Users: some}); err != nil {
+				return err
 			}
-		})
-	}
-	writing.Wait()
-	return errors.Join(errs...)
+		}
+		return nil
+	})
 }
 
 // eraseSeen removes when a user was last connected.

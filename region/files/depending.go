@@ -9,8 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/files/internal/filespb"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -18,6 +17,8 @@ import (
 const (
 	// handoverTime is for how long one call of Depending starts transfers. It only counts the remaining files.
 	handoverTime = 10 * time.Second
+	// dependingTimeout is how long Depending waits for a region, which looks at every one of its files.
+	dependingTimeout = 24 * time.Hour
 	// maxLostExamples is how many lost files Depending names.
 	maxLostExamples = 100
 )
@@ -42,21 +43,17 @@ type LostFile struct {
 // after the users of that region have another home, and calls it again until none remain. All regions must answer, except
 // the leaving one if isGone is true. Then no file remains: each is in another region, or lost.
 func (f *Files) Depending(ctx context.Context, leaving string, isGone bool) (Dependence, error) {
-	q, names := &filespb.DependingRequest{LeavingRegion: leaving, IsGone: isGone}, f.regions()
-	replies := make([]*filespb.DependingReply, len(names))
-	asking, ctx := errgroup.WithContext(ctx)
-	for i, name := range names {
-		if name == leaving && isGone {
-			continue
+	q := &filespb.DependingRequest{LeavingRegion: leaving, IsGone: isGone}
+	names := slices.DeleteFunc(f.regions(), func(name string) bool { return name == leaving && isGone })
+	ask := func(ctx context.Context, name string) (*filespb.DependingReply, error) {
+		reply, err := f.askDepending(ctx, name, q)
+		if err != nil {
+			return nil, fmt.Errorf("count the files in %s: %w", name, err)
 		}
-		asking.Go(func() (err error) {
-			if replies[i], err = f.askDepending(ctx, name, q); err != nil {
-				return fmt.Errorf("count the files in %s: %w", name, err)
-			}
-			return nil
-		})
+		return reply, nil
 	}
-	if err := asking.Wait(); err != nil {
+	replies, err := fanout.All(ctx, dependingTimeout, names, ask)
+	if err != nil {
 		return Dependence{}, err
 	}
 	var d Dependence

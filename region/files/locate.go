@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sync"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/files/internal/filespb"
 	"github.com/parley-chat/parley/region/internal/zones"
 	"github.com/parley-chat/parley/region/shard"
@@ -180,22 +180,15 @@ func (f *Files) ask(ctx context.Context, names []string, q *filespb.LocateReques
 	if q.GetOnlyUses() {
 		timeout = smallTimeout
 	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	replies, errs := make([]*filespb.LocateReply, len(names)), make([]error, len(names))
-	var asking sync.WaitGroup
-	for i, name := range names {
-		asking.Go(func() { replies[i], errs[i] = f.askRegion(ctx, name, q) })
-	}
-	asking.Wait()
+	ask := func(ctx context.Context, name string) (*filespb.LocateReply, error) { return f.askRegion(ctx, name, q) }
 	s := survey{replies: make(map[string]*filespb.LocateReply), failures: make(map[string]error)}
-	for i, name := range names {
-		switch err := errs[i]; {
+	for _, a := range fanout.Each(ctx, timeout, names, ask) {
+		switch name, err := a.From, a.Err; {
 		case errors.Is(err, shard.ErrUnsupported) && name != f.cfg.Region:
 		case err != nil:
 			s.failures[name] = fmt.Errorf("%w: %w", shard.ErrUnavailable, err)
 		default:
-			if s.replies[name] = replies[i]; replies[i].GetStorageFailed() {
+			if s.replies[name] = a.Value; a.Value.GetStorageFailed() {
 				s.failures[name] = fmt.Errorf("%w: file storage in %s is not responding", shard.ErrUnavailable, name)
 			}
 		}

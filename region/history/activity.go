@@ -7,10 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -36,17 +35,15 @@ type Activity struct {
 // Activity returns a page of a user's mentions, thread replies and reactions. It asks no other region. While a shard is
 // lost or the database is unavailable, it returns the other items.
 func (h *History) Activity(ctx context.Context, q *logpb.ActivityQuery) (Activity, error) {
-	pages := make([]*logpb.ActivityPage, len(h.shards))
-	reads, readCtx := errgroup.WithContext(ctx)
-	for i, sh := range h.shards {
-		reads.Go(func() (err error) {
-			if pages[i], err = sh.Activity(readCtx, q); errors.Is(err, shard.ErrLost) {
-				pages[i], err = &logpb.ActivityPage{Incomplete: true}, nil
-			}
-			return err
-		})
+	read := func(ctx context.Context, sh shard.Shard) (*logpb.ActivityPage, error) {
+		page, err := sh.Activity(ctx, q)
+		if errors.Is(err, shard.ErrLost) {
+			return &logpb.ActivityPage{Incomplete: true}, nil
+		}
+		return page, err
 	}
-	if err := reads.Wait(); err != nil {
+	pages, err := fanout.All(ctx, shard.Timeout, h.shards, read)
+	if err != nil {
 		return Activity{}, err
 	}
 	page := mergeActivity(pages, int(q.GetLimit()))

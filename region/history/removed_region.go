@@ -5,10 +5,11 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
+	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fanout"
 )
 
 // If the history region of a replica was removed, any other region may have some of its earlier events: one that has
@@ -62,20 +63,19 @@ func (h *History) pageFromAllRegions(ctx context.Context, conv event.Conv, q Que
 	return page, nil
 }
 
+// pageTimeout is how long askAllForPage waits for a region. A page for a backfill can be large.
+const pageTimeout = time.Minute
+
 // askAllForPage returns the pages of the regions that answer, and an error if one does not.
 func (h *History) askAllForPage(ctx context.Context, conv event.Conv, q Query) ([]Page, error) {
 	names := slices.DeleteFunc(h.peers.Names(), func(name string) bool { return slices.Contains(q.AskedRegions, name) })
-	pages, errs := make([]Page, len(names)), make([]error, len(names))
-	var asking sync.WaitGroup
-	for i, name := range names {
-		asking.Go(func() {
-			pages[i], errs[i] = h.remote.Page(ctx, name, conv, q)
-			if refusal := (*state.Refusal)(nil); errors.As(errs[i], &refusal) && refusal.Code == state.NotFound {
-				errs[i] = nil // it does not have the event that the query names
-			}
-		})
-	}
-	asking.Wait()
+	pages, err := fanout.Partial(ctx, pageTimeout, names, func(ctx context.Context, name string) (Page, error) {
+		page, err := h.remote.Page(ctx, name, conv, q)
+		if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) && refusal.Code == state.NotFound {
+			err = nil // it does not have the event that the query names
+		}
+		return page, err
+	})
 	// All pages share one copy of each event. One without content wins: it was deleted, or is a duplicate.
 	events := make(map[event.ID]*event.Event)
 	for _, p := range pages {
@@ -90,7 +90,7 @@ func (h *History) askAllForPage(ctx context.Context, conv event.Conv, q Query) (
 			p.Events[i] = events[e.ID()]
 		}
 	}
-	return pages, errors.Join(errs...)
+	return pages, err
 }
 
 // isWhole reports whether no other region can add an event to a page.

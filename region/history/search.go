@@ -5,14 +5,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
-	"sync"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -72,22 +71,17 @@ func (h *History) Search(ctx context.Context, q commitlog.Search) (SearchResult,
 // searchShards searches in this region's log. A lost shard makes the result incomplete, unless it has the only
 // conversation to search.
 func (h *History) searchShards(ctx context.Context, q commitlog.Search) ([]commitlog.Found, error) {
-	found := make([]commitlog.Found, len(h.shards))
-	reads, ctx := errgroup.WithContext(ctx)
-	for i, sh := range h.shards {
+	numbers := slices.DeleteFunc(fanout.Numbers(len(h.shards)), func(i int) bool {
 		isHere := func(conv event.Conv) bool { return conv.Shard(len(h.shards)) == i }
-		if len(q.Convs) > 0 && !slices.ContainsFunc(q.Convs, isHere) {
-			continue
+		return len(q.Convs) > 0 && !slices.ContainsFunc(q.Convs, isHere)
+	})
+	return fanout.All(ctx, shard.Timeout, numbers, func(ctx context.Context, i int) (commitlog.Found, error) {
+		found, err := h.shards[i].Search(ctx, q)
+		if errors.Is(err, shard.ErrLost) && len(q.Convs) != 1 {
+			return commitlog.Found{IsIncomplete: true}, nil
 		}
-		reads.Go(func() (err error) {
-			found[i], err = sh.Search(ctx, q)
-			if errors.Is(err, shard.ErrLost) && len(q.Convs) != 1 {
-				found[i], err = commitlog.Found{IsIncomplete: true}, nil
-			}
-			return err
-		})
-	}
-	return found, reads.Wait()
+		return found, err
+	})
 }
 
 // earlierTimeout is how long a search waits for other regions.
@@ -108,28 +102,18 @@ func (h *History) searchEarlier(ctx context.Context, q commitlog.Search, found [
 			}
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, earlierTimeout)
-	defer cancel()
 	q.AskedRegions = slices.Concat(q.AskedRegions, removed, []string{h.name})
-	var mu sync.Mutex
-	var answers []commitlog.Found // guarded by mu
-	var asking sync.WaitGroup
-	for name, convs := range byRegion {
-		asking.Go(func() {
-			answer := commitlog.Found{IsIncomplete: true}
-			if h.remote != nil {
-				q := q
-				q.Convs = convs
-				if f, err := h.remote.Search(ctx, name, q); err == nil && f.Failure == "" {
-					answer = f
-				}
+	ask := func(ctx context.Context, name string) (commitlog.Found, error) {
+		if h.remote != nil {
+			q := q
+			q.Convs = byRegion[name]
+			if f, err := h.remote.Search(ctx, name, q); err == nil && f.Failure == "" {
+				return f, nil
 			}
-			mu.Lock()
-			defer mu.Unlock()
-			answers = append(answers, answer)
-		})
+		}
+		return commitlog.Found{IsIncomplete: true}, nil
 	}
-	asking.Wait()
+	answers, _ := fanout.All(ctx, earlierTimeout, slices.Sorted(maps.Keys(byRegion)), ask) // ask never fails
 	return answers
 }
 

@@ -12,7 +12,7 @@ import (
 
 // Links connects to the other regions. If a region is unreachable, the error wraps shard.ErrUnavailable.
 type Links interface {
-	// Names returns the names of the other regions.
+	// Names returns the names of the other regions, sorted.
 	Names() []string
 	// Info returns what a region last reported about itself. It sends no request.
 	Info(region string) Info

@@ -9,6 +9,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/querypb"
 	"github.com/parley-chat/parley/region/shard"
@@ -71,14 +72,12 @@ func (r *Remover) status(ctx context.Context, q *querypb.RemovalRequest) (*query
 
 // waitAllReplicated waits until this region has replicated the present rows of all others.
 func (r *Remover) waitAllReplicated(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, readTimeout)
-	defer cancel()
-	for _, name := range r.own.Peers.Names() {
+	return fanout.Do(ctx, readTimeout, r.own.Peers.Names(), func(ctx context.Context, name string) error {
 		if err := r.own.Peers.WaitReplicated(ctx, name); err != nil {
 			return fmt.Errorf("%w: %s has not caught up with %s yet", shard.ErrUnavailable, r.own.Region, name)
 		}
-	}
-	return nil
+		return nil
+	})
 }
 
 // recordRemoval records in all shards that a lost region is removed. The nodes then end their links to it, and the

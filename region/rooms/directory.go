@@ -5,11 +5,12 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fanout"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 const (
@@ -74,15 +75,14 @@ func (r *Rooms) ListAll(ctx context.Context, q Query) (all Page, err error) {
 func (r *Rooms) listEverywhere(
 	ctx context.Context, after cursor, q *logpb.RoomsQuery,
 ) (_ *logpb.ListedRooms, unreachable []string) {
-	ctx, cancel := context.WithTimeout(ctx, regionTimeout)
-	defer cancel()
 	regions := append([]string{r.cfg.Region}, r.cfg.Peers.Names()...)
-	pages := readPages(len(regions), func(i int) (*logpb.ListedRooms, error) {
-		if i == 0 {
+	list := func(ctx context.Context, region string) (*logpb.ListedRooms, error) {
+		if region == r.cfg.Region {
 			return r.ListHere(ctx, q), nil
 		}
-		return r.listIn(ctx, regions[i], q, after)
-	})
+		return r.listIn(ctx, region, q, after)
+	}
+	pages := pagesOf(fanout.Each(ctx, regionTimeout, regions, list))
 	for i, page := range pages {
 		if page.GetIncomplete() {
 			unreachable = append(unreachable, regions[i])
@@ -94,29 +94,22 @@ func (r *Rooms) listEverywhere(
 
 // ListHere merges the pages of this region's shards.
 func (r *Rooms) ListHere(ctx context.Context, q *logpb.RoomsQuery) *logpb.ListedRooms {
-	ctx, cancel := context.WithTimeout(ctx, shardTimeout)
-	defer cancel()
 	shards := r.cfg.Shards
 	if conv, err := event.ConvFromBytes(q.GetConv()); err == nil {
 		shards = append(shards[:0:0], shards.Of(conv))
 	}
-	pages := readPages(len(shards), func(i int) (*logpb.ListedRooms, error) { return shards[i].Rooms(ctx, q) })
-	return merge(pages, int(q.GetLimit()))
+	list := func(ctx context.Context, sh shard.Shard) (*logpb.ListedRooms, error) { return sh.Rooms(ctx, q) }
+	return merge(pagesOf(fanout.Each(ctx, shardTimeout, shards, list)), int(q.GetLimit()))
 }
 
-// readPages reads count pages in parallel. A page that cannot be read is empty and incomplete.
-func readPages(count int, read func(i int) (*logpb.ListedRooms, error)) []*logpb.ListedRooms {
-	pages := make([]*logpb.ListedRooms, count)
-	var reading sync.WaitGroup
-	for i := range pages {
-		reading.Go(func() {
-			var err error
-			if pages[i], err = read(i); err != nil {
-				pages[i] = &logpb.ListedRooms{Incomplete: true}
-			}
-		})
+// pagesOf returns the page in each answer. A page that could not be read is empty and incomplete.
+func pagesOf[Target any](answers []fanout.Answer[Target, *logpb.ListedRooms]) []*logpb.ListedRooms {
+	pages := make([]*logpb.ListedRooms, len(answers))
+	for i, a := range answers {
+		if pages[i] = a.Value; a.Err != nil {
+			pages[i] = &logpb.ListedRooms{Incomplete: true}
+		}
 	}
-	reading.Wait()
 	return pages
 }
 

@@ -2,6 +2,7 @@ package shard
 
 import (
 	"context"
+	"time"
 
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -22,6 +23,9 @@ func (s Shard) Execute(ctx context.Context, command *logpb.Command) (state.Resul
 	}
 	return result, err
 }
+
+// Timeout bounds a request to several shards if its caller has no earlier deadline. It outlasts the longest election.
+const Timeout = time.Minute
 
 // Set has all shards of a region's commit log, by number.
 type Set []Shard

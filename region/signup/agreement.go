@@ -7,10 +7,9 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -82,15 +81,8 @@ func (a *Agreement) CheckUser(ctx context.Context, user string) error {
 
 // bootstraps returns the bootstrap of each shard, which has its rule.
 func (a *Agreement) bootstraps(ctx context.Context) ([]*logpb.Bootstrap, error) {
-	all := make([]*logpb.Bootstrap, len(a.shards))
-	var reads errgroup.Group
-	for i, sh := range a.shards {
-		reads.Go(func() (err error) {
-			all[i], err = sh.Bootstrap(ctx)
-			return err
-		})
-	}
-	return all, reads.Wait()
+	read := func(ctx context.Context, sh shard.Shard) (*logpb.Bootstrap, error) { return sh.Bootstrap(ctx) }
+	return fanout.All(ctx, shard.Timeout, a.shards, read)
 }
 
 // hasAgreed reports whether a shard has agreed on a list. A recovery ends that, unless the list is empty.

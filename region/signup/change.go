@@ -2,17 +2,16 @@ package signup
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
@@ -114,21 +113,20 @@ func (a *Agreement) survey(
 		return nil, err
 	}
 	others := slices.DeleteFunc(linked, func(region string) bool { return region == a.name })
-	replies, errs := make([]*logpb.SignUpReply, len(others)), make([]error, len(others))
-	var asking sync.WaitGroup
-	for i, region := range others {
-		asking.Go(func() {
-			if replies[i], errs[i] = a.ask(ctx, region, number); errs[i] == nil {
-				errs[i] = checkReply(region, replies[i], list, isPrepared(b, list))
-			}
-		})
+	ask := func(ctx context.Context, region string) (*logpb.SignUpReply, error) {
+		return a.ask(ctx, region, number)
 	}
-	asking.Wait()
-	byRegion := make(map[string]*logpb.SignUpReply)
-	for i, region := range others {
-		byRegion[region] = replies[i]
+	replies := make(map[string]*logpb.SignUpReply)
+	for _, answer := range fanout.Each(ctx, askTimeout, others, ask) {
+		if answer.Err != nil {
+			return nil, answer.Err
+		}
+		if err := checkReply(answer.From, answer.Value, list, isPrepared(b, list)); err != nil {
+			return nil, err
+		}
+		replies[answer.From] = answer.Value
 	}
-	return byRegion, cmp.Or(errs...)
+	return replies, nil
 }
 
 // checkUnlinked returns an error if the regions that a change leaves out could go on registering names by themselves.

@@ -119,21 +119,19 @@ func (x *export) planRoom(ctx context.Context, room string) error {
 
 // findReplicas returns the replicas of each conversation, by title, and the regions that didn't respond.
 func (x *export) findReplicas(ctx context.Context, req replicasRequest) (found [][]replica, unreachable []string) {
-	ctx, cancel := context.WithTimeout(ctx, planTimeout)
-	defer cancel()
 	req.Recipient = x.to.user
 	byID := make(map[string][]replica)
-	for _, a := range replicasCall.everywhere(ctx, x.Backend, req) {
-		if a.err != nil {
-			unreachable = append(unreachable, a.region)
-			x.manifest.Missf("%s didn't respond, so whatever only that region has is missing.", a.region)
+	for _, a := range replicasCall.everywhere(ctx, planTimeout, x.Backend, req) {
+		if a.Err != nil {
+			unreachable = append(unreachable, a.From)
+			x.manifest.Missf("%s didn't respond, so whatever only that region has is missing.", a.From)
 		}
-		if a.value.HasPinned && req.Room == "" {
+		if a.Value.HasPinned && req.Room == "" {
 			x.manifest.LeaveOutf("Rooms that are pinned to a zone outside %s are left out. To get them, "+
-				"export through %s.", x.RegionName, a.region)
+				"export through %s.", x.RegionName, a.From)
 		}
-		for _, r := range a.value.Replicas {
-			r.region = a.region
+		for _, r := range a.Value.Replicas {
+			r.region = a.From
 			byID[r.ID] = append(byID[r.ID], r)
 		}
 	}

@@ -8,10 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/parley-chat/parley/cmd/internal/probe"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -63,19 +62,11 @@ func queryShards(
 	if err := req.check(); err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, listTimeout)
-	defer cancel()
 	q.Words, q.After = strings.Fields(strings.ToLower(req.Query)), req.After
 	q.Limit = uint32(req.size() + 1) //nolint:gosec // checked above
-	found := make([][]*logpb.Listed, len(shards))
-	reads, ctx := errgroup.WithContext(ctx)
-	for i, sh := range shards {
-		reads.Go(func() (err error) {
-			found[i], err = sh.List(ctx, q)
-			return err
-		})
-	}
-	if err := reads.Wait(); err != nil {
+	list := func(ctx context.Context, sh shard.Shard) ([]*logpb.Listed, error) { return sh.List(ctx, q) }
+	found, err := fanout.All(ctx, listTimeout, shards, list)
+	if err != nil {
 		return nil, err
 	}
 	all := slices.Concat(found...)

@@ -5,13 +5,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"sync"
 	"sync/atomic"
+	"time"
 
 	"google.golang.org/grpc"
 
 	"github.com/parley-chat/parley/cmd/internal/admin/adminpb"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -73,26 +74,12 @@ func (c regionCall[Request, Response]) in(
 	}
 }
 
-// answer is a region's response to a regionCall.
-type answer[Response any] struct {
-	region string
-	value  Response
-	err    error
-}
-
 // everywhere runs the call in all regions in parallel, and returns their answers sorted by region.
-func (c regionCall[Request, Response]) everywhere(ctx context.Context, b *Backend, req Request) []answer[Response] {
-	regions := slices.Sorted(slices.Values(b.allRegions()))
-	answers := make([]answer[Response], len(regions))
-	var calls sync.WaitGroup
-	for i, region := range regions {
-		calls.Go(func() {
-			value, err := c.in(ctx, b, region, req)
-			answers[i] = answer[Response]{region, value, err}
-		})
-	}
-	calls.Wait()
-	return answers
+func (c regionCall[Request, Response]) everywhere(
+	ctx context.Context, timeout time.Duration, b *Backend, req Request,
+) []fanout.Answer[string, Response] {
+	call := func(ctx context.Context, region string) (Response, error) { return c.in(ctx, b, region, req) }
+	return fanout.Each(ctx, timeout, slices.Sorted(slices.Values(b.allRegions())), call)
 }
 
 // firstAnswer runs a call in this region and then, unless that responds with a value, in the others. It returns the
@@ -106,12 +93,12 @@ func firstAnswer[Request, Value any](
 	if value != nil || err != nil {
 		return value, err
 	}
-	for _, a := range c.everywhere(ctx, b, req) {
-		if a.value != nil {
-			return a.value, nil
+	for _, a := range c.everywhere(ctx, listTimeout, b, req) {
+		if a.Value != nil {
+			return a.Value, nil
 		}
-		if a.err != nil {
-			err = refusef(wire.CodeUnavailable, "This room may be in %s, which is unreachable.", a.region)
+		if a.Err != nil {
+			err = refusef(wire.CodeUnavailable, "This room may be in %s, which is unreachable.", a.From)
 		}
 	}
 	return nil, err

@@ -35,14 +35,12 @@ func (c *Client) Regions(ctx context.Context) (RegionList, error) {
 }
 
 func (b *Backend) regions(ctx context.Context, _ struct{}) (list RegionList, _ error) {
-	ctx, cancel := context.WithTimeout(ctx, StatusTimeout+2*time.Second)
-	defer cancel()
-	for _, a := range statusCall.everywhere(ctx, b, struct{}{}) {
-		summary := RegionSummary{Region: a.region, Problems: []Problem{}}
-		if a.err != nil {
-			summary.Error = a.err.Error()
+	for _, a := range statusCall.everywhere(ctx, StatusTimeout+2*time.Second, b, struct{}{}) {
+		summary := RegionSummary{Region: a.From, Problems: []Problem{}}
+		if a.Err != nil {
+			summary.Error = a.Err.Error()
 		} else {
-			summary.Status, summary.Problems = &a.value, append(summary.Problems, b.Problems(&a.value)...)
+			summary.Status, summary.Problems = &a.Value, append(summary.Problems, b.Problems(&a.Value)...)
 		}
 		list.Regions = append(list.Regions, summary)
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/fanout"
 )
 
 // ReportPath is where the admin listener serves the SLO report to browsers. A read-only credential is enough.
@@ -160,8 +161,6 @@ func (p *reportPage) cached(period int) *renderedReport {
 // render reads all regions in parallel, and returns the page. work is the time that it spent computing: waiting for a
 // region costs nothing, and must not slow the page down during an outage.
 func (p *reportPage) render(ctx context.Context, period reportPeriod) (html []byte, work time.Duration, err error) {
-	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
-	defer cancel()
 	now := time.Now().UTC()
 	from := now.Add(-period.length)
 	builder := sloreport.New(sloreport.Config{Objectives: p.objectives, From: from, To: now})
@@ -174,18 +173,15 @@ func (p *reportPage) render(ctx context.Context, period reportPeriod) (html []by
 		work += time.Since(start)
 		return err
 	}
-	var readers sync.WaitGroup
-	for _, region := range p.regions() {
-		readers.Go(func() {
-			last := &latencypb.RecordPart{Region: region}
-			if err := p.readRegion(ctx, region, from, add); err != nil {
-				last.Missing = err.Error()
-			}
-			_ = add(last) // it has no measurements that could be invalid
-		})
+	read := func(ctx context.Context, region string) error {
+		last := &latencypb.RecordPart{Region: region}
+		if err := p.readRegion(ctx, region, from, add); err != nil {
+			last.Missing = err.Error()
+		}
+		_ = add(last) // it has no measurements that could be invalid
+		return ctx.Err()
 	}
-	readers.Wait()
-	if ctx.Err() != nil {
+	if fanout.Do(ctx, reportTimeout, p.regions(), read) != nil {
 		return nil, work, fmt.Errorf("the report took longer than %v: choose a shorter period, "+
 			"or run parley slo report --since %s", reportTimeout, period.name)
 	}

@@ -214,20 +214,18 @@ type retentionPreview struct {
 // previewRetention adds to a result what all regions know of a policy's conversations, and sets the policy's zone. It
 // reports whether one of them has the policy's room.
 func (b *Backend) previewRetention(ctx context.Context, policy *logpb.Retention, result *SetRetentionResult) bool {
-	ctx, cancel := context.WithTimeout(ctx, otherRegionsTimeout)
-	defer cancel()
 	req, hasRoom := retentionPreviewRequest{Room: policy.GetConv()}, false
 	if result.Days > 0 {
 		req.Before = b.Cluster.Time().UTC().AddDate(0, 0, -int(result.Days)).UnixMilli()
 	}
-	for _, a := range previewRetentionCall.everywhere(ctx, b, req) {
-		if a.err != nil {
-			why := a.err.Error() + ". The region enforces the previous period until it is reachable"
-			result.Pending = append(result.Pending, PendingRegion{Region: a.region, Why: why})
+	for _, a := range previewRetentionCall.everywhere(ctx, otherRegionsTimeout, b, req) {
+		if a.Err != nil {
+			why := a.Err.Error() + ". The region enforces the previous period until it is reachable"
+			result.Pending = append(result.Pending, PendingRegion{Region: a.From, Why: why})
 			continue
 		}
-		if result.Messages = max(result.Messages, a.value.Messages); a.value.HasRoom {
-			hasRoom, result.Name, policy.Zone = true, a.value.Name, a.value.Zone
+		if result.Messages = max(result.Messages, a.Value.Messages); a.Value.HasRoom {
+			hasRoom, result.Name, policy.Zone = true, a.Value.Name, a.Value.Zone
 		}
 	}
 	sortPending(result.Pending)

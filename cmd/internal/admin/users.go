@@ -62,19 +62,17 @@ func (b *Backend) users(ctx context.Context, req PageRequest) (UserPage, error) 
 	if err := req.check(); err != nil {
 		return page, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, listTimeout+activityTimeout)
-	defer cancel()
-	answers, byName := usersCall.everywhere(ctx, b, req), make(map[string]knownUser)
+	answers, byName := usersCall.everywhere(ctx, listTimeout+activityTimeout, b, req), make(map[string]knownUser)
 	for _, a := range answers {
-		if a.err != nil {
-			page.Unreachable = append(page.Unreachable, a.region)
+		if a.Err != nil {
+			page.Unreachable = append(page.Unreachable, a.From)
 		}
-		for _, u := range a.value {
-			byName[u.User.User] = mergeUser(byName[u.User.User], u, a.region)
+		for _, u := range a.Value {
+			byName[u.User.User] = mergeUser(byName[u.User.User], u, a.From)
 		}
 	}
 	if len(page.Unreachable) == len(answers) {
-		return page, answers[0].err
+		return page, answers[0].Err
 	}
 	var names []string
 	names, page.Next = cutPage(slices.Sorted(maps.Keys(byName)), req, strings.Clone)

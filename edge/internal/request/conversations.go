@@ -14,6 +14,7 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -89,6 +90,19 @@ func (r *listReader) skipLost(err error) error {
 		return nil
 	}
 	return err
+}
+
+// readShards returns the items of all shards that r does not skip.
+func readShards[Item any](ctx context.Context, r *listReader, read fanout.Ask[shard.Shard, []Item]) ([]Item, error) {
+	shards, numbers := r.Region.Shards(), fanout.Numbers(len(r.Region.Shards()))
+	found, err := fanout.All(ctx, shard.Timeout, numbers, func(ctx context.Context, i int) ([]Item, error) {
+		if r.lacksShard(i) {
+			return nil, r.skipLost(shard.ErrLost)
+		}
+		items, err := read(ctx, shards[i])
+		return items, r.skipLost(err)
+	})
+	return slices.Concat(found...), err
 }
 
 // list returns a page of the user's conversations, the latest active first.
@@ -172,22 +186,12 @@ func (r *listReader) viewsAfter(ctx context.Context, after event.Conv, completeC
 	if !after.IsZero() {
 		completeCount = 0
 	}
-	shards := r.Region.Shards()
-	views := make([][]*state.View, len(shards))
-	reads, readCtx := errgroup.WithContext(ctx)
-	for i, sh := range shards {
-		reads.Go(func() (err error) {
-			if r.lacksShard(i) {
-				return r.skipLost(shard.ErrLost)
-			}
-			views[i], err = sh.Conversations(readCtx, r.User, completeCount)
-			return r.skipLost(err)
-		})
-	}
-	if err := reads.Wait(); err != nil {
+	all, err := readShards(ctx, r, func(ctx context.Context, sh shard.Shard) ([]*state.View, error) {
+		return sh.Conversations(ctx, r.User, completeCount)
+	})
+	if err != nil {
 		return nil, err
 	}
-	all := slices.Concat(views...)
 	latestFirst(all)
 	if after.IsZero() {
 		return all, nil

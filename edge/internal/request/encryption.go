@@ -3,8 +3,8 @@ package request
 import (
 	"context"
 	"encoding/base64"
-
-	"golang.org/x/sync/errgroup"
+	"maps"
+	"slices"
 
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
@@ -12,6 +12,8 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fanout"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 // Neither is shed under load: a removal must get through, and a sender needs the keys of the recipients. A bot that
@@ -123,19 +125,16 @@ func readRecordSets(ctx context.Context, s *Session, queries []wire.RecordQuery)
 		sets[i].After, _ = base64.RawURLEncoding.DecodeString(q.After)
 		byShard[number] = append(byShard[number], i)
 	}
-	reads, ctx := errgroup.WithContext(ctx)
-	for number, indexes := range byShard {
-		reads.Go(func() error {
-			q := &logpb.RecordSets{Reader: s.User, Bytes: wire.MaxRecordsBytes}
-			for _, i := range indexes {
-				q.Sets = append(q.Sets, sets[i])
-			}
-			page, err := shards[number].RecordSets(ctx, q)
-			for j, x := range page.GetSets() {
-				sets[indexes[j]] = x
-			}
-			return err
-		})
-	}
-	return sets, reads.Wait()
+	numbers := slices.Collect(maps.Keys(byShard))
+	return sets, fanout.Do(ctx, shard.Timeout, numbers, func(ctx context.Context, n int) error {
+		q := &logpb.RecordSets{Reader: s.User, Bytes: wire.MaxRecordsBytes}
+		for _, i := range byShard[n] {
+			q.Sets = append(q.Sets, sets[i])
+		}
+		page, err := shards[n].RecordSets(ctx, q)
+		for j, x := range page.GetSets() {
+			sets[byShard[n][j]] = x
+		}
+		return err
+	})
 }

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -79,22 +77,13 @@ func listThreads(ctx context.Context, s *Session, f *wire.ListThreads) (wire.Ser
 			q.OnlyConvs = append(q.OnlyConvs, conv[:])
 		}
 	}
-	r, shards := &listReader{Session: s, isPartial: true}, s.Region.Shards()
-	found := make([][]*logpb.ThreadView, len(shards))
-	reads, ctx := errgroup.WithContext(ctx)
-	for i, sh := range shards {
-		reads.Go(func() (err error) {
-			if s.lacksShard(i) {
-				return r.skipLost(shard.ErrLost)
-			}
-			found[i], err = followedIn(ctx, sh, q)
-			return r.skipLost(err)
-		})
-	}
-	if err := reads.Wait(); err != nil {
+	r := &listReader{Session: s, isPartial: true}
+	views, err := readShards(ctx, r, func(ctx context.Context, sh shard.Shard) ([]*logpb.ThreadView, error) {
+		return followedIn(ctx, sh, q)
+	})
+	if err != nil {
 		return nil, err
 	}
-	views := slices.Concat(found...)
 	slices.SortFunc(views, func(a, b *logpb.ThreadView) int { return cmp.Compare(b.GetSortKey(), a.GetSortKey()) })
 	response, size := &wire.Threads{Re: f.ID, Incomplete: r.isIncomplete.Load()}, 0
 	for i, v := range views {

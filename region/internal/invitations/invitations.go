@@ -5,11 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
+	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/internal/zones"
 	"github.com/parley-chat/parley/region/peers"
@@ -42,6 +43,9 @@ func New(name string, shards shard.Set, p *peers.Peers, z *zones.Zones, remote R
 	return &Invitations{name: name, shards: shards, peers: p, zones: z, remote: remote}
 }
 
+// listTimeout is how long List waits for a region.
+const listTimeout = 10 * time.Second
+
 // List returns the invitations to a room by the region that stores them, and the regions that did not answer.
 func (in *Invitations) List(
 	ctx context.Context, conv event.Conv,
@@ -50,20 +54,14 @@ func (in *Invitations) List(
 	if all[in.name], err = in.Own(ctx, conv); err != nil {
 		return all, nil, err
 	}
-	var mu sync.Mutex
-	var asking sync.WaitGroup
-	for _, name := range in.peers.Names() {
-		asking.Go(func() {
-			found, err := in.remote.Invite(ctx, name, nil, conv)
-			mu.Lock()
-			defer mu.Unlock()
-			if all[name] = found; err != nil {
-				unreachable = append(unreachable, name)
-			}
-		})
+	list := func(ctx context.Context, name string) ([]*logpb.Invitation, error) {
+		return in.remote.Invite(ctx, name, nil, conv)
 	}
-	asking.Wait()
-	slices.Sort(unreachable)
+	for _, a := range fanout.Each(ctx, listTimeout, in.peers.Names(), list) {
+		if all[a.From] = a.Value; a.Err != nil {
+			unreachable = append(unreachable, a.From)
+		}
+	}
 	return all, unreachable, nil
 }
 
