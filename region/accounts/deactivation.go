@@ -4,12 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -93,6 +91,5 @@ type shardFunc = func(context.Context, shard.Shard) error
 // inOtherShards calls write for all shards but that of a name, in parallel, so that a shard without a leader does not
 // hold up the others. It returns the first error.
 func (a *Accounts) inOtherShards(ctx context.Context, name string, write shardFunc) error {
-	own := event.UserShard(name, len(a.shards))
-	return fanout.Do(ctx, shard.Timeout, slices.Concat(a.shards[:own], a.shards[own+1:]), write)
+	return fanout.Do(ctx, shard.Timeout, a.shards.NotOfUser(name), write)
 }

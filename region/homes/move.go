@@ -1,6 +1,7 @@
 package homes
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/internal/zones"
 	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
@@ -143,7 +145,7 @@ func (m *Moves) moveFrom(
 		if err := m.recordMoveStart(ctx, user); err != nil {
 			return err
 		}
-		if err := m.waitProgress(ctx, newHome, u, report, MoveProgress.isComplete); err != nil {
+		if err := m.waitProgress(ctx, []string{newHome}, u, report, MoveProgress.isComplete); err != nil {
 			return err
 		}
 		if err := m.checkMoveAgain(ctx, u); err != nil {
@@ -164,10 +166,8 @@ func (m *Moves) finishMove(ctx context.Context, u *logpb.UserHome, report func(S
 		return err
 	}
 	report(Announcing)
-	for _, name := range m.peers.Names() {
-		if err := m.waitProgress(ctx, name, u, report, MoveProgress.isComplete); err != nil {
-			return err
-		}
+	if err := m.waitProgress(ctx, m.peers.Names(), u, report, MoveProgress.isComplete); err != nil {
+		return err
 	}
 	report(CleaningUp)
 	if err := m.invitations.MoveAllOf(ctx, u.GetUser()); err != nil {
@@ -191,10 +191,8 @@ func (m *Moves) cancelMove(ctx context.Context, u *logpb.UserHome, report func(S
 	if err != nil {
 		return err
 	}
-	for _, name := range m.peers.Names() {
-		if err := m.waitProgress(ctx, name, u, report, MoveProgress.hasHome); err != nil {
-			return err
-		}
+	if err := m.waitProgress(ctx, m.peers.Names(), u, report, MoveProgress.hasHome); err != nil {
+		return err
 	}
 	report(Done)
 	return nil
@@ -268,26 +266,42 @@ func (m *Moves) recordHome(ctx context.Context, user string, newCommand func() *
 	return nil
 }
 
-// maxUnreportedSilence is the time without an answer from another region after which waitProgress reports that.
-const maxUnreportedSilence = time.Second
+const (
+	// maxUnreportedSilence is the time without an answer from another region after which waitProgress reports that.
+	maxUnreportedSilence = time.Second
+	// progressTimeout is how long waitProgress waits for a region before it asks again.
+	progressTimeout = time.Minute
+)
 
-// waitProgress waits until isEnough returns true for the progress of another region. It retries while that region
-// cannot be reached, and calls report once with the reason.
+// waitProgress waits until isEnough returns true for the progress of some other regions. It retries while one cannot be
+// reached, and calls report once with the reason.
 func (m *Moves) waitProgress(
-	ctx context.Context, name string, u *logpb.UserHome, report func(Stage), isEnough func(MoveProgress) bool,
+	ctx context.Context, pending []string, u *logpb.UserHome, report func(Stage), isEnough func(MoveProgress) bool,
 ) error {
+	ask := func(ctx context.Context, name string) (MoveProgress, error) {
+		return m.remote.MoveProgress(ctx, name, u, nil)
+	}
 	answered, reported := time.Now(), false
-	err := retry.Until(ctx, func() (bool, error) {
-		a, err := m.remote.MoveProgress(ctx, name, u, nil)
+	err := retry.Until(ctx, func() (_ bool, err error) {
+		answers := fanout.Each(ctx, progressTimeout, pending, ask)
+		pending = nil
+		for _, a := range answers {
+			if a.Err != nil || !isEnough(a.Value) {
+				pending, err = append(pending, a.From), cmp.Or(err, a.Err)
+			}
+		}
 		if err == nil {
 			answered = time.Now()
 		} else if !reported && time.Since(answered) > maxUnreportedSilence {
 			reported = true
 			report(Waiting(err))
 		}
-		return err == nil && isEnough(a), err
+		return len(pending) == 0, err
 	})
-	return unfinished(name+" has not caught up with the move yet", err)
+	if err != nil {
+		return unfinished(pending[0]+" has not caught up with the move yet", err)
+	}
+	return nil
 }
 
 // unfinished adds to the error of an interrupted wait what is not done yet, and how to continue. It returns nil if err

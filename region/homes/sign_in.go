@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/signup"
 )
@@ -167,17 +168,18 @@ func (h *Homes) registerHere(ctx context.Context, user string) (string, error) {
 // record of a move. If another region has registered the user too, all settle on the same home.
 func (h *Homes) RegisterForAll(ctx context.Context, u *logpb.UserHome) (home string, err error) {
 	u.Moves = 1
-	first := event.UserShard(u.GetUser(), len(h.shards))
-	for i := range h.shards {
-		result, err := h.shards[(first+i)%len(h.shards)].Execute(ctx, &logpb.Command{RegisterUser: u})
-		if err != nil {
-			return "", fmt.Errorf("record the home of %s: %w", u.GetUser(), shard.RetryIfReserved(err))
-		}
-		if i == 0 && result.Home != u.GetHome() {
-			return result.Home, nil // registered meanwhile
-		}
+	if home, err = h.recordHome(ctx, u); err != nil || home != u.GetHome() {
+		return home, err // registered meanwhile
 	}
-	return u.GetHome(), nil
+	others := h.shards.NotOfUser(u.GetUser())
+	err = fanout.Do(ctx, shard.Timeout, others, func(ctx context.Context, sh shard.Shard) error {
+		_, err := sh.Execute(ctx, &logpb.Command{RegisterUser: u})
+		return err
+	})
+	if err != nil {
+		return "", fmt.Errorf("record the home of %s: %w", u.GetUser(), shard.RetryIfReserved(err))
+	}
+	return home, nil
 }
 
 // AssignHome registers a user for all regions, and returns their home. A registered user keeps their home.

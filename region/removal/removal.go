@@ -9,9 +9,12 @@ import (
 	"sync"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/internal/invitations"
@@ -262,14 +265,14 @@ func (a *attempt) ask(ctx context.Context, name string, q *querypb.RemovalReques
 	return a.own.Remote.Remove(ctx, name, q)
 }
 
-// askAll sends a request to each remaining region.
-func (a *attempt) askAll(ctx context.Context, step querypb.RemovalRequest_Step) error {
-	for _, name := range a.remaining() {
-		if _, err := a.ask(ctx, name, &querypb.RemovalRequest{Step: step}); err != nil {
-			return err
-		}
+// askAll sends a request to some regions in parallel, and returns their replies in the same order.
+func (a *attempt) askAll(
+	ctx context.Context, regions []string, q *querypb.RemovalRequest,
+) ([]*querypb.RemovalReply, error) {
+	ask := func(ctx context.Context, name string) (*querypb.RemovalReply, error) {
+		return a.ask(ctx, name, proto.CloneOf(q))
 	}
-	return nil
+	return fanout.Partial(ctx, removalTimeout+removalWork, regions, ask)
 }
 
 // eachPage sends a request for each page of each shard of some regions, and passes the replies to visit.

@@ -41,11 +41,13 @@ func (a *attempt) check(ctx context.Context) error {
 func (a *attempt) checkRegions(ctx context.Context) error {
 	var reasons []string
 	add := func(format string, args ...any) { reasons = append(reasons, fmt.Sprintf(format, args...)) }
-	for _, name := range a.regions() {
-		s, err := a.ask(ctx, name, &querypb.RemovalRequest{Step: querypb.RemovalRequest_STATUS, Lost: a.IsLost})
-		if err != nil {
-			return err
-		}
+	regions := a.regions()
+	replies, err := a.askAll(ctx, regions, &querypb.RemovalRequest{Step: querypb.RemovalRequest_STATUS, Lost: a.IsLost})
+	if err != nil {
+		return err
+	}
+	for i, name := range regions {
+		s := replies[i]
 		if s.GetVersion() < state.VersionRemoval {
 			add("the upgrade of %s is not finalized: run parley admin finalize-upgrade there", name)
 		}
@@ -135,8 +137,10 @@ func (a *attempt) findUsers(
 
 // unlink makes all regions end their links to the lost region, and waits until they have reconciled with each other.
 func (a *attempt) unlink(ctx context.Context) error {
-	if err := a.askAll(ctx, querypb.RemovalRequest_UNLINK); err != nil {
-		return err
+	for _, name := range a.remaining() { // in turn, so that the first region that still reaches it stops the removal
+		if _, err := a.ask(ctx, name, &querypb.RemovalRequest{Step: querypb.RemovalRequest_UNLINK}); err != nil {
+			return err
+		}
 	}
 	for _, name := range a.remaining() {
 		err := a.wait(ctx, func(ctx context.Context) error {
@@ -157,7 +161,8 @@ func (a *attempt) unlink(ctx context.Context) error {
 // have caused in turn: a region answers a new home with snapshots.
 func (a *attempt) readLogs(ctx context.Context) error {
 	for range 2 {
-		if err := a.askAll(ctx, querypb.RemovalRequest_READ); err != nil {
+		read := &querypb.RemovalRequest{Step: querypb.RemovalRequest_READ}
+		if _, err := a.askAll(ctx, a.remaining(), read); err != nil {
 			return err
 		}
 	}

@@ -1,6 +1,7 @@
 package rooms
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -101,16 +103,8 @@ func (f *finalizer) step(ctx context.Context, now time.Time) error {
 			return err
 		}
 	}
-	isComplete := true
-	for _, region := range f.cfg.Peers.Names() {
-		isConfirmed, err := f.hasConfirmed(ctx, region)
-		if err != nil {
-			return fmt.Errorf("wait for %s to confirm it: %w", region, err)
-		}
-		isComplete = isComplete && isConfirmed
-	}
-	if !isComplete {
-		return nil
+	if isConfirmed, err := f.confirm(ctx); !isConfirmed {
+		return err
 	}
 	confirmed := f.round.rooms
 	f.round = nil
@@ -128,23 +122,39 @@ func (f *finalizer) startRound(ctx context.Context, rooms []*logpb.HiddenRoom) e
 	})
 }
 
-// hasConfirmed reports whether a region has confirmed the current round. A release that can't be asked has.
-func (f *finalizer) hasConfirmed(ctx context.Context, region string) (bool, error) {
-	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
-	defer cancel()
+// confirm reports whether all regions have confirmed the current round.
+func (f *finalizer) confirm(ctx context.Context) (isConfirmed bool, err error) {
+	isConfirmed = true
+	for _, a := range fanout.Each(ctx, confirmTimeout, f.cfg.Peers.Names(), f.askConfirmation) {
+		if a.Err != nil {
+			err = cmp.Or(err, fmt.Errorf("wait for %s to confirm it: %w", a.From, a.Err))
+			continue
+		}
+		f.round.ends[a.From], isConfirmed = a.Value.end, isConfirmed && a.Value.isComplete
+	}
+	return isConfirmed && err == nil, err
+}
+
+// confirmation is how far a region has got with a round.
+type confirmation struct {
+	end        *logpb.LinkPosition // as in round.ends
+	isComplete bool
+}
+
+// askConfirmation returns a region's confirmation of the current round. A release that can't be asked has confirmed.
+func (f *finalizer) askConfirmation(ctx context.Context, region string) (confirmation, error) {
 	read, err := f.shard.LinkPosition(ctx, region)
 	if err != nil {
-		return false, err
+		return confirmation{}, err
 	}
 	end := f.round.ends[region]
 	if end.GetOrigin() == "" || !state.SameLog(end.GetOrigin(), read.GetOrigin()) { // it may have been recovered since
 		end, err = f.cfg.Remote.Confirm(ctx, region, f.number, len(f.cfg.Shards), f.round.upto)
 		if errors.Is(err, shard.ErrUnsupported) {
-			return true, nil
+			return confirmation{isComplete: true}, nil
 		}
-		f.round.ends[region] = end
 	}
-	return state.HasReached(read, end), err
+	return confirmation{end, state.HasReached(read, end)}, err
 }
 
 func (f *finalizer) finalize(ctx context.Context, rooms []*logpb.HiddenRoom) error {

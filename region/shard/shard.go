@@ -2,6 +2,7 @@ package shard
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog"
@@ -35,6 +36,12 @@ func (s Set) Of(conv event.Conv) Shard { return s[conv.Shard(len(s))] }
 
 // OfUser returns the shard that decides a user's home and stores their account.
 func (s Set) OfUser(user string) Shard { return s[event.UserShard(user, len(s))] }
+
+// NotOfUser returns all shards but OfUser.
+func (s Set) NotOfUser(user string) Set {
+	own := event.UserShard(user, len(s))
+	return slices.Concat(s[:own], s[own+1:])
+}
 
 // Client sends commands and queries to the leader of a shard.
 type Client interface {
