@@ -25,6 +25,9 @@ type addressRotation struct {
 	conn        net.Conn // the latest connection, or nil
 	connectedAt time.Time
 	unreachable bool // no address answers
+	// reachable ends when unreachable is next set. It is nil until a request needs it.
+	reachable    context.Context //nolint:containedctx // a lifetime
+	endReachable context.CancelFunc
 }
 
 // Listen implements transport.Network. It is not supported.
@@ -100,7 +103,20 @@ func (r *addressRotation) setConnected(conn net.Conn, address string) {
 func (r *addressRotation) setUnreachable() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.unreachable = true
+	if r.unreachable = true; r.reachable != nil {
+		r.endReachable()
+		r.reachable = nil
+	}
+}
+
+// untilUnreachable returns a context that ends when an attempt to connect next finds that no address answers.
+func (r *addressRotation) untilUnreachable() context.Context {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.reachable == nil {
+		r.reachable, r.endReachable = context.WithCancel(context.Background())
+	}
+	return r.reachable
 }
 
 // isUnreachable reports whether no address has answered since the last connection ended.

@@ -26,6 +26,8 @@ func (s *Service) FindBindings(ctx context.Context, q *logpb.BindingsQuery) (*lo
 	if err := s.ready(); err != nil {
 		return nil, err
 	}
+	ctx, cancel := s.boundLookup(ctx)
+	defer cancel()
 	found, err := s.region.Bindings.Select(ctx, q)
 	return &logpb.Bindings{Bindings: found}, toStatus(err)
 }

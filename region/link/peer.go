@@ -239,9 +239,21 @@ func (p *peer) waitUntil(ctx context.Context, holds func() bool) error {
 	}
 }
 
-// whileReachable returns a context for a request to the region, which ends with the link at the latest. If the region
-// cannot be reached, it returns an error at once.
+// whileReachable is whileLinked for a request on the route's connection. Its context also ends when the region turns
+// out to be unreachable: gRPC would keep the request waiting for a new connection.
 func (p *peer) whileReachable(ctx context.Context) (context.Context, context.CancelFunc, error) {
+	reachable := p.conn.route().addresses.untilUnreachable() // before the check, so that no change is missed
+	ctx, cancel, err := p.whileLinked(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	stop := context.AfterFunc(reachable, cancel)
+	return ctx, func() { stop(); cancel() }, nil
+}
+
+// whileLinked returns a context for a request to the region, which ends with the link at the latest. If the region
+// cannot be reached, it returns an error at once.
+func (p *peer) whileLinked(ctx context.Context) (context.Context, context.CancelFunc, error) {
 	if p.conn.isUnreachable() {
 		return nil, nil, fmt.Errorf("%w: region %s is unreachable", shard.ErrUnavailable, p.name)
 	}

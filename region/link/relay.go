@@ -115,7 +115,7 @@ func (l *Links) Relay(ctx context.Context, home string, entryPoint EntryPoint, h
 }
 
 func (p *peer) relay(clientCtx context.Context, entryPoint *linkpb.EntryPoint, hello []byte) (*Relay, error) {
-	ctx, cancel, err := p.whileReachable(clientCtx)
+	ctx, cancel, err := p.whileLinked(clientCtx)
 	if err != nil {
 		return nil, err
 	}

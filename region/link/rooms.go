@@ -28,6 +28,8 @@ func (s *Service) ListRooms(ctx context.Context, q *logpb.RoomsQuery) (*logpb.Li
 	if err := s.ready(); err != nil {
 		return nil, err
 	}
+	ctx, cancel := s.boundLookup(ctx)
+	defer cancel()
 	return s.region.Rooms.ListHere(ctx, q), nil
 }
 

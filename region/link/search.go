@@ -37,6 +37,8 @@ func (s *Service) Search(ctx context.Context, x *querypb.SearchQuery) (*querypb.
 	if err != nil || len(q.Convs) == 0 {
 		return nil, status.Errorf(codes.InvalidArgument, "want the conversations to search: %v", err)
 	}
+	ctx, cancel := s.boundLookup(ctx)
+	defer cancel()
 	result, err := s.region.History.Search(ctx, q)
 	if err != nil {
 		return nil, toStatus(err)

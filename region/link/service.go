@@ -71,6 +71,18 @@ func (s *Service) ready() error {
 	}
 }
 
+// cutOffTimeout is how long a lookup may take on a node that is cut off: enough for the shards that it still reaches.
+const cutOffTimeout = 40 * time.Millisecond
+
+// boundLookup returns the context for a read that another region's user waits for. A node that already knows that it
+// can't reach a leader doesn't wait for an election.
+func (s *Service) boundLookup(ctx context.Context) (context.Context, context.CancelFunc) {
+	if s.IsCutOff != nil && s.IsCutOff() {
+		return context.WithTimeout(ctx, cutOffTimeout)
+	}
+	return ctx, func() {}
+}
+
 // Read implements the gRPC service. It streams the rows of a shard to another region.
 func (s *Service) Read(q *linkpb.ReadRequest, stream grpc.ServerStreamingServer[linkpb.Rows]) error {
 	if err := s.ready(); err != nil {
@@ -220,6 +232,8 @@ func (s *Service) Home(ctx context.Context, q *linkpb.HomeRequest) (*linkpb.Home
 		home, err := s.region.Homes.AssignHome(ctx, q.GetUser(), q.GetAssign())
 		return &linkpb.HomeReply{Home: home}, toStatus(err)
 	}
+	ctx, cancel := s.boundLookup(ctx)
+	defer cancel()
 	home, err := s.region.UserShard(q.GetUser()).Home(ctx, q.GetUser())
 	return &linkpb.HomeReply{Home: home}, toStatus(err)
 }
