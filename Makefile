@@ -137,6 +137,10 @@ check-races: ## run the scenarios and the simulation's fixed cases with the race
 	GOFLAGS='$(GOFLAGS) $(QUICK_BUILD)' GOGC=400 .ci/in-memory go test -race -vet=off -count=1 -timeout 30m \
 	  ./cmd/internal/scenarios ./cmd/internal/simulation
 
+.PHONY: check-round-trips
+check-round-trips: ## count the round trips of a first sign-in, a directory page and a search with 32 regions
+	$(SLOW) check-round-trips
+
 .PHONY: check-simulation
 check-simulation: ## run the simulation's scenarios that need PostgreSQL, and a few fixed seeds with it
 	$(SLOW) check-simulation
