@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"strconv"
 	"strings"
 	"time"
 
@@ -39,6 +40,7 @@ The first node of each region comes first: us-east has port 8080, eu-west 8081 a
 Gossip uses free ports. If a port is in use, choose another --port, or use --port 0 to pick free ones.`,
 		Example: `  parley dev
   parley dev --regions us-east,eu-west --nodes 1 --wan 40ms
+  parley dev --regions 32 --nodes 1
   parley dev --data ~/parley               # keep the data for the next run
   parley admin wan --from us-east --to eu-west --cut`,
 		Args: cobra.NoArgs,
@@ -66,8 +68,7 @@ Gossip uses free ports. If a port is in use, choose another --port, or use --por
 		},
 	}
 	f := c.Flags()
-	f.StringSliceVar(&cfg.Regions, "regions", []string{"us-east", "eu-west", "ap-south"},
-		"comma-separated region names")
+	f.StringSliceVar(&cfg.Regions, "regions", dev.RegionNames(3), "comma-separated region names, or a number of regions")
 	f.IntVar(&cfg.Nodes, "nodes", 3, "nodes per region, all voters: 1, 3 or 5; applies only to new data")
 	f.IntVar(&cfg.Port, "port", dev.DefaultPort, "client port of the first node; 0 picks free ports")
 	f.StringVar(&delays, "wan", "true",
@@ -85,8 +86,14 @@ Gossip uses free ports. If a port is in use, choose another --port, or use --por
 	return c
 }
 
-// checkDevFlags validates the flags, and trims the region names.
+// checkDevFlags validates the flags, and leaves the names of the regions in cfg.
 func checkDevFlags(cfg *dev.Config) error {
+	if count, err := strconv.Atoi(strings.TrimSpace(strings.Join(cfg.Regions, ","))); err == nil {
+		if count < 1 || count > dev.MaxRegions {
+			return usagef("--regions %d: want 1 to %d", count, dev.MaxRegions)
+		}
+		cfg.Regions = dev.RegionNames(count)
+	}
 	seen := map[string]bool{}
 	for i, name := range cfg.Regions {
 		name = strings.TrimSpace(name)
@@ -145,7 +152,7 @@ func printDeployment(cmd *cobra.Command, d *dev.Deployment) error {
 	}
 	text.WriteString(":\n\n")
 	for _, r := range d.Regions {
-		fmt.Fprintf(&text, "  %-12s %s\n", r.Name, r.Nodes[0].URL)
+		fmt.Fprintf(&text, "  %-14s %s\n", r.Name, r.Nodes[0].URL)
 	}
 	text.WriteString("\nOpen each link in its own browser window:\n\n")
 	for i, r := range d.Regions {

@@ -8,8 +8,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/cmd/internal/dev"
 	"github.com/parley-chat/parley/cmd/parley/parleytest"
 	"github.com/parley-chat/parley/region/transport"
+	"github.com/parley-chat/parley/region/transport/wan"
 )
 
 func TestDevNamesThePortThatIsInUse(t *testing.T) {
@@ -32,6 +34,17 @@ func TestDevNamesThePortThatIsInUse(t *testing.T) {
 }
 
 // The ranges follow from the defaults of the flags, and from the offsets that TestDevNamesThePortThatIsInUse shows.
+func TestDevTakesANumberOfRegions(t *testing.T) {
+	cfg := dev.Config{Regions: []string{"32"}, Nodes: 1, Shards: 1}
+	require.NoError(t, checkDevFlags(&cfg))
+	require.Len(t, cfg.Regions, 32)
+	_, err := wan.Load("true", cfg.Regions)
+	require.NoError(t, err)
+
+	cfg.Regions = []string{"33"}
+	require.ErrorContains(t, checkDevFlags(&cfg), "--regions 33: want 1 to 32")
+}
+
 func TestDevHelpListsItsPorts(t *testing.T) {
 	flags := newDev().Flags()
 	first, portErr := flags.GetInt("port")

@@ -20,10 +20,29 @@ import (
 var users = [...]string{
 	"alice", "bob", "carol", "dave", "erin", "frank", "grace", "heidi",
 	"ivan", "judy", "mallory", "niaj", "olivia", "peggy", "rupert", "sybil",
+	"trent", "uma", "victor", "wendy", "xavier", "yara", "zane", "amir",
+	"bianca", "chen", "dara", "emil", "farah", "goran", "hana", "ines",
 }
 
 // MaxRegions is the largest number of regions in a deployment.
 const MaxRegions = len(users)
+
+// places are the regions of config/rtt.yaml, in an order that spreads the first few over the world.
+var places = [...]string{
+	"us-east", "eu-west", "ap-south", "us-west", "ap-northeast", "sa-east", "eu-central", "au-southeast",
+	"af-south", "ap-southeast", "me-south", "ca-central", "eu-north", "ap-east", "us-central", "eu-south",
+}
+
+// RegionNames returns the names of up to MaxRegions regions, whose distances config/rtt.yaml has.
+func RegionNames(count int) []string {
+	names := make([]string, count)
+	for i := range names {
+		if names[i] = places[i%len(places)]; i >= len(places) {
+			names[i] += wan.TwinSuffix
+		}
+	}
+	return names
+}
 
 // DefaultPort is the Config.Port at which other commands look for a node by default.
 const DefaultPort = 8080

@@ -53,15 +53,36 @@ func parse(data []byte, regions []string) (map[routeKey]time.Duration, error) {
 			known[a], known[b] = true, true
 		}
 	}
+	return delaysBetween(regions, oneWay, known)
+}
+
+// TwinSuffix names a second region in the place of one that a file lists: us-east-b is next to us-east.
+const TwinSuffix = "-b"
+
+// twinDelay is the one-way delay between two regions in the same place.
+const twinDelay = time.Millisecond
+
+// delaysBetween returns the delays between regions, given those between the known regions of a file.
+func delaysBetween(
+	regions []string, listed map[routeKey]time.Duration, known map[string]bool,
+) (map[routeKey]time.Duration, error) {
+	place := make(map[string]string)
 	for _, region := range regions {
-		if !known[region] {
-			return nil, fmt.Errorf("unknown region %q: want one of %s", region, strings.Join(slices.Sorted(maps.Keys(known)), ", "))
+		if place[region] = region; !known[region] {
+			place[region] = strings.TrimSuffix(region, TwinSuffix)
+		}
+		if !known[place[region]] {
+			names := strings.Join(slices.Sorted(maps.Keys(known)), ", ")
+			return nil, fmt.Errorf("unknown region %q: want one of %s", region, names)
 		}
 	}
+	oneWay := uniform(twinDelay, regions)
 	for _, from := range regions {
 		for _, to := range regions {
-			if _, ok := oneWay[routeKey{from, to}]; !ok && from != to {
-				return nil, fmt.Errorf("rtt_ms.%s.%s is missing", from, to)
+			if delay, ok := listed[routeKey{place[from], place[to]}]; ok {
+				oneWay[routeKey{from, to}] = delay
+			} else if place[from] != place[to] {
+				return nil, fmt.Errorf("rtt_ms.%s.%s is missing", place[from], place[to])
 			}
 		}
 	}

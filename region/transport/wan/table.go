@@ -18,7 +18,7 @@ type routeKey struct{ from, to string }
 // Table contains the one-way delays between regions. It is immutable.
 type Table struct {
 	regions []string
-	oneWay  map[routeKey]time.Duration // may contain further regions of the file
+	oneWay  map[routeKey]time.Duration
 }
 
 // OneWay returns the delay from one region to another, which is half of a round trip.

@@ -43,6 +43,18 @@ func TestTheBuiltInTableIsWhole(t *testing.T) {
 	require.NoError(t, err)
 }
 
+func TestATwinIsNextToItsRegion(t *testing.T) {
+	table, err := wan.Load("true", []string{us, us + "-b", eu + "-b"})
+	require.NoError(t, err)
+	require.Equal(t, time.Millisecond, table.OneWay(us+"-b", us))
+	require.Equal(t, 35*time.Millisecond, table.OneWay(us, eu+"-b"))
+	require.Equal(t, 35*time.Millisecond, table.OneWay(eu+"-b", us+"-b"))
+
+	table, err = wan.Load(write(t, "rtt_ms: { us-east: { us-east-b: 20 } }"), []string{us, us + "-b"})
+	require.NoError(t, err)
+	require.Equal(t, 10*time.Millisecond, table.OneWay(us, us+"-b"), "unless the file lists it")
+}
+
 func TestFilesAreReadAsEditorsSaveThem(t *testing.T) {
 	plain := "# Zürich\nrtt_ms:\n  # by hand\n  us-east:\n    eu-west: 70\n\n  # more\n  ap-south: { us-east: 186, eu-west: 120 }\n"
 	coded := func(text string, low, high int) string {
