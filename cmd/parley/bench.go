@@ -107,6 +107,9 @@ func addLoadFlags(f *pflag.FlagSet, cfg *workload.Config) {
 	default:
 		f.Float64Var(&cfg.Rate, "rate", cfg.Rate, "new connections per second")
 	}
+	if cfg.Name == "regions" {
+		f.IntVar(&cfg.Span, "span", 0, "regions that each room has members in (default: as many as possible)")
+	}
 	if cfg.Payload > 0 {
 		f.IntVar(&cfg.Payload, "payload", cfg.Payload, "bytes per message")
 	}
@@ -131,6 +134,10 @@ func addNodeFlags(f *pflag.FlagSet, cfg *workload.Config) {
 	switch cfg.Name {
 	case "regions":
 		f.StringVar(&cfg.WAN, "wan", "40ms", "without --url: one-way delay between the regions")
+		f.IntVar(&cfg.Regions, "regions", 3, "without --url: number of regions to start, with one node each")
+		f.IntVar(&cfg.Shards, "shards", 1, "without --url: the nodes' log.shards")
+		f.DurationVar(&cfg.Idle, "idle", 0,
+			"without --url: how long to measure the idle regions first, to report the CPU time per message without theirs")
 		return
 	case "storm":
 		f.BoolVar(&cfg.Kill, "kill", false,

@@ -61,6 +61,7 @@ func TestCommand(t *testing.T) {
 		{"rooms --members 3" + messages, 60, 180, 0},
 		{"fanout --nodes 3 --search=false" + messages, 60, 360, 0},
 		{"regions --wan 1ms --members 3" + messages, 60, 180, 9},
+		{"regions --wan 1ms --regions 5 --span 2 --members 2" + messages, 60, 120, 10},
 		{"resume --resumes 20 --members 3" + messages, 6, 180, 0},
 		{"overload --queue-delay 0 --members 3" + messages, 60, 180, 0},
 		{"connect --connections 6 --watch 2", 6, 0, 0},

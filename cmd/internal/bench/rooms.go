@@ -23,6 +23,7 @@ type Rooms struct {
 	Duration    time.Duration // of sending
 	Payload     int           // size of a text in bytes
 	Regions     []string      // the region of each endpoint; nil if there is only one region
+	Span        int           // how many of those each room has members in; 0 for as many as possible
 	// Quiet is the time without any arrival after which missing messages count as lost; 0 means 30 s.
 	Quiet time.Duration
 	// Progress is called each second with the figures of the previous one, and at the end. It may be nil.
@@ -121,7 +122,15 @@ type roomsRun struct {
 }
 
 // region returns the number of the region of a connection.
-func (r *roomsRun) region(conn int) int { return conn % r.regions }
+func (r *roomsRun) region(conn int) int { return r.endpoint(conn) % r.regions }
+
+// endpoint returns the number of a connection's endpoint. With Span, each room begins in the next region.
+func (r *roomsRun) endpoint(conn int) int {
+	if r.Span == 0 {
+		return conn
+	}
+	return conn/r.Members + conn%r.Members%r.Span
+}
 
 // sender returns the connection that sends message i. Rooms and their members take turns.
 func (r *roomsRun) sender(i int) int {
@@ -140,7 +149,7 @@ func (r *roomsRun) connect(ctx context.Context, service Service) error {
 		r.receivers[i] = newReceiver(r.Members, r.regions)
 		connecting.Go(func() (err error) {
 			receive := func(text []byte) { r.receive(i, text) }
-			r.conns[i], err = service.Connect(ctx, i, fmt.Sprintf("bench-%d", i), receive, func(err error) { r.fail(err) })
+			r.conns[i], err = service.Connect(ctx, r.endpoint(i), fmt.Sprintf("bench-%d", i), receive, func(err error) { r.fail(err) })
 			return err
 		})
 	}
@@ -281,7 +290,9 @@ func (r *roomsRun) result() *Result {
 		res.Refused = r.Refused()
 	}
 	for i, l := range r.pairs {
-		res.Pairs = append(res.Pairs, Pair{From: r.Regions[i/r.regions], To: r.Regions[i%r.regions], Latency: l.Total()})
+		if total := l.Total(); total.Count > 0 {
+			res.Pairs = append(res.Pairs, Pair{From: r.Regions[i/r.regions], To: r.Regions[i%r.regions], Latency: total})
+		}
 	}
 	return res
 }

@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -34,7 +35,7 @@ type localNodes struct {
 	running    []*exec.Cmd
 }
 
-// startNodes starts the nodes of one region, each as a process. With a delay between regions, it starts three regions
+// startNodes starts the nodes of one region, each as a process. With a delay between regions, it starts all regions
 // in one process instead.
 func startNodes(ctx context.Context, cfg *Config) (b *localNodes, err error) {
 	b = &localNodes{}
@@ -51,7 +52,7 @@ func startNodes(ctx context.Context, cfg *Config) (b *localNodes, err error) {
 		return b, err
 	}
 	if cfg.WAN != "" {
-		err := b.startRegions(ctx, cfg.WAN)
+		err := b.startRegions(ctx, cfg)
 		return b, err
 	}
 	names := make([]string, cfg.Nodes)
@@ -89,10 +90,11 @@ func startNodes(ctx context.Context, cfg *Config) (b *localNodes, err error) {
 	return b, waitForBalance(ctx, first)
 }
 
-// startRegions starts three regions with a delay between them.
-func (b *localNodes) startRegions(ctx context.Context, wan string) error {
+// startRegions starts regions with a delay between them.
+func (b *localNodes) startRegions(ctx context.Context, cfg *Config) error {
 	file := filepath.Join(b.dir, "ready")
-	p, err := startProcess(ctx, "dev", "--nodes", "1", "--port", "0", "--wan", wan,
+	p, err := startProcess(ctx, "dev", "--nodes", "1", "--port", "0", "--wan", cfg.WAN,
+		"--regions", strconv.Itoa(cfg.Regions), "--shards", strconv.Itoa(cfg.Shards),
 		"--data", filepath.Join(b.dir, "data"), "--ready-file", file)
 	if err != nil {
 		return err

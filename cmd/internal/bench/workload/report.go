@@ -1,10 +1,12 @@
 package workload
 
 import (
+	"cmp"
 	_ "embed" // report.html
 	"fmt"
 	"html/template"
 	"io"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
@@ -36,7 +38,13 @@ type ServerUsage struct {
 	// Both are missing if the nodes share a process.
 	BusiestCPUSeconds float64 `json:"busiest_cpu_seconds,omitempty"`
 	BusiestDiskBytes  int64   `json:"busiest_disk_bytes,omitempty"`
+	// The cost of a region without clients, and what a message adds to that of all regions. Both need Config.Idle.
+	IdleCoresPerRegion  float64 `json:"idle_cores_per_region,omitempty"`
+	CPUMicrosPerMessage float64 `json:"cpu_us_per_message,omitempty"`
 }
+
+// maxPairRows is how many pairs of regions the table has. With more, it shows the slowest.
+const maxPairRows = 16
 
 // WriteTable writes the report as text.
 func (r *Report) WriteTable(out io.Writer) error {
@@ -47,7 +55,12 @@ func (r *Report) WriteTable(out io.Writer) error {
 			name, q.Count, q.P50, q.P90, q.P99, q.P999, q.Max)
 	}
 	row(r.Workload, r.Latency)
-	for _, p := range r.Pairs {
+	pairs := r.Pairs
+	if len(pairs) > maxPairRows {
+		slowerFirst := func(a, b bench.Pair) int { return cmp.Compare(b.Latency.P99, a.Latency.P99) }
+		pairs = slices.SortedStableFunc(slices.Values(pairs), slowerFirst)[:maxPairRows]
+	}
+	for _, p := range pairs {
 		row(p.From+" to "+p.To, p.Latency)
 	}
 	if r.Event != nil {
@@ -59,6 +72,9 @@ func (r *Report) WriteTable(out io.Writer) error {
 	}
 	if err := w.Flush(); err != nil {
 		return err
+	}
+	if len(pairs) < len(r.Pairs) {
+		fmt.Fprintf(out, "\nThese are the slowest %d of %d pairs of regions. --json has all.\n", len(pairs), len(r.Pairs))
 	}
 	if r.Event != nil {
 		fmt.Fprintf(out, "\nJoin events: %d\n", r.Event.JoinEvents)
@@ -78,6 +94,10 @@ func (r *Report) WriteTable(out io.Writer) error {
 			fmt.Fprintf(out, "; %.1f KiB per connection", float64(s.BytesPerConnection)/1024)
 		}
 		fmt.Fprintln(out)
+		if s.IdleCoresPerRegion > 0 {
+			fmt.Fprintf(out, "An idle region: %.2f%% of a core. A message adds %.0f µs of CPU time, in all regions\n",
+				100*s.IdleCoresPerRegion, s.CPUMicrosPerMessage)
+		}
 		if r.Nodes > 1 {
 			fmt.Fprintf(out, "Busiest node: %.1f s of CPU time, %d MB of disk\n",
 				s.BusiestCPUSeconds, s.BusiestDiskBytes>>20)

@@ -1,6 +1,9 @@
 package workload
 
 import (
+	"context"
+	"fmt"
+	"io"
 	"io/fs"
 	"path/filepath"
 	"syscall"
@@ -9,6 +12,7 @@ import (
 	"github.com/prometheus/procfs"
 
 	"github.com/parley-chat/parley/cmd/internal/bench"
+	"github.com/parley-chat/parley/region/retry"
 )
 
 // processes are the processes of a service on this machine.
@@ -18,6 +22,8 @@ type processes struct {
 	idle     usage    // before the first client
 	began    usage    // after the preparation of the load
 	measured usage    // at the end of the load
+
+	idleCores float64 // without clients; 0 if that was not measured
 }
 
 // usage is the resource usage of some processes.
@@ -71,6 +77,31 @@ func diskUsage(dir string) (bytes int64) {
 	return bytes
 }
 
+// startTime is how long nodes get to finish their start before their idle cost is measured. It includes the time
+// after which links count as quiet.
+const startTime = 20 * time.Second
+
+// measureIdle records the resource usage before the first client. Unless d is 0, it first measures the CPU time for
+// that long.
+func (p *processes) measureIdle(ctx context.Context, d time.Duration, progress io.Writer) (err error) {
+	var before usage
+	if d > 0 {
+		fmt.Fprintf(progress, "measuring the idle nodes for %s, after %s\n", d, startTime)
+		retry.Sleep(ctx, startTime)
+		if before, err = p.usage(); err != nil {
+			return err
+		}
+		retry.Sleep(ctx, d)
+	}
+	if p.idle, err = p.usage(); err != nil {
+		return err
+	}
+	for i := range before.cpu {
+		p.idleCores += float64(p.idle.cpu[i]-before.cpu[i]) / float64(p.idle.at.Sub(before.at))
+	}
+	return ctx.Err()
+}
+
 // begin records the resource usage when the load is prepared.
 func (p *processes) begin() { p.began, _ = p.usage() } // the load reports a process that has ended
 
@@ -87,11 +118,16 @@ func (p *processes) report(cfg *Config, result *bench.Result) *ServerUsage {
 		used := (p.measured.cpu[i] - p.began.cpu[i]).Seconds()
 		cpu, busiest = cpu+used, max(busiest, used)
 	}
+	seconds := p.measured.at.Sub(p.began.at).Seconds()
 	s := &ServerUsage{
 		CPUSeconds:        cpu,
-		Cores:             cpu / p.measured.at.Sub(p.began.at).Seconds(),
+		Cores:             cpu / seconds,
 		ResidentBytes:     p.measured.resident,
 		PeakResidentBytes: p.measured.peak,
+	}
+	if cfg.Idle > 0 {
+		s.IdleCoresPerRegion = p.idleCores / float64(cfg.Regions)
+		s.CPUMicrosPerMessage = (cpu - p.idleCores*seconds) * 1e6 / float64(result.Sent)
 	}
 	if p.dataDirs != nil {
 		s.BusiestCPUSeconds, s.BusiestDiskBytes = busiest, p.measured.disk

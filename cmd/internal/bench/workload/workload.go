@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/cmd/internal/bench"
+	"github.com/parley-chat/parley/cmd/internal/dev"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/wire"
@@ -23,6 +25,7 @@ type Config struct {
 	Duration    time.Duration
 	Connections int
 	Members     int // per room; 0 for a workload without messages
+	Span        int // regions per room; 0 for as many as possible
 	Payload     int // bytes per message
 	Watch       int // users whose presence each client watches
 
@@ -34,11 +37,13 @@ type Config struct {
 	Nodes      int
 	Shards     int    // log.shards
 	Replicas   int    // log.replicas
-	WAN        string // the delay between three regions; "" for a single region
+	WAN        string // the delay between regions; "" for a single region
+	Regions    int    // with WAN
 	Search     bool
 	Kill       bool          // in a storm, the node that has all clients fails
 	Reconnects int           // limits.reconnects_per_second; 0 means no limit
 	QueueDelay time.Duration // limits.queue_delay
+	Idle       time.Duration // how long to measure the nodes before the first client; 0 for not at all
 }
 
 // loads are the workloads, by name.
@@ -67,7 +72,13 @@ func (c *Config) Check() error {
 		return fmt.Errorf("--nodes %d: want at least %d with --replicas %[2]d", c.Nodes, c.Replicas)
 	case c.Replicas == 0 && c.Name != "regions" && c.Nodes != 1 && c.Nodes != 3 && c.Nodes != 5:
 		return fmt.Errorf("--nodes %d: want 1, 3 or 5, or any number from 3 up with --replicas 3", c.Nodes)
-	case c.Name != "regions" && (c.Shards < 1 || c.Shards > config.MaxShards):
+	case c.Name == "regions" && (c.Regions < 1 || c.Regions > dev.MaxRegions):
+		return fmt.Errorf("--regions %d: want 1 to %d", c.Regions, dev.MaxRegions)
+	case c.Span < 0 || c.Span > min(c.Members, cmp.Or(len(c.URLs), c.Regions)):
+		return fmt.Errorf("--span %d: want at most the number of regions, and of a room's members", c.Span)
+	case c.Idle < 0 || c.Idle > 0 && len(c.URLs) > 0:
+		return fmt.Errorf("--idle %s: want a positive duration, and no --url", c.Idle)
+	case c.Shards < 1 || c.Shards > config.MaxShards:
 		return fmt.Errorf("--shards %d: want 1 to %d", c.Shards, config.MaxShards)
 	case c.Kill && (c.Nodes != 3 || len(c.URLs) > 0):
 		return errors.New("--kill requires --nodes 3 and no --url: the command kills only nodes that it started")
@@ -87,6 +98,7 @@ func (c *Config) roomsLoad() *bench.Rooms {
 	return &bench.Rooms{
 		Connections: c.Connections,
 		Members:     c.Members,
+		Span:        c.Span,
 		Rate:        c.Rate,
 		Duration:    c.Duration,
 		Payload:     c.Payload,
@@ -130,7 +142,7 @@ func Run(ctx context.Context, cfg Config, progress io.Writer) (_ *Report, err er
 	r.service = &bench.Parley{URLs: r.URLs, Token: func(user string) (string, error) {
 		return auth.Issue(auth.Key{Secret: secret}, user, "", time.Now().Add(24*time.Hour))
 	}}
-	if r.servers.idle, err = r.servers.usage(); err != nil {
+	if err := r.servers.measureIdle(ctx, cfg.Idle, progress); err != nil {
 		return nil, err
 	}
 	result, err := loads[cfg.Name](r, ctx)
