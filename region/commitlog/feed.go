@@ -15,6 +15,9 @@ const (
 	batchRows = 512
 	// heartbeatInterval is the maximum time between two results of Next.
 	heartbeatInterval = time.Second
+	// skippedInterval is how often another region learns how far its feed has got, while no row concerns it. The region
+	// writes each new position to its log.
+	skippedInterval = time.Minute
 	// MaxCompleteViews is the number of conversations in a UserConversations that have all fields.
 	MaxCompleteViews = 200
 )
@@ -26,9 +29,12 @@ type Feed struct {
 	shard     *Shard
 	region    string        // the region that reads, or "" for all rows
 	clients   *clientFilter // of the node that reads; nil for all rows
-	after     uint64
+	after     uint64        // the last row examined
 	wake      chan struct{} // has room for one signal
 	heartbeat *time.Timer   // of the running call of Next; reused
+
+	reported   uint64    // the Upto of the latest batch, in a feed for a region
+	reportedAt time.Time // when that last changed
 
 	conversations conversationQueue
 }
@@ -36,7 +42,8 @@ type Feed struct {
 // Batch is the result of one step of a feed.
 type Batch struct {
 	Rows []*state.Row
-	// Upto is the last row examined. No later batch has a row up to it.
+	// Upto is the last row examined. No later batch has a row up to it. In a feed for another region, it may stay
+	// behind for a minute, but not behind LeaderView.LastRowFor.
 	Upto uint64
 	// Conversations has the results of RequestConversations. They describe the state right after row Upto.
 	Conversations []UserConversations
@@ -62,12 +69,23 @@ func (l *Leader) Feed(after uint64, region string) (*Feed, error) {
 		return nil, state.ErrCompacted
 	}
 	f := &Feed{leader: l, shard: s, region: region, after: after, wake: make(chan struct{}, 1)}
+	f.reported, f.reportedAt = after, time.Now()
 	s.tail.follow(f)
 	return f, nil
 }
 
 // LastRow returns the number of the last row.
 func (l LeaderView) LastRow() uint64 { return l.shard.tail.lastRow() }
+
+// LastRowFor returns the last row that concerns another region, which has caught up once its position has reached that.
+// Later rows are chat among others. For "", it returns the last row, which all regions then reach.
+func (l LeaderView) LastRowFor(region string) (uint64, error) {
+	meta, err := l.Meta()
+	if region == "" || meta.GetRows() > l.LastRow() { // the tail may lag behind the state
+		l.shard.tail.concernAll(meta.GetRows())
+	}
+	return l.shard.tail.lastFor(region), err
+}
 
 // Close ends the feed.
 func (f *Feed) Close() {
@@ -88,6 +106,13 @@ func (f *Feed) Next(ctx context.Context) (Batch, error) {
 	b, err := f.next(ctx)
 	if err == nil && f.clients != nil {
 		f.clients.finishBatch(b)
+	}
+	if err == nil && f.region != "" && b.Upto > f.reported {
+		isDue := len(b.Rows) > 0 || f.shard.tail.lastFor(f.region) > f.reported
+		if isDue || time.Since(f.reportedAt) >= skippedInterval {
+			f.reported, f.reportedAt = b.Upto, time.Now()
+		}
+		b.Upto = f.reported
 	}
 	return b, err
 }
@@ -133,6 +158,9 @@ func (f *Feed) poll() (Batch, error) {
 		if len(results) > 0 {
 			return f.nextWithConversations(results)
 		}
+	}
+	if f.region != "" {
+		f.after = f.shard.tail.skip(f.region, f.after)
 	}
 	rows, inMemory := f.shard.tail.rowsAfter(f.after, batchRows)
 	if !inMemory {

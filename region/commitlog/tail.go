@@ -15,6 +15,9 @@ const (
 )
 
 // tail caches the latest rows of a shard, and wakes feeds when there are more.
+//
+// A row concerns another region unless it is chat for others (state.Row.IsChat). That region's feed wakes up only for
+// rows that concern it, so the cost of a message doesn't grow with the number of regions.
 type tail struct {
 	mu      sync.Mutex
 	err     error // the error that stopped the state, or nil
@@ -22,16 +25,23 @@ type tail struct {
 	rows    []*state.Row // ends with row number last
 	bytes   int          // of memory
 	readers map[*Feed]struct{}
+
+	lastForAll uint64            // no later row concerns all regions
+	lastChat   map[string]uint64 // by region: the last row of chat for it
+	woken      uint64            // the last row for which feeds were woken
 }
 
-func newTail(last uint64) *tail { return &tail{last: last, readers: make(map[*Feed]struct{})} }
+func newTail(last uint64) *tail {
+	return &tail{last: last, lastForAll: last, readers: make(map[*Feed]struct{}), lastChat: make(map[string]uint64)}
+}
 
 // reset clears the cache and continues after a row, when the state was replaced.
 func (t *tail) reset(last uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.last, t.rows, t.bytes = last, nil, 0
-	t.wakeLocked()
+	t.last, t.lastForAll, t.rows, t.bytes = last, last, nil, 0
+	clear(t.lastChat)
+	t.wakeAllLocked()
 }
 
 // add caches rows. The caller wakes the feeds afterward.
@@ -43,6 +53,13 @@ func (t *tail) add(rows []*state.Row) {
 	defer t.mu.Unlock()
 	for _, r := range rows {
 		t.bytes += memoryOf(r)
+		if !r.IsChat() {
+			t.lastForAll = max(t.lastForAll, r.N)
+			continue
+		}
+		for _, region := range r.Destinations {
+			t.lastChat[region] = r.N
+		}
 	}
 	t.rows = append(t.rows, rows...)
 	t.last = rows[len(rows)-1].N
@@ -55,18 +72,50 @@ func (t *tail) add(rows []*state.Row) {
 	t.rows = t.rows[drop:]
 }
 
-// wake makes all feeds look for rows.
+// wake wakes the feeds that the new rows concern.
 func (t *tail) wake() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.wakeLocked()
+	for f := range t.readers {
+		if f.region == "" || t.lastForLocked(f.region) > t.woken {
+			f.signal()
+		}
+	}
+	t.woken = t.last
+}
+
+func (t *tail) lastForLocked(region string) uint64 { return max(t.lastForAll, t.lastChat[region]) }
+
+// lastFor returns the last row that concerns a region.
+func (t *tail) lastFor(region string) uint64 {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.lastForLocked(region)
+}
+
+// concernAll makes a row concern all regions, even if it is not added yet.
+func (t *tail) concernAll(row uint64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.lastForAll = max(t.lastForAll, row)
+}
+
+// skip returns the position from which a region's feed must read: the last row, if none after its own position concerns
+// the region.
+func (t *tail) skip(region string, after uint64) uint64 {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.lastForLocked(region) > after {
+		return after
+	}
+	return max(after, t.last)
 }
 
 func (t *tail) fail(err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.err = err
-	t.wakeLocked()
+	t.wakeAllLocked()
 }
 
 // failure returns the error that stopped the state, or nil.
@@ -76,7 +125,8 @@ func (t *tail) failure() error {
 	return t.err
 }
 
-func (t *tail) wakeLocked() {
+func (t *tail) wakeAllLocked() {
+	t.woken = t.last
 	for f := range t.readers {
 		f.signal()
 	}

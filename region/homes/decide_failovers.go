@@ -195,10 +195,11 @@ func (w *watchedRegion) hasCaughtUp(ctx context.Context, at peers.Positions) boo
 	if w.remoteRows == nil {
 		localRows := make([]uint64, len(shards))
 		for i, sh := range shards {
-			var err error
-			if localRows[i], err = sh.LastRow(ctx); err != nil {
+			c, err := sh.Confirmation(ctx, w.name)
+			if err != nil {
 				return false
 			}
+			localRows[i] = c.LastRow
 		}
 		w.remoteRows, w.localRows = at.LastRows, localRows
 	}

@@ -193,19 +193,11 @@ func (s *Service) Greet(ctx context.Context, q *linkpb.GreetRequest) (*linkpb.Gr
 	}
 	if q.GetLastRows() {
 		for _, shard := range s.region.Shards() {
-			end, err := shard.LastRow(ctx)
+			c, err := shard.Confirmation(ctx, q.GetRegion())
 			if err != nil {
 				return nil, toStatus(err)
 			}
-			reply.LastRows = append(reply.LastRows, end)
-			if q.GetRegion() == "" {
-				continue
-			}
-			read, err := shard.LinkPosition(ctx, q.GetRegion())
-			if err != nil {
-				return nil, toStatus(err)
-			}
-			reply.ReadRows = append(reply.ReadRows, read.GetRow())
+			reply.LastRows, reply.ReadRows = append(reply.LastRows, c.LastRow), append(reply.ReadRows, c.Read.GetRow())
 		}
 	}
 	if q.GetVersion() {

@@ -16,7 +16,7 @@ type Links interface {
 	Names() []string
 	// Info returns what a region last reported about itself. It sends no request.
 	Info(region string) Info
-	// LastRows returns the number of the last row of each shard of a region.
+	// LastRows returns the last row that concerns this region, in each shard of another one.
 	LastRows(ctx context.Context, region string) ([]uint64, error)
 	// Positions returns the positions of a region. It fails while a shard of that region has no leader.
 	Positions(ctx context.Context, region string) (Positions, error)
@@ -43,7 +43,7 @@ type Info struct {
 
 // Positions are the positions of another region, by shard.
 type Positions struct {
-	LastRows []uint64 // the last row of its own log
+	LastRows []uint64 // the last row of its own log that concerns this region
 	ReadRows []uint64 // the last row of this region's log that it has replicated; nil if unknown
 }
 

@@ -114,8 +114,11 @@ func (f *finalizer) step(ctx context.Context, now time.Time) error {
 func (f *finalizer) startRound(ctx context.Context, rooms []*logpb.HiddenRoom) error {
 	return f.shard.ReadAsLeader(ctx, func(view commitlog.LeaderView) error {
 		meta, err := view.Meta()
-		if err == nil {
-			upto := &logpb.LinkPosition{Origin: meta.GetBootstrap().GetOrigin(), Row: meta.GetRows()}
+		if err != nil {
+			return err
+		}
+		upto := &logpb.LinkPosition{Origin: meta.GetBootstrap().GetOrigin()}
+		if upto.Row, err = view.LastRowFor(""); err == nil {
 			f.round = &round{rooms: rooms, upto: upto, ends: make(map[string]*logpb.LinkPosition)}
 		}
 		return err

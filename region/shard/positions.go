@@ -2,6 +2,7 @@ package shard
 
 import (
 	"context"
+	"errors"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -106,13 +107,22 @@ var linkPositionQuery = register(query[string, *logpb.LinkPosition]{
 
 // Confirmation is how far a shard had replicated another region's log, and written its own, at one moment.
 type Confirmation struct {
-	Read    *logpb.LinkPosition
-	LastRow uint64 // includes all that the shard wrote in reaction to the rows up to Read
+	Read *logpb.LinkPosition
+	// LastRow is the last row that concerns the other region. It includes all that the shard wrote in reaction to the
+	// rows up to Read.
+	LastRow uint64
 }
 
-// Confirmation returns the shard's LinkPosition for a region, together with its own last row.
+// Confirmation returns the shard's LinkPosition for a region, and the position at which that region has caught up.
 func (s Shard) Confirmation(ctx context.Context, region string) (Confirmation, error) {
-	return confirmationQuery.ask(ctx, s, region)
+	c, err := confirmationQuery.ask(ctx, s, region)
+	if !errors.Is(err, ErrUnsupported) {
+		return c, err
+	}
+	if c.Read, err = s.LinkPosition(ctx, region); err == nil { // a leader that predates the query reports every row
+		c.LastRow, err = s.LastRow(ctx)
+	}
+	return c, err
 }
 
 var confirmationQuery = register(query[string, Confirmation]{
@@ -125,8 +135,8 @@ var confirmationQuery = register(query[string, Confirmation]{
 		if err != nil {
 			return Confirmation{}, err
 		}
-		meta, err := l.Meta() // l.LastRow may lag behind the state
-		return Confirmation{read, meta.GetRows()}, err
+		last, err := l.LastRowFor(region)
+		return Confirmation{read, last}, err
 	},
 	encodeReply: func(c Confirmation) *reply { return &reply{Link: c.Read, LastRow: c.LastRow} },
 	decodeReply: func(a *reply) (Confirmation, error) { return Confirmation{a.GetLink(), a.GetLastRow()}, nil },

@@ -125,6 +125,18 @@ func (r *Row) IsFor(region string) bool {
 	return isForAll || slices.Contains(r.Destinations, region)
 }
 
+// IsChat reports whether the row is a message, an edit, a reaction or a read mark. Those decide nothing about access,
+// so it doesn't matter to a region how many of them it has missed that were not for it.
+func (r *Row) IsChat() bool {
+	switch c := r.Change.(type) {
+	case *EventAdded:
+		return c.Event.Kind == event.KindMessage || c.Event.Kind == event.KindEdit || c.Event.Kind == event.KindReaction
+	case *ReadMarksRaised:
+		return true
+	}
+	return false
+}
+
 // Size returns the approximate size of the row on the network, in bytes.
 func (r *Row) Size() int { return r.size }
 
