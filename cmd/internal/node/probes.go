@@ -51,7 +51,7 @@ func (n *Node) probeSettings(c *config.Config, f *configFiles) probe.Settings {
 
 func (n *Node) probeTargets() map[string]probe.Target {
 	targets, urls, lost := make(map[string]probe.Target), n.links.URLs(), n.region.Failovers.Lost()
-	for _, name := range n.links.Names() {
+	for _, name := range probe.ChooseTargets(n.cfg.Region, n.links.Names(), lost) {
 		isSilent := !n.links.Info(name).SilentSince.IsZero()
 		targets[name] = probe.Target{URL: urls[name], IsSilent: isSilent, ServedBy: lost[name]}
 	}
