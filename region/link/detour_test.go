@@ -254,7 +254,7 @@ func TestDetourKeepsTheChecksOfCertificates(t *testing.T) {
 		mistaken := w.linksOf(ap)
 		mistaken[eu] = w.addresses[sa]
 		require.NoError(t, w.nodes[ap].SetAddresses(mistaken))
-		path, err := detour{via: w.nodes[us].allPeers()[ap].conn}.newPath(eu, 1)
+		path, err := detour{via: w.nodes[us].allPeers()[ap].conn}.newPath(eu, 1, w.nodes[us].allPeers()[eu].conn.pace)
 		require.NoError(t, err)
 		defer path.close()
 		for _, addresses := range []*addressRotation{path.addresses, path.relayAddresses} {

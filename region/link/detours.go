@@ -89,7 +89,7 @@ func (l *Links) detoursTo(region string) []detour {
 
 // newPath returns the detour as a path to a region with a number of nodes. Its tunnels use the direct link to the third
 // region, so that a detour never takes another one. Its addresses are only labels: the third region uses its own.
-func (d detour) newPath(to string, nodes int) (*path, error) {
+func (d detour) newPath(to string, nodes int, pace *pace) (*path, error) {
 	links, labels := d.via.links, make([]string, nodes)
 	for i := range labels {
 		labels[i] = fmt.Sprintf("node %d of %s via %s", i+1, to, d.via.to)
@@ -98,5 +98,5 @@ func (d detour) newPath(to string, nodes int) (*path, error) {
 		skip := uint32(slices.Index(labels, label)) //nolint:gosec // a small index
 		return dialTunnel(ctx, d.via.direct.conn, &linkpb.TunnelRequest{Region: links.probeSender(), To: to, Skip: skip}, label)
 	})
-	return newPath(network, to, d.via.to, labels)
+	return newPath(network, to, d.via.to, labels, pace)
 }

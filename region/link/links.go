@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/parley-chat/parley/region"
@@ -49,7 +50,8 @@ type Config struct {
 
 // Links has the connections of a region to all others.
 type Links struct {
-	cfg Config
+	cfg          Config
+	hasManyLinks atomic.Bool // so that some may be quiet: see pace.go
 
 	mu         sync.Mutex
 	region     *region.Region // set by Follow, with leadership
@@ -134,10 +136,15 @@ func (l *Links) replacePeers(addresses map[string][]string) (removed []*peer, er
 		}
 	}
 	l.peers = peers
+	l.hasManyLinks.Store(len(peers) > maxAlertLinks)
 	return removed, nil
 }
 
-// Clocks returns how far the clocks of those regions that answer are ahead.
+// maxClockRegions is the number of regions with which a node compares its clock.
+const maxClockRegions = 4
+
+// Clocks returns how far the clocks of some regions are ahead, as far as they answer. It asks the nearest ones that
+// have been answering, whose clocks can be compared best.
 func (l *Links) Clocks(ctx context.Context) (all []clock.Offset) {
 	greet := func(ctx context.Context, p *peer) (*linkpb.GreetReply, error) {
 		ctx, cancel, err := p.whileReachable(ctx)
@@ -147,7 +154,12 @@ func (l *Links) Clocks(ctx context.Context) (all []clock.Offset) {
 		defer cancel()
 		return p.greet(ctx)
 	}
-	for _, a := range fanout.Stream(ctx, askTimeout, l.sortedPeers(), greet) {
+	nearest, distances := l.sortedPeers(), make(map[*peer]time.Duration)
+	for _, p := range nearest {
+		distances[p] = p.distance()
+	}
+	slices.SortStableFunc(nearest, func(a, b *peer) int { return cmp.Compare(distances[a], distances[b]) })
+	for _, a := range fanout.Stream(ctx, askTimeout, nearest[:min(len(nearest), maxClockRegions)], greet) {
 		if ahead, uncertainty, known := a.From.clock.Ahead(a.From.now()); known && a.Err == nil {
 			all = append(all, clock.Offset{Ahead: ahead, Uncertainty: uncertainty})
 		}

@@ -11,7 +11,6 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/transport"
 	"github.com/parley-chat/parley/region/transport/rpc"
@@ -34,12 +33,14 @@ type path struct {
 	addresses      *addressRotation // dials conn
 	relayAddresses *addressRotation // dials the connections for relays
 	conn           *grpc.ClientConn
+	pace           *pace // of the link
 
 	mu         sync.Mutex
 	askedAt    time.Time // of the probe in progress; zero between probes
 	answeredAt time.Time // of the latest probe that was answered
 	hasFailed  bool      // the latest probe has failed, or its answer was overdue
 	samples    []time.Duration
+	roundTrip  time.Duration         // their median, or 0
 	offers     []*linkpb.TunnelOffer // in the latest answer
 }
 
@@ -57,15 +58,16 @@ type pathHealth struct {
 func (h pathHealth) works() bool { return !h.isBroken && !h.answeredAt.IsZero() }
 
 // newPath returns a path that accepts only nodes of the region to. It connects when the first call needs it.
-func newPath(network transport.Network, to, via string, addresses []string) (*path, error) {
+func newPath(network transport.Network, to, via string, addresses []string, pace *pace) (*path, error) {
 	network = transport.Expect(network, to, "")
 	p := &path{
 		via:            via,
+		pace:           pace,
 		addresses:      &addressRotation{network: network, addresses: addresses},
 		relayAddresses: &addressRotation{network: network, addresses: addresses},
 	}
 	var err error
-	p.conn, err = rpc.Dial(p.addresses, to)
+	p.conn, err = rpc.DialWithPace(p.addresses, to, pace)
 	return p, err
 }
 
@@ -76,14 +78,9 @@ func (p *path) close() {
 
 // keepProbing probes the path until ctx ends. sender returns the name of this region, or "" while no probes are needed.
 func (p *path) keepProbing(ctx context.Context, sender func() string) {
-	for {
+	for ; ctx.Err() == nil; p.pace.wait(ctx, probeInterval, quietProbeInterval) {
 		if from := sender(); from != "" {
 			_ = p.probe(ctx, from) // health has the result
-		}
-		select {
-		case <-clock.Tick(probeInterval):
-		case <-ctx.Done():
-			return
 		}
 	}
 }
@@ -105,8 +102,11 @@ func (p *path) probe(ctx context.Context, from string) error {
 	if p.hasFailed, p.offers = err != nil, reply.GetOffers(); err == nil {
 		p.answeredAt, p.hasFailed = time.Now(), len(p.samples) > 0 && p.isOverdueLocked()
 		p.samples = append(p.samples[max(len(p.samples)+1-roundTripSamples, 0):], time.Since(p.askedAt))
+		p.roundTrip = slices.Sorted(slices.Values(p.samples))[(len(p.samples)-1)/2]
 	}
-	p.askedAt = time.Time{}
+	if p.askedAt = (time.Time{}); p.hasFailed {
+		p.pace.Alert()
+	}
 	return err
 }
 
@@ -121,7 +121,7 @@ func (p *path) health() pathHealth {
 		isBroken:   p.hasFailed || p.isOverdueLocked(),
 		isMeasured: len(p.samples) == roundTripSamples,
 		answeredAt: p.answeredAt,
-		roundTrip:  p.roundTripLocked(),
+		roundTrip:  p.roundTrip,
 		latest:     latest,
 		offers:     p.offers,
 	}
@@ -129,15 +129,7 @@ func (p *path) health() pathHealth {
 
 // isOverdueLocked reports whether a probe is in progress, and takes too long.
 func (p *path) isOverdueLocked() bool {
-	return !p.askedAt.IsZero() && time.Since(p.askedAt) > p.roundTripLocked()+probePatience
-}
-
-// roundTripLocked returns the median of the samples, or 0.
-func (p *path) roundTripLocked() time.Duration {
-	if len(p.samples) == 0 {
-		return 0
-	}
-	return slices.Sorted(slices.Values(p.samples))[(len(p.samples)-1)/2]
+	return !p.askedAt.IsZero() && time.Since(p.askedAt) > p.roundTrip+probePatience
 }
 
 // directHeadStart is how long the direct link may answer after a detour, and still win a race.

@@ -5,11 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/peers"
@@ -112,6 +115,9 @@ func (p *peer) watchURL() {
 			if len(reply.GetFailovers()) > 0 || reply.GetStandby() != "" {
 				wait = standbyGreetInterval
 			}
+			if p.hasFailoverAtStake(reply) {
+				p.conn.pace.Alert()
+			}
 			if !isConnected {
 				isConnected, wait = true, 0 // this greeting also took the time to connect
 			}
@@ -119,8 +125,33 @@ func (p *peer) watchURL() {
 			p.log.Error("a link's addresses belong to a different region", "err", err)
 		default:
 			wait = delays.NextBackOff()
+			p.alertWithStandby()
 		}
-		retry.Sleep(route.replaced, wait)
+		if wait > 0 && p.conn.pace.IsQuiet() {
+			p.conn.pace.wait(route.replaced, wait, greetInterval)
+		} else {
+			retry.Sleep(route.replaced, wait)
+		}
+	}
+}
+
+// hasFailoverAtStake reports whether the region that sent a reply is this one's standby, has this one as its standby,
+// or serves the users of another.
+func (p *peer) hasFailoverAtStake(reply *linkpb.GreetReply) bool {
+	own, _ := p.ownRegion()
+	return own != "" && reply.GetStandby() == own || slices.ContainsFunc(reply.GetFailovers(), func(f *logpb.Failover) bool {
+		return f.GetActive() || f.GetRegion() == own
+	})
+}
+
+// alertWithStandby is called after a failure. It also alerts the link to the region's standby, which may take over.
+func (p *peer) alertWithStandby() {
+	p.conn.pace.Alert()
+	p.mu.Lock()
+	name := p.info.Standby
+	p.mu.Unlock()
+	if standby := p.conn.links.allPeers()[name]; standby != nil {
+		standby.conn.pace.Alert()
 	}
 }
 
@@ -186,6 +217,16 @@ func (p *peer) sendGreeting(ctx context.Context, q *linkpb.GreetRequest) (*linkp
 	p.info.Zones = reply.GetZones()
 	p.mu.Unlock()
 	return reply, nil
+}
+
+// distance returns the round trip to the region, or more than any if it is not known to answer.
+func (p *peer) distance() time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.roundTrip == 0 || !p.info.SilentSince.IsZero() {
+		return math.MaxInt64
+	}
+	return p.roundTrip
 }
 
 // isAway reports whether the region has not answered for at least the time minSilence.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/slo"
 )
 
@@ -92,12 +91,12 @@ func (p *peer) watchQuality(ctx context.Context) {
 	defer func() { end() }()
 	for started := time.Now(); ; {
 		before := time.Now()
-		select {
-		case <-clock.Tick(probeInterval):
-		case <-ctx.Done():
+		switch wasQuiet := p.conn.pace.wait(ctx, probeInterval, quietProbeInterval); {
+		case ctx.Err() != nil:
 			return
-		}
-		if time.Since(before) > downAfter/2 { // this process was paused, and knows nothing of that time
+		case wasQuiet && !q.answeredAt.IsZero(): // no probes were due
+			q = quality{usual: q.usual, answeredAt: time.Now()}
+		case time.Since(before) > downAfter/2: // this process was paused, and knows nothing of that time
 			q, started = quality{}, time.Now()
 		}
 		if h := p.conn.direct.health(); h.answeredAt.After(q.answeredAt) && h.answeredAt.Add(-h.latest).After(started) {
@@ -108,6 +107,9 @@ func (p *peer) watchQuality(ctx context.Context) {
 			if current, end = kind, func() {}; kind != "" {
 				end = p.onIncident(slo.Incident{Kind: kind, Peer: p.name}, time.Since(since))
 			}
+		}
+		if current != "" {
+			p.conn.pace.Alert()
 		}
 	}
 }

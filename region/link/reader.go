@@ -24,7 +24,7 @@ import (
 )
 
 const (
-	// maxSilence is how long a link may be silent. A feed sends something every second.
+	// maxSilence is how long a link may be silent. A feed sends something every second, or in each sparseHeartbeat.
 	maxSilence = 5 * time.Second
 	// maxClockAhead is how far another region's clock may be ahead before that is logged as an error.
 	maxClockAhead = time.Minute
@@ -76,6 +76,7 @@ func (r *reader) read(ctx context.Context) {
 		if ctx.Err() != nil {
 			return
 		}
+		r.peer.alertWithStandby()
 		if route != r.peer.conn.route() { // resume on the new path at once
 			if delays.Reset(); wasUp {
 				r.lastUp = time.Now()
@@ -213,6 +214,9 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *time.Timer,
 			continue
 		}
 		silenceTimer.Stop()
+		if slices.ContainsFunc(rows.GetItems(), func(x *logpb.ReplicationItem) bool { return x.GetEvent() != nil }) {
+			r.peer.conn.pace.Alert()
+		}
 		r.peer.addLinkTimes(rows.GetItems())
 		addLinkNodes(rows.GetItems(), source, via)
 		if err := r.replicate(ctx, rows); err != nil || slices.ContainsFunc(rows.GetItems(), (*logpb.ReplicationItem).GetReconcile) {

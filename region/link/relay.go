@@ -159,6 +159,7 @@ func (r *Relay) Receive() (frames [][]byte, err error) {
 		return frames, nil
 	}
 	if frames, err = receivedFrames(r.stream.Recv()); err == nil {
+		r.peer.conn.pace.Alert()
 		return frames, nil
 	}
 	if !errors.As(err, new(*CloseError)) {

@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/retry"
 )
 
@@ -44,6 +43,7 @@ type router struct {
 	links   *Links
 	log     *slog.Logger
 	meter   *meter // dials all connections that lead straight to the region
+	pace    *pace
 	direct  *path
 	current atomic.Pointer[route]
 	// hasSearched means that a search has found no detour since the present route broke.
@@ -60,11 +60,12 @@ type router struct {
 // newRouter returns a router that uses the direct link. It works until ctx ends, and then close must be called.
 func newRouter(ctx context.Context, l *Links, to string, addresses []string) (*router, error) {
 	meter := &meter{network: l.cfg.Network}
-	direct, err := newPath(meter.secured(), to, "", addresses)
+	pace := &pace{hasManyLinks: &l.hasManyLinks, alertedAt: time.Now()}
+	direct, err := newPath(meter.secured(), to, "", addresses, pace)
 	if err != nil {
 		return nil, err
 	}
-	r := &router{to: to, links: l, log: l.cfg.Logger.With("link", to), meter: meter, direct: direct}
+	r := &router{to: to, links: l, log: l.cfg.Logger.With("link", to), meter: meter, pace: pace, direct: direct}
 	r.current.Store(newRoute(ctx, direct))
 	r.running.Go(func() { direct.keepProbing(ctx, r.probeSender) })
 	r.running.Go(func() { r.run(ctx) })
@@ -101,7 +102,7 @@ func (r *router) setAddresses(addresses []string) {
 // reroutedAt returns when the present route began, or the present time while it is silent and a detour remains to be tried.
 func (r *router) reroutedAt() time.Time {
 	route := r.route()
-	isSilent := time.Since(route.health().answeredAt) > probeInterval+probePatience
+	isSilent := time.Since(route.health().answeredAt) > probeInterval+probePatience && !r.pace.IsQuiet()
 	if isSilent && !r.hasSearched.Load() && len(r.links.detoursTo(r.to)) > 0 {
 		return time.Now()
 	}
@@ -110,12 +111,10 @@ func (r *router) reroutedAt() time.Time {
 
 func (r *router) run(ctx context.Context) {
 	for {
-		select {
-		case <-clock.Tick(probeInterval):
-			r.decide(ctx)
-		case <-ctx.Done():
+		if r.pace.wait(ctx, probeInterval, quietProbeInterval); ctx.Err() != nil {
 			return
 		}
+		r.decide(ctx)
 	}
 }
 
@@ -123,6 +122,9 @@ func (r *router) run(ctx context.Context) {
 func (r *router) decide(ctx context.Context) {
 	route := r.route()
 	health := route.health()
+	if route.via != "" || health.isBroken {
+		r.pace.Alert()
+	}
 	switch {
 	case route.via != "" && !r.links.mayDetourVia(route.via):
 		r.use(ctx, r.direct, "the configuration no longer allows the detour")
@@ -202,10 +204,10 @@ func (r *router) search(ctx context.Context, detours []detour) *path {
 	}
 	addresses, timeout := r.direct.addresses.fromConnected(), minSearchTime
 	for _, address := range addresses {
-		add(newPath(r.meter.secured(), r.to, "", []string{address}))
+		add(newPath(r.meter.secured(), r.to, "", []string{address}, r.pace))
 	}
 	for _, d := range detours[:min(len(detours), maxRacingDetours)] {
-		add(d.newPath(r.to, len(addresses)))
+		add(d.newPath(r.to, len(addresses), r.pace))
 		timeout = minSearchTime + searchRoundTrips*d.roundTrip
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)

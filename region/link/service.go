@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -117,11 +118,15 @@ func (s *Service) Read(q *linkpb.ReadRequest, stream grpc.ServerStreamingServer[
 	if err := stream.Send(&linkpb.Rows{Origin: origin, After: after, Upto: after, Clock: s.clockAtReply(clock)}); err != nil {
 		return err
 	}
-	for {
+	for heartbeatDue := time.Now(); ; {
 		batch, err := feed.Next(stream.Context())
 		if err != nil {
 			return toStatus(err)
 		}
+		if batch.Upto == after && time.Now().Before(heartbeatDue) {
+			continue
+		}
+		heartbeatDue = s.nextHeartbeat()
 		rows := &linkpb.Rows{Origin: origin, After: after, Upto: batch.Upto, Items: make([]*logpb.ReplicationItem, 0, len(batch.Rows))}
 		for _, r := range batch.Rows {
 			switch c := r.Change.(type) {
@@ -151,6 +156,15 @@ func (s *Service) Read(q *linkpb.ReadRequest, stream grpc.ServerStreamingServer[
 		}
 		after = batch.Upto
 	}
+}
+
+// nextHeartbeat returns the time before which a feed sends no heartbeat. The times are the same for all feeds, so that
+// those of a link share a packet.
+func (s *Service) nextHeartbeat() time.Time {
+	if l := s.tunnels.links.Load(); l == nil || !l.hasManyLinks.Load() {
+		return time.Time{}
+	}
+	return time.Now().Add(clock.UntilTick(sparseHeartbeat) - 100*time.Millisecond) // a timer may be early
 }
 
 // shard returns the shard in a request. The other region must have the same number of shards.

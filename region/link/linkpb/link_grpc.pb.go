@@ -52,7 +52,7 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 type RegionClient interface {
 	// Read returns the rows of a shard that are addressed to the reader's region, and then each later one. It reports its position at
-	// least once a second.
+	// least every four seconds.
 	Read(ctx context.Context, in *ReadRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[Rows], error)
 	// Reached reports up to which row the reader has written. Rows that all readers have written may be removed.
 	Reached(ctx context.Context, in *ReachedRequest, opts ...grpc.CallOption) (*ReachedReply, error)
@@ -353,7 +353,7 @@ type Region_TravelClient = grpc.BidiStreamingClient[RelayedFrames, RelayedFrames
 // for forward compatibility.
 type RegionServer interface {
 	// Read returns the rows of a shard that are addressed to the reader's region, and then each later one. It reports its position at
-	// least once a second.
+	// least every four seconds.
 	Read(*ReadRequest, grpc.ServerStreamingServer[Rows]) error
 	// Reached reports up to which row the reader has written. Rows that all readers have written may be removed.
 	Reached(context.Context, *ReachedRequest) (*ReachedReply, error)

@@ -22,6 +22,9 @@ const (
 	// maxMissedBeats is the number of intervals without data after which a connection is closed. Two round trips are
 	// added, in which TCP can repeat a lost packet.
 	maxMissedBeats = 3
+	// maxQuietBeats replaces maxMissedBeats while a client asks for no heartbeats. It then receives the server's pings,
+	// one in each keepaliveInterval.
+	maxQuietBeats = int64(keepaliveInterval/heartbeatInterval) + maxMissedBeats
 	// measureInterval is how often a round trip that adds to maxMissedBeats is measured again.
 	measureInterval = 5 * time.Second
 )
@@ -86,24 +89,43 @@ func (c *monitoredConn) Close() error {
 	return c.Conn.Close()
 }
 
+// watch says how closely a connection is watched.
+type watch struct {
+	silence time.Duration // see DialWithSilence
+	pace    Pace          // nil for never quiet
+}
+
 // closeWhenSilent closes a connection that has received no data for too long. It returns when the connection is
 // closed. dialled is the time that it took to connect, which stands in for the round trip until that is measured.
-// silence can raise the limit, see DialWithSilence.
-func closeWhenSilent(conn *grpc.ClientConn, w *monitoredConn, dialled, silence time.Duration) {
+func closeWhenSilent(conn *grpc.ClientConn, w *monitoredConn, dialled time.Duration, how watch) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	go receiveHeartbeats(ctx, conn)
+	if how.pace != nil {
+		defer how.pace.Alert()
+	}
 	w.extraBeats.Store(extraBeats(dialled))
 	go measureRoundTrips(ctx, conn, w)
-	maxMissed := max(maxMissedBeats, int64(silence/heartbeatInterval))
-	for missed := int64(-1); missed < maxMissed+w.extraBeats.Load(); { // the first interval is shorter
+	maxMissed := max(maxMissedBeats, int64(how.silence/heartbeatInterval))
+	stopHeartbeats := startHeartbeats(ctx, conn)               // nil while the connection is quiet
+	for left := maxMissed + 1; left+w.extraBeats.Load() > 0; { // the first interval is shorter
 		select {
 		case <-clock.Tick(heartbeatInterval):
 		case <-w.done:
 			return
 		}
-		if missed++; w.hasRead.Swap(false) {
-			missed = 0
+		isQuiet, hasRead := how.pace != nil && how.pace.IsQuiet(), w.hasRead.Swap(false)
+		switch left--; {
+		case hasRead && isQuiet:
+			left = maxQuietBeats
+			if stopHeartbeats != nil {
+				stopHeartbeats()
+				stopHeartbeats = nil
+			}
+		case !isQuiet && stopHeartbeats == nil:
+			stopHeartbeats = startHeartbeats(ctx, conn)
+			left = maxMissed + 2 // the request takes a round trip
+		case hasRead:
+			left = maxMissed
 		}
 	}
 	_ = w.Close() // gRPC sees the closed connection and dials again
@@ -125,6 +147,13 @@ func measureRoundTrips(ctx context.Context, conn *grpc.ClientConn, w *monitoredC
 			return
 		}
 	}
+}
+
+// startHeartbeats receives heartbeats until ctx ends or stop is called.
+func startHeartbeats(ctx context.Context, conn *grpc.ClientConn) (stop func()) {
+	ctx, stop = context.WithCancel(ctx)
+	go receiveHeartbeats(ctx, conn)
+	return stop
 }
 
 // receiveHeartbeats asks the server for heartbeats until ctx ends or the connection fails.

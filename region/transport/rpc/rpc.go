@@ -47,7 +47,24 @@ func Dial(network transport.Network, address string) (*grpc.ClientConn, error) {
 
 // DialWithSilence is Dial for a server that may pause. The connection counts as lost after this time without data, but not
 // sooner than with Dial.
-func DialWithSilence(network transport.Network, address string, silence time.Duration) (conn *grpc.ClientConn, err error) {
+func DialWithSilence(network transport.Network, address string, silence time.Duration) (*grpc.ClientConn, error) {
+	return dial(network, address, watch{silence: silence})
+}
+
+// Pace says when a connection may do without heartbeats. A loss then takes up to 5 s to notice.
+type Pace interface {
+	// IsQuiet reports whether it may now.
+	IsQuiet() bool
+	// Alert is called when the connection has ended.
+	Alert()
+}
+
+// DialWithPace is Dial for one of many connections that are mostly idle.
+func DialWithPace(network transport.Network, address string, pace Pace) (*grpc.ClientConn, error) {
+	return dial(network, address, watch{pace: pace})
+}
+
+func dial(network transport.Network, address string, how watch) (conn *grpc.ClientConn, err error) {
 	conn, err = grpc.NewClient("passthrough:///"+address,
 		grpc.WithTransportCredentials(insecure.NewCredentials()), // the network encrypts
 		grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) {
@@ -57,7 +74,7 @@ func DialWithSilence(network transport.Network, address string, silence time.Dur
 				return nil, err
 			}
 			w := &monitoredConn{Conn: client, done: make(chan struct{})}
-			go closeWhenSilent(conn, w, time.Since(start), silence) //nolint:gosec // it ends with the connection, not with ctx
+			go closeWhenSilent(conn, w, time.Since(start), how) //nolint:gosec // it ends with the connection, not with ctx
 			return w, nil
 		}),
 		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(codec{}), grpc.MaxCallRecvMsgSize(maxMessage), grpc.MaxCallSendMsgSize(maxMessage)),

@@ -1,0 +1,76 @@
+package link
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/region/clock/clocktest"
+)
+
+// startManyRegions starts more regions than keep all links alert, and waits until the links are quiet.
+func startManyRegions(t *testing.T) *detourWorld {
+	w := startDetourWorld(t, us, eu, ap, "ap-east", "ap-northeast", "au-southeast")
+	time.Sleep(quietAfter) // virtual time
+	require.True(t, w.nodes[us].allPeers()[eu].conn.pace.IsQuiet())
+	return w
+}
+
+// idleBytes returns the traffic on the connection from us to eu in five minutes.
+func (w *detourWorld) idleBytes() uint64 {
+	meter := w.nodes[us].allPeers()[eu].conn.meter
+	before := meter.sent.Load() + meter.received.Load()
+	time.Sleep(5 * time.Minute) // virtual time
+	return meter.sent.Load() + meter.received.Load() - before
+}
+
+func TestAQuietLinkSendsLittleAndStaysUp(t *testing.T) {
+	var alert uint64
+	clocktest.Bubble(t, func(t *testing.T) { alert = startDetourWorld(t, us, eu, ap).idleBytes() })
+	clocktest.Bubble(t, func(t *testing.T) {
+		w := startManyRegions(t)
+		addresses := w.nodes[us].allPeers()[eu].conn.direct.addresses
+		require.Less(t, w.idleBytes(), alert/2)
+		addresses.mu.Lock()
+		defer addresses.mu.Unlock()
+		require.Greater(t, time.Since(addresses.connectedAt), 5*time.Minute)
+		require.Empty(t, w.begunDetours())
+	})
+}
+
+func TestAQuietLinkTakesADetourWithinEightSeconds(t *testing.T) {
+	for phase := range 4 { // of the pings and greetings
+		clocktest.Bubble(t, func(t *testing.T) {
+			w := startManyRegions(t)
+			time.Sleep(time.Duration(phase) * 1300 * time.Millisecond) // virtual time
+			require.NoError(t, w.Cut(us, eu))
+			t.Log(w.within(8*time.Second, "a detour", func() bool { return w.nodes[us].Via(eu) != "" }))
+
+			time.Sleep(2 * quietAfter) // virtual time
+			require.NoError(t, w.call(us, eu, time.Second))
+			require.False(t, w.nodes[us].allPeers()[eu].conn.pace.IsQuiet(), "a detour is watched closely")
+			w.ResetAll()
+			w.reaches("", minHold+10*time.Second)
+			w.within(2*quietAfter+routeDrainTime, "a quiet link", w.nodes[us].allPeers()[eu].conn.pace.IsQuiet)
+		})
+	}
+}
+
+func TestARelayedFrameMakesItsLinkAlert(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		w := startManyRegions(t)
+		relay, err := w.nodes[us].Relay(t.Context(), eu, EntryPoint{}, []byte("hello"))
+		require.NoError(t, err)
+		defer relay.Close()
+		time.Sleep(2 * quietAfter) // virtual time
+		require.NoError(t, relay.Send([]byte("ping")))
+		for range 2 {
+			_, err = relay.Receive()
+			require.NoError(t, err)
+		}
+		time.Sleep(2 * time.Second) // virtual time
+		require.NoError(t, w.Cut(us, eu))
+		w.within(5*time.Second, "a detour", func() bool { return w.nodes[us].Via(eu) != "" })
+	})
+}
