@@ -28,20 +28,13 @@ regions. Run this against any node in any region. "parley status" has the detail
 				return writeJSON(cmd.OutOrStdout(), list)
 			}
 			var rows [][]string
-			var problems []status.Problem
 			for _, r := range list.Regions {
 				rows = append(rows, regionRow(r))
-				if r.Error != "" {
-					problems = append(problems, status.Problem{Where: r.Region, What: "no response: " + r.Error})
-				}
-				for _, p := range r.Problems {
-					problems = append(problems, status.Problem{Where: r.Region, What: p.Where + ": " + p.What})
-				}
 			}
 			if err := printTable(cmd.OutOrStdout(), "REGION\tNODES\tSESSIONS\tLINKS\tSTANDBY", rows); err != nil {
 				return err
 			}
-			return status.PrintProblems(cmd.OutOrStdout(), problems)
+			return status.PrintProblems(cmd.OutOrStdout(), status.RegionProblems(list.Regions))
 		},
 	}
 	c.Flags().BoolVar(&asJSON, "json", false, "print the full status of each region as JSON")

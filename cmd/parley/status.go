@@ -17,7 +17,7 @@ const statusTimeout = 2 * time.Second
 
 func newStatus() *cobra.Command {
 	var api admin.Client
-	var asJSON, gate, caughtUp bool
+	var asJSON, all, gate, caughtUp bool
 	c := &cobra.Command{
 		Use:   "status",
 		Short: "Show the state of a region's nodes, shards and links",
@@ -25,7 +25,8 @@ func newStatus() *cobra.Command {
 This takes at most two seconds. Nodes and regions that have not responded by then are listed with the
 reason, and the exit status is still 0. The command fails only if the node itself does not respond.
 
-Problems are listed below the tables, with what to do about them.
+Problems are listed below the tables, with what to do about them. With more than 8 regions, they come
+first instead, and problems and links that are alike share a line. --all turns that off.
 
 Columns:
   ROLE      voter if the node stores the commit log and votes, otherwise edge
@@ -75,6 +76,8 @@ any one voter would cost a shard its majority. --caught-up omits that last check
 				return err
 			case asJSON:
 				err = writeJSON(cmd.OutOrStdout(), s)
+			case all:
+				err = status.PrintAll(cmd.OutOrStdout(), &s)
 			default:
 				err = status.Print(cmd.OutOrStdout(), &s)
 			}
@@ -88,6 +91,7 @@ any one voter would cost a shard its majority. --caught-up omits that last check
 	}
 	addAdminFlag(c.Flags(), &api)
 	c.Flags().BoolVar(&asJSON, "json", false, "print the status as JSON")
+	c.Flags().BoolVar(&all, "all", false, "list every link and problem, even with many regions")
 	c.Flags().BoolVar(&gate, "gate", false, "exit with status 1 unless the next node can be restarted")
 	c.Flags().BoolVar(&caughtUp, "caught-up", false, "exit with status 1 unless this node is ready and caught up")
 	return c

@@ -115,7 +115,7 @@ func (l *problemList) addShard(shard report.Shard, isPlaced bool) {
 	default:
 		l.add(where, unavailable)
 	}
-	if b := shard.Backlog; b != nil && (b.Why != "" || b.Seconds > maxBacklogAge.Seconds()) {
+	if b := shard.Backlog; isStuck(b) {
 		l.add(where, "%s (%s) waiting for the database for %s%s",
 			rowCount(b.Rows), size(b.Bytes), seconds(b.Seconds), because(b.Why))
 	}
@@ -128,6 +128,11 @@ func (l *problemList) addShard(shard report.Shard, isPlaced bool) {
 				b.Unrestored-listed, shard.Leader)
 		}
 	}
+}
+
+// isStuck reports whether a shard's rows are not reaching the database. b may be nil.
+func isStuck(b *report.Backlog) bool {
+	return b != nil && (b.Why != "" || b.Seconds > maxBacklogAge.Seconds())
 }
 
 // addVoters adds shards whose voters differ, and a region that depends on a single voter.

@@ -15,10 +15,29 @@ import (
 	"github.com/parley-chat/parley/cmd/internal/admin"
 )
 
-// Print prints the tables, and then the problems.
+// Print prints a status in the layout that suits its number of regions.
 func Print(out io.Writer, s *admin.Status) error {
+	if len(s.Links)+1 > maxFewRegions {
+		return printCompact(out, s)
+	}
+	return PrintAll(out, s)
+}
+
+// PrintAll prints the tables with a row for each link, and then each problem.
+func PrintAll(out io.Writer, s *admin.Status) error {
+	if _, err := fmt.Fprintln(out, heading(s)); err != nil {
+		return err
+	}
+	if err := printTables(out, s, separateLinks(s.Links)); err != nil {
+		return err
+	}
+	return PrintProblems(out, Problems(s))
+}
+
+func heading(s *admin.Status) string { return s.Name + ", as seen by " + s.Asked }
+
+func printTables(out io.Writer, s *admin.Status, links []linkGroup) error {
 	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
-	fmt.Fprintf(w, "%s, as seen by %s\n", s.Name, s.Asked)
 	fmt.Fprint(w, "\nNODE\tROLE\tSESSIONS\tRING\tDISK\tRESERVE\tCLOCK\tCERTS\tVERSION\tSTATE\n")
 	for _, n := range s.Nodes {
 		state, free, reserve := "ready", "-", "-"
@@ -38,14 +57,11 @@ func Print(out io.Writer, s *admin.Status) error {
 	printEncryption(w, s.Encryption)
 	printExports(w, s)
 	printSearch(w, s)
-	printLinks(w, s)
+	printLinks(w, links)
 	printStandby(w, s)
 	printSignUp(w, s.SignUp)
 	printMisrouted(w, s)
-	if err := w.Flush(); err != nil {
-		return err
-	}
-	return PrintProblems(out, Problems(s))
+	return w.Flush()
 }
 
 func printShards(w io.Writer, s *admin.Status) {
@@ -132,35 +148,54 @@ func printSearch(w io.Writer, s *admin.Status) {
 	}
 }
 
-func printLinks(w io.Writer, s *admin.Status) {
+func printLinks(w io.Writer, rows []linkGroup) {
 	// Scripts read this table, so it has the column PATH only during a detour, and always ends with LAG and STATE.
-	hasDetour := slices.ContainsFunc(s.Links, func(l admin.LinkStatus) bool { return l.Via != "" })
+	hasDetour := slices.ContainsFunc(rows, func(links linkGroup) bool { return links[0].Via != "" })
 	printRow := func(region, node, trip, path, lag, state string) {
 		if hasDetour {
 			trip += "\t" + path
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", region, node, trip, lag, state)
 	}
-	if len(s.Links) > 0 {
+	if len(rows) > 0 {
 		printRow("\nLINK TO", "PEER", "ROUND TRIP", "PATH", "LAG", "STATE")
 	}
-	for _, l := range s.Links {
-		trip, lag, state := "-", "-", "ready"
-		if l.Node != "" {
-			trip = fmt.Sprintf("%.0f ms", l.RoundTripMS)
+	for _, links := range rows {
+		var trips, lags []uint64
+		for _, l := range links {
+			if l.Node != "" {
+				trips = append(trips, uint64(math.RoundToEven(l.RoundTripMS)))
+			}
+			if l.LagRows != nil {
+				lags = append(lags, *l.LagRows)
+			}
 		}
-		if l.LagRows != nil {
-			lag = rowCount(*l.LagRows)
+		first := links[0]
+		region, node, path, state := first.Region, cmp.Or(first.Node, "-"), "direct", "ready"
+		if len(links) > 1 {
+			region, node = fmt.Sprint(len(links), " regions"), "-"
 		}
-		if l.Why != "" {
+		if first.Via != "" {
+			path = "via " + first.Via
+		}
+		if first.Why != "" {
 			state = "NOT READY"
 		}
-		path := "direct"
-		if l.Via != "" {
-			path = "via " + l.Via
-		}
-		printRow(l.Region, cmp.Or(l.Node, "-"), trip, path, lag, state)
+		trip := rangeCell(trips, func(ms uint64) string { return fmt.Sprint(ms, " ms") })
+		printRow(region, node, trip, path, rangeCell(lags, rowCount), state)
 	}
+}
+
+// rangeCell formats the smallest and the largest of some values. withUnit formats one value.
+func rangeCell(values []uint64, withUnit func(uint64) string) string {
+	if len(values) == 0 {
+		return "-"
+	}
+	least, most := slices.Min(values), slices.Max(values)
+	if least == most {
+		return withUnit(most)
+	}
+	return fmt.Sprint(least, " to ", withUnit(most))
 }
 
 func printStandby(w io.Writer, s *admin.Status) {
