@@ -34,10 +34,10 @@ func sections() []section {
 		{"Objectives", []chart{
 			budget,
 			lineChart("Burn rate (1 hour)", "none",
-				"How fast the error budget is being spent. At 1, it lasts exactly one SLO window.",
-				line{"{{slo}}: " + pair, selectRegions("parley:slo_burn:1h") + " > 0"}),
-			lineChart("Bad events", "cps", "Late messages, failed requests and seconds of downtime.",
-				line{"{{slo}}: " + pair, selectRegions("parley:slo_bad:rate5m") + " > 0"}),
+				"How fast the error budget is being spent. At 1, it lasts exactly one SLO window. "+onlyHighest,
+				line{"{{slo}}: " + pair, highest(selectRegions("parley:slo_burn:1h") + " > 0")}),
+			lineChart("Bad events", "cps", "Late messages, failed requests and seconds of downtime. "+onlyHighest,
+				line{"{{slo}}: " + pair, highest(selectRegions("parley:slo_bad:rate5m") + " > 0")}),
 			lineChart("Availability (1 hour)", "percentunit",
 				"Fraction of the time in which the region had a ready node, and of the probes that it answered.",
 				line{"{{region}}", "avg_over_time(" + selectRegions(upSeries) + "[1h])"},
@@ -45,9 +45,11 @@ func sections() []section {
 		}},
 		{"Messages", []chart{
 			lineChart("Delivery latency (p99)", "s",
-				"Time from accepting a message in one region to delivering it to all online members in the other.",
-				line{pair, quantile(.99, "from, region", deliverySeconds)}),
-			lineChart("Delivery latency (p50)", "s", "", line{pair, quantile(.5, "from, region", deliverySeconds)}),
+				"Time from accepting a message in one region to delivering it to all online members in the other. "+
+					onlyHighest,
+				line{pair, highest(quantile(.99, "from, region", deliverySeconds))}),
+			lineChart("Delivery latency (p50)", "s", onlyHighest,
+				line{pair, highest(quantile(.5, "from, region", deliverySeconds))}),
 			lineChart("Commit latency (p99)", "s", "Time until a majority of voters have the entry on disk.",
 				line{"{{region}}", quantile(.99, "region", "parley_commit_seconds")}),
 		}},
@@ -81,12 +83,14 @@ func sections() []section {
 				line{"{{node}}", aggregate("sum", "node", "parley_shard_votes")}),
 			lineChart("Time since the last commit log read", "s", "Normally under a second.",
 				line{"{{node}}", aggregate("max", "node", "parley_feed_silent_seconds")}),
-			lineChart("Links up", "short", "1 if any node in the region can reach the other region.",
-				line{"{{region}} to {{to}}", aggregate("max", "region, to", "parley_link_up")}),
-			lineChart("Round-trip time to other regions", "s", "",
-				line{"{{region}} to {{to}}", aggregate("min", "region, to", "parley_link_round_trip_seconds")}),
-			lineChart("Replication lag (rows)", "short", "",
-				line{"{{region}} from {{to}}", aggregate("min", "region, to", "parley_link_lag_rows")}),
+			lineChart("Links up", "short",
+				"1 if any node in the region can reach the other region. Of many links, those that are down come first.",
+				line{"{{region}} to {{to}}", lowest(aggregate("max", "region, to", "parley_link_up"))}),
+			lineChart("Round-trip time to other regions", "s", onlyHighest,
+				line{"{{region}} to {{to}}",
+					highest(aggregate("min", "region, to", "parley_link_round_trip_seconds"))}),
+			lineChart("Replication lag (rows)", "short", onlyHighest,
+				line{"{{region}} from {{to}}", highest(aggregate("min", "region, to", "parley_link_lag_rows"))}),
 		}},
 		{"Processes", []chart{
 			lineChart("CPU usage (cores)", "short", "",
@@ -97,6 +101,18 @@ func sections() []section {
 		}},
 	}
 }
+
+// maxPairLines bounds the lines of a chart that has one for each pair of regions, of which 32 regions have 1,024.
+const maxPairLines = 16
+
+// onlyHighest is the help for a chart that uses highest.
+var onlyHighest = fmt.Sprintf("Shows the %d highest at each time. Select a region to see others.", maxPairLines)
+
+// highest limits a query to the series with the highest values at each time.
+func highest(query string) string { return fmt.Sprintf("topk(%d, %s)", maxPairLines, query) }
+
+// lowest limits a query to the series with the lowest values at each time.
+func lowest(query string) string { return fmt.Sprintf("bottomk(%d, %s)", maxPairLines, query) }
 
 // selectRegions limits a metric to the regions that are selected in the dashboard.
 func selectRegions(metric string) string { return metric + `{region=~"$region"}` }
