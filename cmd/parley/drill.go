@@ -48,7 +48,7 @@ Faults, most of which last for --outage:
   restart        a region's nodes restart one by one
   voters         a voter is added to the first region and removed again, so that shards move
   move           the same, and a node is killed in the middle of a move in each direction
-  cut            two regions cannot reach each other, so the third must relay
+  cut            two regions cannot reach each other, so a third must relay
   one-way        the same, in one direction only
   slow, flap     a link has a delay of 1 s each way, or fails every other second
   isolate        a region cannot reach any other
@@ -58,7 +58,8 @@ The drill then runs in its own network and mount namespaces. Without --faults, i
 that this machine does not support.`,
 		Example: `  parley drill
   parley drill --minutes 30 --seed 7 --report drill.html
-  parley drill --faults region --outage 1m --standby`,
+  parley drill --faults region --outage 1m --standby
+  parley drill --regions 16 --nodes 1 --faults cut,isolate`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			cfg.Duration, cfg.Progress = time.Duration(minutes*float64(time.Minute)), cmd.ErrOrStderr()
@@ -80,7 +81,7 @@ that this machine does not support.`,
 		},
 	}
 	f := c.Flags()
-	f.IntVar(&cfg.Regions, "regions", cfg.Regions, "number of regions, 1 to 3")
+	f.IntVar(&cfg.Regions, "regions", cfg.Regions, "number of regions, 1 to 32")
 	f.IntVar(&cfg.Nodes, "nodes", cfg.Nodes, "nodes per region: 1, 3 or 5")
 	f.Float64Var(&minutes, "minutes", 0, "repeat the faults for this many minutes (default: inject each fault once)")
 	f.Uint64Var(&cfg.Seed, "seed", cfg.Seed, "random seed for the order and location of the faults")

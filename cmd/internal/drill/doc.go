@@ -7,7 +7,7 @@
 //   - No message arrives twice, and those of one sender stay in their order.
 //   - All regions return the same history.
 //   - Each acknowledged file opens in all regions. Blocks, invitations and their revocations stay in force.
-//   - While the link between two of three regions is cut, messages arrive through the third.
+//   - While the link between two regions is cut, messages arrive through a third, if there is one.
 //   - Two minutes after the end of a fault at the latest, everything works again.
 //
 // # Parts

@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/parley-chat/parley/cmd/internal/dev"
 	"github.com/parley-chat/parley/region/retry"
 )
 
@@ -27,7 +28,7 @@ const (
 // Config configures a drill.
 type Config struct {
 	Program  string        // the file of parley
-	Regions  int           // 1 to 3
+	Regions  int           // 1 to dev.MaxRegions
 	Nodes    int           // of each region, 1, 3 or 5
 	Duration time.Duration // at least; 0 causes each fault once
 	Seed     uint64        // selects the order and the places of faults
@@ -40,8 +41,8 @@ type Config struct {
 
 // Check returns an error if the configuration is not valid.
 func (cfg Config) Check() error {
-	if cfg.Regions < 1 || cfg.Regions > len(regionNames) {
-		return fmt.Errorf("regions: %d: want 1 to %d", cfg.Regions, len(regionNames))
+	if cfg.Regions < 1 || cfg.Regions > dev.MaxRegions {
+		return fmt.Errorf("regions: %d: want 1 to %d", cfg.Regions, dev.MaxRegions)
 	}
 	if cfg.Nodes != 1 && cfg.Nodes != 3 && cfg.Nodes != 5 {
 		return fmt.Errorf("nodes: %d: want 1, 3 or 5", cfg.Nodes)

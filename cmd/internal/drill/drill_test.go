@@ -97,7 +97,7 @@ func TestDrillRefusesWhatItCannotDo(t *testing.T) {
 	good := Config{Regions: 3, Nodes: 3, Rate: 1}
 	require.NoError(t, good.Check())
 	for want, change := range map[string]func(*Config){
-		"regions: 4: want 1 to 3":                                func(c *Config) { c.Regions = 4 },
+		"regions: 33: want 1 to 32":                              func(c *Config) { c.Regions = 33 },
 		"nodes: 2: want 1, 3 or 5":                               func(c *Config) { c.Nodes = 2 },
 		"rate: 0: want more than 0":                              func(c *Config) { c.Rate = 0 },
 		`faults: "fire": want one or more of kill, leader`:       func(c *Config) { c.Faults = []string{"kill", "fire"} },

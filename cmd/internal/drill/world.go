@@ -19,15 +19,13 @@ import (
 	"github.com/goccy/go-yaml"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/parley-chat/parley/cmd/internal/dev"
 	"github.com/parley-chat/parley/cmd/internal/localnode"
 	"github.com/parley-chat/parley/region/store"
 	"github.com/parley-chat/parley/region/store/pgserver"
 	"github.com/parley-chat/parley/region/transport"
 	"github.com/parley-chat/parley/region/transport/wan"
 )
-
-// regionNames are the names of the regions, whose distances are those of real ones.
-var regionNames = []string{"us-east", "eu-west", "ap-south"}
 
 // world is a service on this machine.
 type world struct {
@@ -67,7 +65,7 @@ type region struct {
 
 // newWorld prepares the nodes of some regions, and the network between the regions. It starts no node.
 func newWorld(ctx context.Context, cfg Config, dir string) (*world, error) {
-	names := regionNames[:cfg.Regions]
+	names := dev.RegionNames(cfg.Regions)
 	table, err := wan.Load("true", names)
 	if err != nil {
 		return nil, err
