@@ -62,6 +62,7 @@ type charge struct {
 	bad     map[string]float64 // by effect
 	spentOn map[string]float64 // by effect
 	pairs   map[Pair]bool
+	onWorst float64 // the bad events of ledger.worst
 }
 
 // ledger adds up the bad events by culprit.
@@ -71,6 +72,7 @@ type ledger struct {
 	index   map[culprit]*charge
 	spent   float64
 	bad     map[string]float64 // by effect
+	worst   objectiveKey       // the objective with the least budget
 }
 
 // add charges n events of an account to a fault's root, or to their stage if f is nil.
@@ -93,6 +95,9 @@ func (l *ledger) add(f *fault, a account, n float64) {
 		l.index[who], l.charges = c, append(l.charges, c)
 	}
 	c.pairs[a.Pair] = true
+	if l.worst == (objectiveKey{a.objective, a.Pair}) {
+		c.onWorst += n
+	}
 	if a.isCounted {
 		c.bad[a.effect] += n
 		l.bad[a.effect] += n
@@ -105,7 +110,8 @@ func (l *ledger) add(f *fault, a account, n float64) {
 }
 
 // causes attributes the bad events to incidents and stages. It needs the report's objectives, incidents and summary.
-func (b *Builder) causes(r *Report) []Cause {
+// ofWorst has the most bad events of the objective with the least budget, and is nil if no objective is missed.
+func (b *Builder) causes(r *Report) (causes []Cause, ofWorst *Cause) {
 	// Long waits without an objective weigh as much as late messages do with a target of 99 %.
 	l := &ledger{
 		allowed: map[string]float64{"": float64(r.Summary.Messages) / 100},
@@ -115,16 +121,23 @@ func (b *Builder) causes(r *Report) []Cause {
 	for _, o := range r.Objectives {
 		l.allowed[o.Name] += float64(o.Events) * (1 - o.Target)
 	}
+	if len(r.Objectives) > 0 && r.Objectives[0].State == Spent {
+		l.worst = objectiveKey{r.Objectives[0].Name, r.Objectives[0].Pair}
+	}
 	l.addDowntime(r, faults)
 	l.addLosses(b.losses, faults)
 	slices.SortStableFunc(l.charges, func(x, y *charge) int { return cmp.Compare(y.spent, x.spent) })
-	causes := []Cause{}
+	causes, most := []Cause{}, 0.0
 	for _, c := range l.charges {
-		if cause := l.cause(r, c, faults); len(cause.Effects) > 0 && len(causes) < maxCauses {
+		cause := l.cause(r, c, faults)
+		if len(cause.Effects) > 0 && len(causes) < maxCauses {
 			causes = append(causes, cause)
 		}
+		if c.onWorst > most {
+			ofWorst, most = &cause, c.onWorst
+		}
 	}
-	return causes
+	return causes, ofWorst
 }
 
 // addDowntime divides each region's downtime among its outages.

@@ -10,7 +10,8 @@
 //   - An objective for messages is not met if there are no measurements.
 //   - The same input results in the same report, byte for byte.
 //   - The HTML page loads no other files, and text from outside is escaped. Only the live page has a script. Lists on
-//     the page are bounded, and say how much they leave out. No result is shown by color alone.
+//     the page are bounded, and say how much they leave out. No result is shown by color alone. Only the heat
+//     map grows with the number of regions.
 //   - Within a version of the JSON format, fields are only added.
 //
 // The latencies have an error of at most 1 %, which the sketches of package slo cause.

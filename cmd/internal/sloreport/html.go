@@ -35,6 +35,7 @@ var templateFuncs = map[string]any{
 	"percentile":   formatPercentile,
 	"percent":      formatPercent,
 	"availability": formatAvailability,
+	"plural":       plural,
 	"number":       formatNumber,
 	"bytes":        formatBytes,
 	"money":        formatMoney,

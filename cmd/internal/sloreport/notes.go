@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/region/slo"
@@ -27,24 +28,26 @@ func (r *Report) Verdict() string {
 			met++
 		}
 	}
-	all := len(r.Objectives)
+	number := func(n int) string { return formatNumber(count(float64(n))) }
+	all := number(len(r.Objectives))
 	switch {
 	case missed > 0:
-		return fmt.Sprintf("%d of %d objectives %s not met", missed, all, plural(missed, "is", "are"))
+		return fmt.Sprintf("%s of %s objectives %s not met", number(missed), all, plural(missed, "is", "are"))
 	case events == 0:
 		return "No data"
 	case len(r.Missing) > 0:
 		return fmt.Sprintf("No objective is missed, but %d of %d regions did not respond",
 			len(r.Missing), len(r.Regions))
 	case empty > 0:
-		return fmt.Sprintf("No objective is missed, but %d of %d %s no data", empty, all, plural(empty, "has", "have"))
+		return fmt.Sprintf("No objective is missed, but %s of %s %s no data",
+			number(empty), all, plural(empty, "has", "have"))
 	case met == 0:
-		return fmt.Sprintf("There are too few events to judge any of the %d objectives", all)
+		return fmt.Sprintf("There are too few events to judge any of the %s objectives", all)
 	case few > 0:
-		return fmt.Sprintf("%d of %d objectives %s met, and %d %s too few events to judge",
-			met, all, plural(met, "is", "are"), few, plural(few, "has", "have"))
+		return fmt.Sprintf("%s of %s objectives %s met, and %s %s too few events to judge",
+			number(met), all, plural(met, "is", "are"), number(few), plural(few, "has", "have"))
 	}
-	return fmt.Sprintf("All %d objectives are met", all)
+	return fmt.Sprintf("All %s objectives are met", all)
 }
 
 // Note is one sentence about a result that needs attention.
@@ -53,18 +56,42 @@ type Note struct {
 	Text string
 }
 
+// Absence describes one or several regions that did not respond.
+type Absence struct {
+	Who, Why string
+	Count    int
+}
+
+// Absences returns each missing region, or one entry for all of them if there are more than three.
+func (r *Report) Absences() (all []Absence) {
+	var names []string
+	for _, m := range r.Missing {
+		all, names = append(all, Absence{m.Region, m.Why, 1}), append(names, m.Region)
+	}
+	if len(all) <= 3 {
+		return all
+	}
+	why := all[0].Why
+	if slices.ContainsFunc(all, func(a Absence) bool { return a.Why != why }) {
+		why = "for " + all[0].Who + ", " + why
+	}
+	return []Absence{{fmt.Sprintf("%d regions (%s)", len(all), strings.Join(names, ", ")), why, len(all)}}
+}
+
 // Notes returns the results that need attention, the most urgent first.
 func (r *Report) Notes() []Note {
 	var notes []Note
 	missing := make(map[string]bool)
 	for _, m := range r.Missing {
 		missing[m.Region] = true
-		notes = append(notes, Note{true, fmt.Sprintf("%s did not respond, so data for deliveries to it is missing: %s.",
-			m.Region, m.Why)})
+	}
+	for _, a := range r.Absences() {
+		notes = append(notes, Note{true, fmt.Sprintf("%s did not respond, so data for deliveries to %s is missing: %s.",
+			a.Who, plural(a.Count, "it", "them"), a.Why)})
 	}
 	empty := make(map[string][]Pair)
 	var titles []string
-	spent, few, explained := 0, 0, make(map[key]bool)
+	spent, burning, few, explained := 0, 0, 0, make(map[key]bool)
 	for _, o := range r.Objectives {
 		switch o.State {
 		case Spent:
@@ -89,7 +116,11 @@ func (r *Report) Notes() []Note {
 			}
 			empty[o.Title] = append(empty[o.Title], o.Pair)
 		case Met:
-			if days, over := o.budgetLife(); days < 7 {
+			days, over := o.budgetLife()
+			if days >= 7 {
+				continue
+			}
+			if burning++; burning <= maxSeparateRows {
 				notes = append(notes, Note{false, fmt.Sprintf("%s: %s of the error budget is left. "+
 					"It will run out in %.1f\u00a0days at the burn rate of the last %v\u00a0h.",
 					o.placeText(), formatPercent(o.BudgetLeft), days, over)})
@@ -98,6 +129,10 @@ func (r *Report) Notes() []Note {
 	}
 	if more := spent - maxSeparateRows; more > 0 {
 		notes = append(notes, Note{true, fmt.Sprintf("%d more %s not met.", more, plural(more, "is", "are"))})
+	}
+	if more := burning - maxSeparateRows; more > 0 {
+		notes = append(notes, Note{false, fmt.Sprintf("%d more %s will run out within a week.",
+			more, plural(more, "budget", "budgets"))})
 	}
 	if few > 0 {
 		notes = append(notes, Note{false, fmt.Sprintf("%d %s bad events, but too few events to judge. "+

@@ -2,6 +2,7 @@ package sloreport
 
 import (
 	"cmp"
+	"math"
 	"slices"
 )
 
@@ -132,7 +133,23 @@ func (page) SlowestPath(probes Probes) *ProbePath {
 	return slowest
 }
 
+// WorstProbes returns the probes of each region. Among many, those with failures come first, then those not probed.
+func (p page) WorstProbes() excerpt[Probes] {
+	return worstRegions(p, p.Probes, func(r Probes) float64 {
+		if r.Availability == nil {
+			return math.SmallestNonzeroFloat64
+		}
+		return float64(r.Failed+r.Standby) / float64(r.Probes)
+	})
+}
+
 // LongWaits returns the regions whose clients have reported waits.
-func (p page) LongWaits() []Waits {
-	return slices.DeleteFunc(slices.Clone(p.Waits), func(w Waits) bool { return w.Reported == 0 })
+func (p page) LongWaits() excerpt[Waits] {
+	reported := slices.DeleteFunc(slices.Clone(p.Waits), func(w Waits) bool { return w.Reported == 0 })
+	return worstRegions(p, reported, func(w Waits) float64 { return float64(w.Reported) })
+}
+
+// WorstCatchUps returns the regions whose clients received messages late after a reconnect.
+func (p page) WorstCatchUps() excerpt[CatchUps] {
+	return worstRegions(p, p.CatchUps, func(c CatchUps) float64 { return float64(c.Messages) })
 }

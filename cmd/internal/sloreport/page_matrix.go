@@ -13,33 +13,42 @@ type matrixCell struct {
 	Value string
 	// WithoutWaits is the p99 that the budget is about, if waits have set Value.
 	WithoutWaits string
+	// Objective is the result with the smallest budget. It is zero if none can be judged.
+	Objective Result
+
+	p99MS float64 // Value as a number; 0 without messages
 }
 
 // Matrix returns a row for each region where messages began.
 func (p page) Matrix() [][]matrixCell {
+	results := make(map[Pair][]Result)
+	for _, o := range p.Objectives {
+		if o.isDelivery() {
+			results[o.Pair] = append(results[o.Pair], o)
+		}
+	}
 	var rows [][]matrixCell
 	for deliveries := range slices.Chunk(p.Deliveries, max(1, len(p.Regions))) {
 		var row []matrixCell
 		for _, d := range deliveries {
-			row = append(row, p.matrixCell(d))
+			row = append(row, deliveryCell(d, results[d.Pair]))
 		}
 		rows = append(rows, row)
 	}
 	return rows
 }
 
-func (p page) matrixCell(d Delivery) matrixCell {
+// deliveryCell returns the cell of a pair. Of its results, the one with the smallest budget is first.
+func deliveryCell(d Delivery, results []Result) matrixCell {
 	cell := matrixCell{Pair: d.Pair, badge: badge{Tone: "none", Text: "no messages"}, Value: "–"}
 	if d.Events == 0 {
 		return cell
 	}
 	cell.Value, cell.Text = formatPercentile(d.P99WithWaitsMS), "no objective"
-	for _, o := range p.Objectives { // the smallest budget is first
-		if o.Pair != d.Pair || !o.isDelivery() {
-			continue
-		}
+	cell.p99MS = plotted(d.Span, d.P99WithWaitsMS)
+	for _, o := range results {
 		if o.State != NoData && !o.TooFew {
-			cell.badge = budgetBadge(o.BudgetLeft)
+			cell.badge, cell.Objective = budgetBadge(o.BudgetLeft), o
 			break
 		}
 		cell.Text = "too few events"
@@ -59,6 +68,7 @@ func (p page) AvailabilityOf(region string) matrixCell {
 	for _, o := range slices.Backward(p.Objectives) { // the smallest budget is last
 		if o.Measure == config.Availability && o.From == region && o.State != NoData {
 			cell.badge, cell.Value = budgetBadge(o.BudgetLeft), formatAvailability(1-float64(o.Bad)/float64(o.Events))
+			cell.Objective = o
 		}
 	}
 	return cell

@@ -73,7 +73,6 @@ func TestPageAndSummaryLeadWithTheResult(t *testing.T) {
 }
 
 func TestPageFitsAnyDeploymentAndPeriod(t *testing.T) {
-	ten := append(strings.Fields("af-south ap-east ap-northeast ca-central eu-north sa-east us-west"), threeRegions...)
 	cut := faultAt(3*time.Minute, 39*time.Second, slo.KindLinkDown, "eu-west", "us-east", "link down")
 	crowded := simulate(t, threeRegions[1:], 30*24*time.Hour, cut)
 	for i := range 3000 {
@@ -84,7 +83,7 @@ func TestPageFitsAnyDeploymentAndPeriod(t *testing.T) {
 	for name, r := range map[string]*Report{
 		"empty":   make1(t, Config{}, record{}),
 		"one":     simulate(t, threeRegions[:1], 5*time.Minute),
-		"ten":     simulate(t, ten, 5*time.Minute, cut),
+		"five":    simulate(t, manyRegions(maxFewRegions), 5*time.Minute, cut),
 		"crowded": crowded,
 	} {
 		writable(t, r)

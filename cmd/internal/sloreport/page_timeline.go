@@ -18,7 +18,7 @@ type timelineChart struct {
 	Ticks   []tick
 }
 
-// lane has the incidents of a region.
+// lane has the incidents of one or several regions.
 type lane struct {
 	Region string
 	Marks  []box
@@ -44,10 +44,34 @@ func (p page) TimelineChart() timelineChart {
 	}
 	slices.Reverse(c.Pins) // where they overlap, the largest cause is on top
 	c.Bars, c.MostBad = p.badEventBars(axis)
-	for _, region := range p.Regions {
-		c.Lanes = append(c.Lanes, lane{region, p.incidentMarks(axis, region)})
-	}
+	c.Lanes = p.lanes(axis)
 	return c
+}
+
+// lanes returns a lane for each of a few regions. Among many, only those with the largest causes have their own.
+func (p page) lanes(axis timeAxis) (lanes []lane) {
+	separate := p.Regions
+	if p.HasManyRegions() {
+		separate = nil
+		for _, c := range p.Causes {
+			if c.Incident != nil && len(separate) < shownWorst && !slices.Contains(separate, c.Incident.Region) {
+				separate = append(separate, c.Incident.Region)
+			}
+		}
+	}
+	for _, region := range separate {
+		lanes = append(lanes, lane{region, p.incidentMarks(axis, region)})
+	}
+	others := slices.DeleteFunc(slices.Clone(p.Regions), func(r string) bool { return slices.Contains(separate, r) })
+	switch {
+	case len(others) == 0:
+		return lanes
+	case len(others) == 1:
+		return append(lanes, lane{others[0], p.incidentMarks(axis, others...)})
+	case len(separate) == 0:
+		return []lane{{"all regions", p.incidentMarks(axis, others...)}}
+	}
+	return append(lanes, lane{fmt.Sprint(len(others), " other regions"), p.incidentMarks(axis, others...)})
 }
 
 // badEventBars stacks the failed requests of each interval on its late messages.
@@ -73,9 +97,9 @@ func (p page) badEventBars(axis timeAxis) (bars []box, most uint64) {
 	return bars, most
 }
 
-// incidentMarks returns the incidents of a region. Those that spent budget have the full height. Of the others, any
-// that a longer one would cover is left out, which bounds their number.
-func (p page) incidentMarks(axis timeAxis, region string) []box {
+// incidentMarks returns the incidents of some regions. Those that spent budget have the full height. Of the others,
+// any that a longer one would cover is left out, which bounds their number.
+func (p page) incidentMarks(axis timeAxis, regions ...string) []box {
 	mark := func(i Incident, class string, height percent) box {
 		b := axis.span(i, p.To)
 		b.Class, b.Y, b.Height = class, (100-height)/2, height
@@ -84,7 +108,7 @@ func (p page) incidentMarks(axis timeAxis, region string) []box {
 	}
 	var all, marks []box
 	for _, i := range p.Incidents {
-		if i.Region == region {
+		if slices.Contains(regions, i.Region) {
 			all = append(all, mark(i, "minor", 45))
 		}
 	}
@@ -98,7 +122,7 @@ func (p page) incidentMarks(axis timeAxis, region string) []box {
 		}
 	}
 	for _, c := range p.Causes {
-		if c.Incident != nil && c.Incident.Region == region {
+		if c.Incident != nil && slices.Contains(regions, c.Incident.Region) {
 			marks = append(marks, mark(*c.Incident, "major", 100))
 		}
 	}

@@ -1,7 +1,6 @@
 package sloreport
 
 import (
-	"cmp"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -32,6 +31,16 @@ func simulate(t *testing.T, regions []string, period time.Duration, faults ...sl
 	objectives, err := config.LoadObjectives("")
 	require.NoError(t, err)
 	objectives.Prices = config.Prices{Currency: "USD", List: []config.Price{{PerGB: .02}}}
+	for i, from := range regions { // the built-in objectives only have the distances of three regions
+		for j, to := range regions[:i] {
+			if _, ok := objectives.Distance(from, to); !ok {
+				if objectives.OneWay[from] == nil {
+					objectives.OneWay[from] = make(map[string]time.Duration)
+				}
+				objectives.OneWay[from][to] = time.Duration(5+(i*j*7)%150) * time.Millisecond
+			}
+		}
+	}
 	from := morning.Add(-period)
 	builder := New(Config{Objectives: objectives, From: from, To: morning})
 	s := simulation{t, regions, builder, rand.New(rand.NewPCG(1, 2)), faults}
@@ -83,7 +92,7 @@ func (s simulation) minute(region string, at time.Time, minutes float64) *logpb.
 		way, _ := s.builder.cfg.Objectives.Distance(from, region)
 		link := 0.0
 		if from != region {
-			link = cmp.Or(way.Seconds(), .05)
+			link = way.Seconds()
 			cell(slo.Link, from, region, link, load)
 			cell(slo.Write, from, region, .002, load)
 			cell(slo.Probe, from, region, 6*link, 6*minutes)

@@ -71,8 +71,13 @@ func (b *Builder) explain(r *Report) {
 		share := round(1-float64(down)/float64(seconds), 1e6)
 		s.Availability = &share
 	}
-	r.Causes = b.causes(r)
+	var ofWorst *Cause
+	r.Causes, ofWorst = b.causes(r)
 	s.Text = r.lead()
+	// Among many pairs, the one that misses its objective may have a small share of all spent budget.
+	if ofWorst != nil && len(r.Regions) > maxFewRegions {
+		s.Text = r.leadWithWorst(ofWorst)
+	}
 }
 
 // lead returns the verdict as a sentence. If budget is overspent, it names the first cause. Otherwise it names that
@@ -96,4 +101,14 @@ func (r *Report) lead() string {
 		return r.Verdict() + ", and no incident explains it."
 	}
 	return fmt.Sprintf("%s, and %s had one cause: %s.", r.Verdict(), c.Effects[0], c.Title)
+}
+
+// leadWithWorst returns the verdict, the objective with the least budget, and its main cause.
+func (r *Report) leadWithWorst(c *Cause) string {
+	worst := r.Objectives[0]
+	text := fmt.Sprintf("%s. Most over budget: %s %s", r.Verdict(), worst.Title, worst.Pair)
+	if c.Incident == nil && c.Stage == "" {
+		return text + ". No incident explains it."
+	}
+	return text + ". Main cause: " + c.Title + "."
 }
