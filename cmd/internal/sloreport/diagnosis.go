@@ -39,7 +39,7 @@ func (b *Builder) diagnose() []Incident {
 	records = pairCutOffNodes(removeSymptoms(records))
 
 	incidents := []Incident{}
-	for _, i := range join(records, false) {
+	for _, i := range groupLinks(join(records, false), len(b.regions)) {
 		if i.End.Before(b.cfg.From.Truncate(time.Minute)) {
 			continue
 		}

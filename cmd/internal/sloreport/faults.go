@@ -56,6 +56,10 @@ func (f *fault) leadsTo(other *fault) bool {
 	case other.Kind == slo.KindUnreachable: // it spends budget itself unless it begins and ends with another fault
 		return f.hasRegion(other.Region) && !f.isDowntime() && f.Kind != slo.KindElection &&
 			other.Start.Sub(f.Start) <= 2*reactionTime && other.end.Sub(f.end) <= 2*reactionTime
+	case f.isLinkGroup():
+		return other.isLink() && other.hasRegion(f.Region)
+	case other.isLinkGroup():
+		return f.Kind == slo.KindOutage && f.Region == other.Region
 	case f.isLink():
 		return other.isLink() && f.hasRegion(other.Region) && f.hasRegion(other.Peer)
 	case other.Kind == slo.KindDetour:
@@ -70,7 +74,7 @@ func (f *fault) leadsTo(other *fault) bool {
 	return f.Node != "" && f.Node == other.Node
 }
 
-func (f *fault) isLink() bool { return f.Peer != "" }
+func (f *fault) isLink() bool { return f.Peer != "" || f.isLinkGroup() }
 
 func (f *fault) isSymptom() bool { return f.Kind == slo.KindElection || f.Kind == slo.KindNoLeader }
 
@@ -100,7 +104,7 @@ func (f *fault) reach(a account) int {
 		switch {
 		case !f.isLink() && f.Region == a.From:
 			return direct
-		case f.Kind == slo.KindOutage || f.Kind == slo.KindLinkDown && f.hasRegion(a.From):
+		case f.Kind == slo.KindOutage || f.Kind == slo.KindLinkDown && (f.hasRegion(a.From) || f.isLinkGroup()):
 			return indirect
 		}
 		return unrelated

@@ -17,7 +17,7 @@ func (i Incident) during(from, to time.Time) bool {
 // Affects reports whether the incident can delay messages between a pair of regions, or requests within one.
 func (i Incident) Affects(p Pair) bool {
 	if i.Peer == "" {
-		return i.Region == p.From || i.Region == p.To
+		return (i.Region == p.From || i.Region == p.To) && (p.From != p.To || !i.isLinkGroup())
 	}
 	return p == Pair{From: i.Peer, To: i.Region} || i.Kind == slo.KindDetour && p == Pair{From: i.Region, To: i.Peer}
 }

@@ -158,7 +158,8 @@ type Incident struct {
 
 	Node      string `json:"node,omitempty"`       // the node at fault
 	OtherNode string `json:"other_node,omitempty"` // if Node is cut off from only one node. Either may be at fault
-	Peer      string `json:"peer,omitempty"`       // for a link: the region from which it carries messages to Region
+	// Peer is the region from which a link carries messages to Region. It is missing if most of Region's links failed.
+	Peer string `json:"peer,omitempty"`
 }
 
 // JSON writes the report as JSON.
