@@ -21,6 +21,11 @@ import (
 	"github.com/parley-chat/parley/region/retry"
 )
 
+// The drill carries the traffic of all links. With many regions on a busy machine, an equal share of the CPU is too
+// little for that: connections time out before they are forwarded, and their retries keep it so. Beyond
+// maxEqualRegions, the nodes therefore run at a lower priority.
+const maxEqualRegions, nodeNiceness = 3, 10
+
 // node is one process of the service. Its methods are called by one goroutine at a time.
 type node struct {
 	localnode.Node
@@ -57,6 +62,9 @@ func (n *node) start() error {
 		return errors.Join(fmt.Errorf("start %s: %w", n.Name, err), log.Close())
 	}
 	n.process, n.clockSteps, n.log = p, clockSteps, log
+	if len(n.world.regions) > maxEqualRegions {
+		_ = syscall.Setpriority(syscall.PRIO_PGRP, p.Process.Pid, nodeNiceness) // fails if it is nicer already
+	}
 	return nil
 }
 
