@@ -45,8 +45,9 @@ func TestReportOnManyRegionsListsTheWorstPairsFirst(t *testing.T) {
 	require.NotRegexp(t, `NaN|Inf\b|ZgotmplZ|<nil>| style=`, page)
 	require.Less(t, len(page), 250_000)
 	requireInOrder(t, page, `id="worst-pairs"`, "us-east → eu-west", `id="regions"`,
-		`<th scope="row"><i>from </i>us-east</th>`, `<td class="bad" title="us-east → eu-west: `, "<span>✕</span>39s</b>",
-		"over budget</i>", `"Incidents in 29 other regions`, `id="probes"`, "us-west", "24 more")
+		`<th scope="row"><i>from </i>us-east</th>`, `<td class="bad" title="us-east → eu-west: `,
+		"<span>✕</span>39s</b>", "over budget</i>",
+		`"Incidents in 29 other regions`, `id="probes"`, "us-west", "24 more")
 	require.Equal(t, 32*32, strings.Count(page, `<b aria-hidden="true">`), "the heat map has every pair")
 }
 
@@ -75,7 +76,8 @@ func TestNotesOnBurningBudgetsAreBounded(t *testing.T) {
 }
 
 func TestHeatMapValuesFitTheirCells(t *testing.T) {
-	for ms, want := range map[float64]string{0: "–", .2: "1", 999: "999", 999.6: "1s", 39_000: "39s", 3_600_000: "60m"} {
+	texts := map[float64]string{0: "–", .2: "1", 999: "999", 999.6: "1s", 39_000: "39s", 3_600_000: "60m"}
+	for ms, want := range texts {
 		require.Equal(t, want, matrixCell{p99MS: ms}.Short())
 	}
 }

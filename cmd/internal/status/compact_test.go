@@ -69,7 +69,9 @@ func TestStatusOfManyRegionsFitsATerminalAndLeadsWithEachCauseOnce(t *testing.T)
 		}},
 		{"database down", func(s *admin.Status) {
 			for i, rows := range []uint64{100, 200, 300, 400} {
-				s.Shards[i].Backlog = &report.Backlog{Rows: rows, Bytes: 1 << 20, Seconds: float64(90 + i), Why: "refused"}
+				s.Shards[i].Backlog = &report.Backlog{
+					Rows: rows, Bytes: 1 << 20, Seconds: float64(90 + i), Why: "refused",
+				}
 			}
 		}},
 	} {
