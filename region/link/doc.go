@@ -16,8 +16,9 @@
 //   - Events of a lost region that one region has read reach all others with a replica.
 //   - A pinned room is sent only to regions that it lists, and that name its zone in their request: see zones.go.
 //   - A broken link is detected within 5 s, and retried until it works. Until then requests fail with ErrUnavailable.
-//   - If a permitted third region reaches both ends of a broken link, a detour is in use within 5 s. It has one hop, and
-//     TLS and the checks of certificates remain between its ends. Traffic returns when the link has been good for a while.
+//   - If a permitted third region reaches both ends of a broken link, a detour is in use within 5 s, or 8 s if the link
+//     was quiet (pace.go). It has one hop, and TLS and the checks of certificates remain between its ends. Traffic
+//     returns when the link has been good for a while.
 //   - Each byte between two regions is counted once, by the node that dialed its connection: see traffic.go.
 //
 // # Left to others
