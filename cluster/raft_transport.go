@@ -31,6 +31,14 @@ func (t *raftTransport) AppendEntries(id raft.ServerID, to raft.ServerAddress, q
 	return t.NetworkTransport.AppendEntries(id, to, q, r)
 }
 
+// SetHeartbeatHandler implements raft.Transport. It ignores the handler, so that heartbeats go to Raft's main goroutine
+// like all other calls.
+//
+// The handler would change the term behind that goroutine's back. A deposed leader that is woken by a command could
+// then store it under the new leader's term, and keep it in place of that leader's entry (hashicorp/raft#695). The
+// price is that a follower answers no heartbeats while it waits for its disk.
+func (*raftTransport) SetHeartbeatHandler(func(raft.RPC)) {}
+
 // InstallSnapshot implements raft.Transport.
 func (t *raftTransport) InstallSnapshot(
 	id raft.ServerID, to raft.ServerAddress, q *raft.InstallSnapshotRequest, r *raft.InstallSnapshotResponse, data io.Reader,
