@@ -159,6 +159,8 @@ func (t *batchingTransport) next(q *raft.AppendEntriesRequest, sent int) (*raft.
 	if sent > 0 {
 		part.PrevLogEntry, part.PrevLogTerm = q.Entries[sent-1].Index, q.Entries[sent-1].Term
 	}
+	// A follower commits up to the end of its own log, which only the request's entries are known to match.
+	part.LeaderCommitIndex = min(q.LeaderCommitIndex, part.PrevLogEntry+uint64(len(batch)))
 	return &part, nil
 }
 

@@ -107,3 +107,12 @@ func TestSplitRequestKeepsItsProgress(t *testing.T) {
 		require.Len(t, l.Data, batchBytes)
 	}
 }
+
+// A new leader's first request has no entries, and may be sent after its first entry was committed. A former leader can
+// have another entry in that place.
+func TestRequestCommitsNothingBeyondItsEntries(t *testing.T) {
+	t.Parallel()
+	part, err := new(batchingTransport).next(&raft.AppendEntriesRequest{PrevLogEntry: 7, LeaderCommitIndex: 8}, 0)
+	require.NoError(t, err)
+	require.EqualValues(t, 7, part.LeaderCommitIndex)
+}
