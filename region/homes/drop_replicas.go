@@ -43,7 +43,7 @@ func (m *Moves) dropReplicas(ctx context.Context, u *logpb.UserHome) error {
 	var moved error
 	err = retry.Until(ctx, func() (bool, error) {
 		now, err := m.shards.OfUser(u.GetUser()).UserHome(ctx, u.GetUser())
-		if err == nil && now.GetMoves() > u.GetMoves() {
+		if err == nil && now.GetMoves() > u.GetMoves() && now.GetHome() != u.GetHome() { // adding a standby counts too
 			moved = fmt.Errorf("%s has moved again: to clean up, run the move to %s from this region",
 				u.GetUser(), now.GetHome())
 			return true, nil

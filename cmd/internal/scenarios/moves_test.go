@@ -158,3 +158,16 @@ func TestUserWhoWasRemovedIsNoMemberAfterMovingBack(t *testing.T) {
 		require.Empty(t, views)
 	})
 }
+
+func TestMoveFinishesAfterTheNewHomeHasAddedItsStandby(t *testing.T) {
+	run(t, withStandby, func(t *testing.T, w *world) {
+		own := w.open("cid")
+		w.cc.say(own, "cid", "a note")
+		require.NoError(t, w.cc.Moves.MoveUser(w.ctx, "cid", "aa", func(s homes.Stage) {
+			if s == homes.CleaningUp {
+				w.waitForStandbyOf("cid")
+			}
+		}))
+		require.NotEmpty(t, w.cc.view(own.id).HistoryStart, "cc has dropped its replica")
+	})
+}
