@@ -126,6 +126,7 @@ const (
 	featureNotSupported   = "0A000"
 	uniqueViolation       = "23505"
 	insufficientPrivilege = "42501"
+	lockNotAvailable      = "55P03"
 	undefinedColumn       = "42703"
 	undefinedTable        = "42P01"
 	duplicateTable        = "42P07"

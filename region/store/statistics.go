@@ -54,13 +54,18 @@ func removeSamples(ctx context.Context, conn *pgx.Conn) error {
 
 // deleteSamples deletes PostgreSQL's samples of a table's content. Without superuser rights, the only way is to set a
 // column to the type that it has, which rewrites nothing. A view on the column prevents that: see CheckStatistics.
+// So does a long query, such as a backup's, because all regions' writes would queue behind the wait for its lock.
 func deleteSamples(ctx context.Context, conn *pgx.Conn, table string) error {
 	columns, err := columnsWithSamples(ctx, conn, table)
 	if err != nil {
 		return err
 	}
 	for _, c := range columns {
-		_, err := conn.Exec(ctx, fmt.Sprintf("ALTER TABLE %s ALTER COLUMN %s TYPE %s", table, c.Name, c.Type))
+		_, err := conn.Exec(ctx, fmt.Sprintf("SET LOCAL lock_timeout = '2s'; ALTER TABLE %s ALTER COLUMN %s TYPE %s",
+			table, c.Name, c.Type))
+		if hasCode(err, lockNotAvailable) {
+			return nil
+		}
 		if err != nil && !hasCode(err, featureNotSupported) {
 			return err
 		}
@@ -111,8 +116,8 @@ func CheckStatistics(ctx context.Context, url string) (warnings []string, err er
 		}
 		for _, c := range columns {
 			warnings = append(warnings, fmt.Sprintf("PostgreSQL's statistics have samples of %s.%s, which survive an "+
-				"erasure. Drop the views that use this column, run parley store migrate, and create them again",
-				table, c.Name))
+				"erasure. Run parley store migrate while no backup or other long query runs. If views use this "+
+				"column, drop them first", table, c.Name))
 		}
 	}
 	return warnings, nil

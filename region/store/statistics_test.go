@@ -70,6 +70,13 @@ func TestMigrateDeletesSamplesOrWarnsOfThem(t *testing.T) {
 	require.Contains(t, warnings[0], "samples of events.text")
 
 	rows(t, url, "DROP VIEW messages")
+	backup, err := connect(t.Context(), url)
+	require.NoError(t, err)
+	_, err = backup.Exec(t.Context(), "BEGIN; LOCK events IN ACCESS SHARE MODE")
+	require.NoError(t, err)
+	require.Len(t, migrateAndCheck(), 1, "it doesn't wait for a backup")
+
+	require.NoError(t, backup.Close(t.Context()))
 	require.Empty(t, migrateAndCheck())
 	require.Empty(t, sampledSecrets(t, url))
 }
