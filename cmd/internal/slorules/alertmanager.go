@@ -24,6 +24,7 @@ type route struct {
 	GroupBy       []string `yaml:"group_by,omitempty,flow"`
 	GroupWait     string   `yaml:"group_wait,omitempty"`
 	GroupInterval string   `yaml:"group_interval,omitempty"`
+	Repeat        string   `yaml:"repeat_interval,omitempty"`
 	Routes        []route  `yaml:"routes,omitempty"`
 }
 
@@ -80,6 +81,11 @@ func (w *writer) route(p pagePolicy) route {
 	}
 	if !p.isGlobal {
 		r.GroupBy = append(r.GroupBy, "region")
+	}
+	// Alertmanager doesn't record that a muted alert has ended. If the alert had paged before it was muted, its next
+	// occurrence counts as the same one, and waits for this interval.
+	if len(p.causes) > 0 {
+		r.Repeat = "30m"
 	}
 	return r
 }

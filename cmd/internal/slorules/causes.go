@@ -86,7 +86,7 @@ var pagePolicies = []pagePolicy{
 		lasting("ParleyRegionGone", inRegion),
 		lasting("ParleyNoLeader", inRegion),
 		lasting("ParleyOverloaded", inRegion),
-		lasting("ParleyStoreNearLimit", inRegion),
+		passing("ParleyStoreNearLimit", inRegion),
 		passing("ParleyDiskLow", inRegion),
 		passing("ParleyCertificateEnds", inRegion),
 	}},
@@ -97,8 +97,8 @@ var pagePolicies = []pagePolicy{
 		lasting("ParleyLinkDown", onLink, signInsInRegion),
 		lasting("ParleyProbesFailing", inRegion),
 		lasting("ParleyOverloaded", inRegion, fromRegion),
-		lasting("ParleyStoreNearLimit", inRegion, fromRegion),
 		lasting("ParleyFeedSilent", inRegion),
+		passing("ParleyStoreNearLimit", inRegion, fromRegion),
 		passing("ParleyNodeGone", inRegion, fromRegion),
 		passing("ParleyNodeNotReady", inRegion, fromRegion),
 		passing("ParleyDiskLow", inRegion, fromRegion),
@@ -176,6 +176,9 @@ func (w *writer) knownCauses() []rule {
 
 // knownCauseQuery returns the query for the causes of a symptom that fire, or that have ended so recently that the
 // symptom may remain. A cause that ended before it paged has no such aftermath: nobody would hear of the fault.
+//
+// A Prometheus that reaches no node explains nothing after onset. It may be the only one that can't, and would
+// otherwise mute the pages of all others for a day.
 func (w *writer) knownCauseQuery(p pagePolicy) string {
 	var queries []string
 	for _, isPassing := range []bool{false, true} {
@@ -196,7 +199,8 @@ func (w *writer) knownCauseQuery(p pagePolicy) string {
 		}
 		queries = append(queries, query)
 	}
-	return strings.Join(queries, "\nor\n")
+	return fmt.Sprintf("(%s)\nunless on () (%[2]s and %[2]s offset %[3]s)",
+		strings.Join(queries, "\nor\n"), causeSeries+`{cause="ParleyAllRegionsGone"}`, w.time(onset))
 }
 
 // isCause reports whether an alert explains any other.

@@ -45,3 +45,14 @@ tests:
       - expr: count by (cause) (ALERTS{symptom="ParleyBudgetBurnsFast"})
         eval_time: 46m
         exp_samples: [ { labels: '{cause="ParleyRegionGone"}', value: 1 } ]
+
+  - name: a Prometheus without targets stops muting the others
+    interval: 1m
+    input_series:
+      - { series: 'ALERTS{alertname="ParleyAllRegionsGone", alertstate="firing", severity="page"}', values: '1x50' }
+      - { series: 'ALERTS{alertname="ParleyRegionGone", alertstate="firing", severity="page", region="eu-west"}', values: '1x50' }
+    promql_expr_test:
+      - expr: count by (cause) (ALERTS{alertname="ParleyKnownCause", symptom=~"ParleyRegionGone|ParleyNoLeader"})
+        eval_time: 40m
+        exp_samples: [ { labels: '{cause="ParleyAllRegionsGone"}', value: 1 }, { labels: '{cause="ParleyRegionGone"}', value: 1 } ]
+      - { expr: 'ALERTS{alertname="ParleyKnownCause"}', eval_time: 46m }
