@@ -18,6 +18,8 @@ const (
 	// skippedInterval is how often another region learns how far its feed has got, while no row concerns it. The region
 	// writes each new position to its log.
 	skippedInterval = time.Minute
+	// versionLastRowFor is the entry version of the first binaries that have LeaderView.LastRowFor.
+	versionLastRowFor = 5
 	// MaxCompleteViews is the number of conversations in a UserConversations that have all fields.
 	MaxCompleteViews = 200
 )
@@ -109,7 +111,8 @@ func (f *Feed) Next(ctx context.Context) (Batch, error) {
 	}
 	if err == nil && f.region != "" && b.Upto > f.reported {
 		isDue := len(b.Rows) > 0 || f.shard.tail.lastFor(f.region) > f.reported
-		if isDue || time.Since(f.reportedAt) >= skippedInterval {
+		// Nodes of earlier versions tell other regions to wait for the very last row.
+		if isDue || time.Since(f.reportedAt) >= skippedInterval || f.shard.version() < versionLastRowFor {
 			f.reported, f.reportedAt = b.Upto, time.Now()
 		}
 		b.Upto = f.reported
