@@ -20,6 +20,8 @@ const (
 	quietAfter = 10 * time.Second
 	// quietProbeInterval replaces probeInterval on a quiet link. It keeps round trips and offers of detours current.
 	quietProbeInterval = 30 * time.Second
+	// offerLag is how long a region may go on offering a detour over a quiet link that has been cut.
+	offerLag = 7 * time.Second
 	// sparseHeartbeat is how often a region with many links confirms that an idle feed works. It is below maxSilence.
 	sparseHeartbeat = 3 * time.Second
 )
@@ -30,16 +32,31 @@ type pace struct {
 
 	mu        sync.Mutex
 	alertedAt time.Time
-	alerted   chan struct{} // closed by the next alert; nil while nobody waits for that
+	wokenAt   time.Time
+	alerted   chan struct{} // closed to end the quiet waits; nil while there are none
 }
 
 // Alert keeps the link alert for quietAfter.
 func (p *pace) Alert() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.alertedAt = time.Now(); p.alerted != nil {
+	p.alertedAt = time.Now()
+	p.wakeLocked()
+}
+
+// refresh has a quiet link probed once, at most in each searchPause.
+func (p *pace) refresh() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if time.Since(p.wokenAt) >= searchPause {
+		p.wakeLocked()
+	}
+}
+
+func (p *pace) wakeLocked() {
+	if p.alerted != nil {
 		close(p.alerted)
-		p.alerted = nil
+		p.alerted, p.wokenAt = nil, time.Now()
 	}
 }
 
@@ -54,7 +71,7 @@ func (p *pace) isQuietLocked() bool {
 	return p.hasManyLinks.Load() && time.Since(p.alertedAt) >= quietAfter
 }
 
-// wait waits for the next tick of one of two intervals. A wait that is quiet also ends when the link becomes alert.
+// wait waits for the next tick of one of two intervals. Alert and refresh end a wait that is quiet.
 func (p *pace) wait(ctx context.Context, alert, quiet time.Duration) (wasQuiet bool) {
 	var alerted <-chan struct{}
 	interval := alert

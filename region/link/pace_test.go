@@ -74,3 +74,28 @@ func TestARelayedFrameMakesItsLinkAlert(t *testing.T) {
 		w.within(5*time.Second, "a detour", func() bool { return w.nodes[us].Via(eu) != "" })
 	})
 }
+
+func TestOldOffersOfQuietLinksDoNotHideADetour(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		w := startManyRegions(t)
+		offers := w.nodes[us].detoursTo(eu)
+		require.Len(t, offers, maxRacingDetours+1)
+		require.NoError(t, w.Cut(us, eu))
+		for _, d := range offers[:maxRacingDetours] {
+			require.NoError(t, w.Cut(d.via.to, eu))
+		}
+		router := w.nodes[us].allPeers()[eu].conn
+		t.Log(w.within(15*time.Second, "the slowest detour", func() bool {
+			return router.route().via == offers[maxRacingDetours].via.to
+		}))
+	})
+}
+
+func TestASlowProbeMakesItsLinkAlert(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		w := startManyRegions(t)
+		require.NoError(t, w.SetDelay(us, eu, 250*time.Millisecond))
+		pace := w.nodes[us].allPeers()[eu].conn.pace
+		w.within(quietProbeInterval+time.Second, "an alert link", func() bool { return !pace.IsQuiet() })
+	})
+}

@@ -156,6 +156,9 @@ func (r *router) hasDirectRecovered(detour pathHealth) bool {
 
 // replaceBroken looks for a path that answers. Without one the direct link remains, on which calls fail.
 func (r *router) replaceBroken(ctx context.Context, broken *route) {
+	for _, p := range r.links.allPeers() {
+		p.conn.pace.refresh() // for the offers of the next search
+	}
 	detours := r.links.detoursTo(r.to)
 	if len(detours) == 0 && broken.via == "" {
 		r.hasSearched.Store(false)
@@ -164,6 +167,7 @@ func (r *router) replaceBroken(ctx context.Context, broken *route) {
 	if r.hasSearched.Load() && time.Since(r.searchedAt) < searchPause {
 		return
 	}
+	mayHaveOldOffers := r.pace.hasManyLinks.Load() && time.Since(broken.health().answeredAt) < offerLag
 	found := r.search(ctx, detours)
 	switch {
 	case ctx.Err() != nil || !broken.health().isBroken: // it has recovered meanwhile
@@ -175,7 +179,7 @@ func (r *router) replaceBroken(ctx context.Context, broken *route) {
 	case broken.via != "":
 		r.use(ctx, r.direct, "the detour is not responding")
 	default:
-		r.hasSearched.Store(true)
+		r.hasSearched.Store(!mayHaveOldOffers)
 	}
 }
 

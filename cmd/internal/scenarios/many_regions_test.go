@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cmd/internal/worldtest"
+	"github.com/parley-chat/parley/config"
 )
 
 // sixRegions are enough for idle links to become quiet.
@@ -48,6 +49,23 @@ func TestChatAmongOthersCostsARegionNoWritesAndNoLag(t *testing.T) {
 		w.aa.say(r, "ann", "alone")
 		time.Sleep(time.Minute + 2*time.Second) // virtual time
 		require.True(t, readsAll(), "so that the rows can be compacted")
+	})
+}
+
+func TestAStandbyTriesAllDetoursAlthoughTheirLinksWereQuiet(t *testing.T) {
+	cfg := worldtest.Config{Regions: sixRegions, Shards: 1, Standbys: withStandby.Standbys}
+	cfg.Configure = func(c *config.Config) { c.Detours.Enabled, c.StandbyAfter = true, config.Defaults().StandbyAfter }
+	run(t, cfg, func(t *testing.T, w *world) {
+		require.NoError(t, w.WAN.SetDelay("ff", "aa", 50*time.Millisecond))
+		time.Sleep(2 * time.Minute) // virtual time
+		for _, name := range sixRegions[1:5] {
+			require.NoError(t, w.WAN.Cut("aa", name))
+		}
+		for range 300 {
+			require.Empty(t, w.bb.Failovers.Lost())
+			time.Sleep(100 * time.Millisecond) // virtual time
+		}
+		require.Equal(t, "ff", w.bb.nodes.Node().Links().Via("aa"))
 	})
 }
 

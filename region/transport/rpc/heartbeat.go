@@ -23,8 +23,8 @@ const (
 	// added, in which TCP can repeat a lost packet.
 	maxMissedBeats = 3
 	// maxQuietBeats replaces maxMissedBeats while a client asks for no heartbeats. It then receives the server's pings,
-	// one in each keepaliveInterval.
-	maxQuietBeats = int64(keepaliveInterval/heartbeatInterval) + maxMissedBeats
+	// one in each keepaliveInterval, but only while it sends nothing. So it asks for heartbeats once a ping is overdue.
+	maxQuietBeats = int64(keepaliveInterval/heartbeatInterval) + 1 + maxMissedBeats
 	// measureInterval is how often a round trip that adds to maxMissedBeats is measured again.
 	measureInterval = 5 * time.Second
 )
@@ -124,6 +124,8 @@ func closeWhenSilent(conn *grpc.ClientConn, w *monitoredConn, dialled time.Durat
 		case !isQuiet && stopHeartbeats == nil:
 			stopHeartbeats = startHeartbeats(ctx, conn)
 			left = maxMissed + 2 // the request takes a round trip
+		case left <= maxMissed && stopHeartbeats == nil:
+			stopHeartbeats = startHeartbeats(ctx, conn)
 		case hasRead:
 			left = maxMissed
 		}

@@ -134,3 +134,36 @@ func TestConnectionToleratesTheSilenceItWasDialedWith(t *testing.T) {
 		require.InDelta(t, 5, cut().Seconds(), 0.5)
 	})
 }
+
+// quiet is a Pace that never asks for heartbeats. It counts the connections that have ended.
+type quiet struct{ ended atomic.Int64 }
+
+func (*quiet) IsQuiet() bool { return true }
+func (q *quiet) Alert()      { q.ended.Add(1) }
+
+// A server sends no pings while it receives something, such as signals of typing.
+func TestQuietConnectionStaysUpWhileItOnlySends(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		w, pace := &wire{conns: make(chan net.Conn), done: make(chan struct{})}, &quiet{}
+		server := NewServer()
+		defer server.Stop()
+		wait := grpc.StreamDesc{StreamName: "Wait", ClientStreams: true}
+		wait.Handler = func(_ any, s grpc.ServerStream) error {
+			<-s.Context().Done()
+			return nil
+		}
+		service := grpc.ServiceDesc{ServiceName: "test", HandlerType: (*any)(nil), Streams: []grpc.StreamDesc{wait}}
+		server.RegisterService(&service, nil)
+		go func() { _ = server.Serve(w) }()
+		conn, err := DialWithPace(w, "there", pace)
+		require.NoError(t, err)
+		defer func() { require.NoError(t, conn.Close()) }()
+		stream, err := conn.NewStream(t.Context(), &wait, "/test/Wait")
+		require.NoError(t, err)
+		for range 60 {
+			require.NoError(t, stream.SendMsg(emptyMessage{}))
+			time.Sleep(time.Second) // virtual time
+		}
+		require.Zero(t, pace.ended.Load())
+	})
+}
