@@ -129,7 +129,7 @@ type regionPeer struct {
 }
 
 func newRegionPeer(tr *Tracker, out *outbox[*presencepb.Presence]) *regionPeer {
-	return &regionPeer{tr, &Session{tracker: tr, notify: func(status Status) { out.set(status.User, status.proto()) }}}
+	return &regionPeer{tr, &Session{tracker: tr, notify: func(u *Update) { out.set(u.User, u.proto()) }}}
 }
 
 func (a *regionPeer) register(p *presencepb.Registration) {

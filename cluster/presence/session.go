@@ -9,7 +9,7 @@ import (
 type Session struct {
 	tracker *Tracker
 	user    string // "" for an observer, and for another region that watches users for its clients
-	notify  func(Status)
+	notify  func(*Update)
 
 	// Guarded by Tracker.mu.
 	isAway   bool
@@ -19,7 +19,7 @@ type Session struct {
 
 // AddSession adds a session of a user whose home is this region. notify receives the status of each watched user, and
 // its changes. It is called with a lock held: it must not block or call methods of this package.
-func (tr *Tracker) AddSession(user string, notify func(Status)) *Session {
+func (tr *Tracker) AddSession(user string, notify func(*Update)) *Session {
 	s := &Session{tracker: tr, user: user, notify: notify}
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
@@ -28,7 +28,7 @@ func (tr *Tracker) AddSession(user string, notify func(Status)) *Session {
 }
 
 // NewObserver returns a session that watches users, and does not count as a session of its own user.
-func (tr *Tracker) NewObserver(notify func(Status)) *Session {
+func (tr *Tracker) NewObserver(notify func(*Update)) *Session {
 	return &Session{tracker: tr, notify: notify}
 }
 
@@ -68,7 +68,7 @@ func (s *Session) Watch(home, user string) {
 		tr.publishLocked(u)
 	}
 	if u.lastKnown.State != "" {
-		s.notify(u.lastKnown)
+		s.notify(&u.lastKnown)
 	} else {
 		tr.showUnreachableLocked(u)
 	}
@@ -88,7 +88,7 @@ func (s *Session) unwatchLocked(user string) {
 	}
 	delete(s.watching, user)
 	if delete(u.watchers, s); len(u.watchers) == 0 {
-		u.lastKnown = Status{User: user} // outdated from now on, without a watcher
+		u.lastKnown = Update{} // outdated from now on, without a watcher
 		s.tracker.publishLocked(u)
 	}
 }

@@ -19,6 +19,15 @@ type Status struct {
 	Since int64  // Unix milliseconds; 0 if unknown
 }
 
+// Update is a status on its way to the watchers on a node. All of them receive the same Update, one at a time, and must
+// not use it after the call.
+type Update struct {
+	Status
+
+	// Encoded is where the first watcher may leave its encoding of the status for the others.
+	Encoded any
+}
+
 // rank orders statuses from worse to better. An empty status ranks lowest.
 func (s Status) rank() int {
 	switch s.State {

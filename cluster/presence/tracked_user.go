@@ -16,7 +16,7 @@ type trackedUser struct {
 	local                  Status // combined status of the sessions here; empty if there are none
 
 	watchers  map[*Session]struct{}
-	lastKnown Status // as the watchers received it; empty if they have received none
+	lastKnown Update // as the watchers received it; empty if they have received none
 }
 
 // registration returns the complete registration of u.
@@ -28,7 +28,7 @@ func (u *trackedUser) registration() *presencepb.Registration {
 func (tr *Tracker) trackedUserLocked(user, home string) *trackedUser {
 	u := tr.users[user]
 	if u == nil {
-		u = &trackedUser{user: user, home: home, local: Status{User: user}, lastKnown: Status{User: user}}
+		u = &trackedUser{user: user, home: home, local: Status{User: user}}
 		u.publisher = tr.publisherLocked(home, user)
 		tr.users[user] = u
 	}
@@ -72,12 +72,12 @@ func (tr *Tracker) updateWatchers(p *publisher, all []*presencepb.Presence) {
 }
 
 func (u *trackedUser) setStatus(status Status) {
-	if status == u.lastKnown {
+	if status == u.lastKnown.Status {
 		return
 	}
-	u.lastKnown = status
+	u.lastKnown = Update{Status: status}
 	for s := range u.watchers {
-		s.notify(status)
+		s.notify(&u.lastKnown)
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/parley-chat/parley/cluster/presence/presencepb"
 )
 
-func ignore(Status) {}
+func ignore(*Update) {}
 
 func now() int64 { return time.Now().UnixMilli() }
 

@@ -221,10 +221,10 @@ type watcher struct {
 
 func (n *node) watcher(user string) *watcher {
 	w := &watcher{}
-	w.Session = n.AddSession(user, func(p Status) {
+	w.Session = n.AddSession(user, func(u *Update) {
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		w.told = append(w.told, p)
+		w.told = append(w.told, u.Status)
 	})
 	return w
 }

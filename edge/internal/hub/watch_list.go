@@ -291,7 +291,7 @@ func (w *WatchList) reviewAll() { w.review(w.watchedUsers()) }
 
 // sendOffline shows a user as offline.
 func (w *WatchList) sendOffline(user string) {
-	w.queue.PushPresence(presence.Status{User: user, State: wire.Offline})
+	w.queue.PushPresence(&presence.Update{Status: presence.Status{User: user, State: wire.Offline}})
 }
 
 // reviewDepartedLocked is called after users have left a conversation. It ends the watches of these users in each

@@ -18,8 +18,8 @@ const maxHeldMarks = 1000
 // guarded by Queue.mu.
 type held struct {
 	settings      *Message
-	statuses      map[string]presence.Status // of watched users
-	holdsStatuses bool                       // until ReleasePresence
+	statuses      map[string]*Message // of watched users
+	holdsStatuses bool                // until ReleasePresence
 	marks         map[markKey]event.Cursor
 	dmSettings    map[event.Conv]*wire.DMSettings // of the queue's own user, whose marks are in marks
 	threadMarks   map[threadKey]*wire.ThreadMark
@@ -43,8 +43,8 @@ func (q *Queue) appendHeldLocked() {
 		q.appendLocked(q.held.settings)
 	}
 	if !q.held.holdsStatuses {
-		for _, status := range q.held.statuses {
-			q.appendLocked(presenceMessage(status))
+		for _, m := range q.held.statuses {
+			q.appendLocked(m)
 		}
 		q.held.statuses = nil
 	}
@@ -87,18 +87,23 @@ func (q *Queue) PushSettings(m *Message) {
 
 // PushPresence sends a user's status to the client. If the queue is full, the status waits until it is empty. Between
 // HoldPresence and ReleasePresence it waits too.
-func (q *Queue) PushPresence(status presence.Status) {
+func (q *Queue) PushPresence(u *presence.Update) {
+	m, isEncoded := u.Encoded.(*Message)
+	if !isEncoded {
+		m = presenceMessage(u.Status)
+		u.Encoded = m
+	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.held.holdsStatuses || q.isFullLocked() {
 		if q.held.statuses == nil {
-			q.held.statuses = make(map[string]presence.Status)
+			q.held.statuses = make(map[string]*Message)
 		}
-		q.held.statuses[status.User] = status
+		q.held.statuses[u.User] = m
 		return
 	}
-	delete(q.held.statuses, status.User)
-	q.pushLocked(presenceMessage(status))
+	delete(q.held.statuses, u.User)
+	q.pushLocked(m)
 }
 
 // HoldPresence makes statuses wait for ReleasePresence, so that many are written at once.

@@ -45,7 +45,7 @@ func TestPresenceForASlowClient(t *testing.T) {
 	q := newTestQueue(t, newTestGroup(16), "ann", r)
 	fill(q)
 	for _, status := range []string{presence.Offline, presence.Online, presence.Away} {
-		q.PushPresence(presence.Status{User: "ben", State: status, Since: 5})
+		q.PushPresence(&presence.Update{Status: presence.Status{User: "ben", State: status, Since: 5}})
 	}
 	close(r.read)
 	for {
