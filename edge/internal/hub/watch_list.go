@@ -214,8 +214,7 @@ func (w *WatchList) showVisible(
 		}
 	}
 	w.hub.mu.Unlock()
-	w.queue.HoldPresence()
-	defer w.queue.ReleasePresence()
+	defer w.queue.FlushPresence()
 	for _, user := range visible {
 		w.presence.Watch(contacts[user].Home, user)
 	}

@@ -1,13 +1,13 @@
 // Package sendqueue holds the messages that wait to be written to clients.
 //
-// Each session has a Queue. The queues of a node form a Group, which has their memory budget and the pacer that writes
-// the events of large rooms. A Message is shared by all queues that it is in, and is encoded once.
+// Each session has a Queue. The queues of a node form a Group, which has their memory budget and their pacers. A
+// Message is shared by all queues that it is in, and is encoded once.
 //
 // A message is written in one of three ways:
 //
 //   - Events and read marks wait for Group.Flush, which writes to ready sockets inline. A sent frame waits for its
 //     event, for maxSentDelay at most.
-//   - The pacer writes the events of large rooms.
+//   - One pacer writes the events of large rooms, and another the statuses of watched users.
 //   - A worker writes everything else, and takes over if a client is not ready or is not an InlineClient.
 //
 // # Guarantees

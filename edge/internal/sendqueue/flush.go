@@ -47,7 +47,7 @@ func (g *Group) Flush() {
 		g.Workers.Run(func() { writeAllInline(part) })
 	}
 	writeAllInline(own[:n])
-	g.pacer.start()
+	g.pacers[roomPace].start(roomPace)
 }
 
 func writeAllInline(queues []*Queue) {
@@ -64,12 +64,9 @@ func (q *Queue) deferLocked(m *Message) bool {
 	switch {
 	case !q.appendLocked(m), q.isWriting:
 	case m.IsPaced && !q.hasWaitingSent:
-		if !q.isScheduled {
-			q.isScheduled = true
-			q.group.pacer.add(q)
-		}
-	case len(q.messages) >= min(batchMessages, q.group.MaxEvents/2) || q.bytes >= batchBytes:
-		q.startWritingLocked() // waiting saves no write, and might fill the queue of a client that keeps up
+		q.scheduleLocked(roomPace)
+	case q.hasBatchLocked():
+		q.startWritingLocked()
 	case !q.isDue:
 		q.isDue = true
 		d := &q.group.deferred
@@ -78,6 +75,11 @@ func (q *Queue) deferLocked(m *Message) bool {
 		d.mu.Unlock()
 	}
 	return true
+}
+
+// hasBatchLocked reports whether waiting would save no write, and might fill the queue of a client that keeps up.
+func (q *Queue) hasBatchLocked() bool {
+	return len(q.messages) >= min(batchMessages, q.group.MaxEvents/2) || q.bytes >= batchBytes
 }
 
 // SendSent is Send for the response to a message, which shares a write with the message's event if it can.

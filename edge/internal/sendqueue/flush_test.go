@@ -138,7 +138,7 @@ func TestOrderHoldsAcrossInlineAndQueuedWrites(t *testing.T) {
 			}
 		}
 		flushing.Wait()
-		time.Sleep(maxRest) // virtual time
+		time.Sleep(rests[roomPace].limit) // virtual time
 		synctest.Wait()
 		got, inline, queued := c.written()
 		require.Equal(t, want, got)

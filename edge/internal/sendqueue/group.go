@@ -35,7 +35,7 @@ type Group struct {
 	OnWrite func([]*Message)
 
 	charged  atomic.Int64
-	pacer    pacer
+	pacers   [len(rests)]pacer // by pace
 	deferred deferred
 }
 

@@ -17,12 +17,11 @@ const maxHeldMarks = 1000
 // held is what a full queue holds back until it is empty: state of which the client needs only the latest value. It is
 // guarded by Queue.mu.
 type held struct {
-	settings      *Message
-	statuses      map[string]*Message // of watched users
-	holdsStatuses bool                // until ReleasePresence
-	marks         map[markKey]event.Cursor
-	dmSettings    map[event.Conv]*wire.DMSettings // of the queue's own user, whose marks are in marks
-	threadMarks   map[threadKey]*wire.ThreadMark
+	settings    *Message
+	statuses    map[string]*Message // of watched users
+	marks       map[markKey]event.Cursor
+	dmSettings  map[event.Conv]*wire.DMSettings // of the queue's own user, whose marks are in marks
+	threadMarks map[threadKey]*wire.ThreadMark
 }
 
 // threadKey is a thread.
@@ -42,11 +41,8 @@ func (q *Queue) appendHeldLocked() {
 	if q.held.settings != nil {
 		q.appendLocked(q.held.settings)
 	}
-	if !q.held.holdsStatuses {
-		for _, m := range q.held.statuses {
-			q.appendLocked(m)
-		}
-		q.held.statuses = nil
+	for _, m := range q.held.statuses {
+		q.appendLocked(m)
 	}
 	for _, m := range q.heldReceiptsLocked() {
 		q.appendLocked(m)
@@ -54,7 +50,7 @@ func (q *Queue) appendHeldLocked() {
 	for _, f := range q.held.threadMarks {
 		q.appendLocked(&Message{Frame: f})
 	}
-	q.held.settings, q.held.marks, q.held.dmSettings, q.held.threadMarks = nil, nil, nil, nil
+	q.held = held{}
 }
 
 // PushThreadMark queues a thread mark for the next Group.Flush. If the queue is full, the mark is held back.
@@ -85,8 +81,8 @@ func (q *Queue) PushSettings(m *Message) {
 	}
 }
 
-// PushPresence sends a user's status to the client. If the queue is full, the status waits until it is empty. Between
-// HoldPresence and ReleasePresence it waits too.
+// PushPresence queues a user's status for the pacer of statuses, so that those of many users share a write. If the
+// queue is full, the status waits until it is empty.
 func (q *Queue) PushPresence(u *presence.Update) {
 	m, isEncoded := u.Encoded.(*Message)
 	if !isEncoded {
@@ -95,7 +91,7 @@ func (q *Queue) PushPresence(u *presence.Update) {
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.held.holdsStatuses || q.isFullLocked() {
+	if q.isFullLocked() {
 		if q.held.statuses == nil {
 			q.held.statuses = make(map[string]*Message)
 		}
@@ -103,22 +99,21 @@ func (q *Queue) PushPresence(u *presence.Update) {
 		return
 	}
 	delete(q.held.statuses, u.User)
-	q.pushLocked(m)
+	switch {
+	case q.to.Context.Err() != nil, !q.appendLocked(m), q.isWriting:
+	case q.hasBatchLocked():
+		q.startWritingLocked()
+	default:
+		q.scheduleLocked(statusPace)
+		q.group.pacers[statusPace].start(statusPace)
+	}
 }
 
-// HoldPresence makes statuses wait for ReleasePresence, so that many are written at once.
-func (q *Queue) HoldPresence() {
+// FlushPresence has the queued statuses written without waiting for the pacer.
+func (q *Queue) FlushPresence() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.held.holdsStatuses = true
-}
-
-// ReleasePresence ends HoldPresence.
-func (q *Queue) ReleasePresence() {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	q.held.holdsStatuses = false
-	if len(q.held.statuses) > 0 {
+	if len(q.messages) > 0 {
 		q.startWritingLocked()
 	}
 }

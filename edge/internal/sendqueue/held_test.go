@@ -56,6 +56,89 @@ func TestPresenceForASlowClient(t *testing.T) {
 	}
 }
 
+func online(user string) *presence.Update {
+	return &presence.Update{Status: presence.Status{User: user, State: presence.Online}}
+}
+
+// Statuses that arrive while their pacer rests share a write, and do not delay other messages.
+func TestStatusesShareAWrite(t *testing.T) {
+	const waiting = 10
+	for name, c := range map[string]struct {
+		then func(*Queue)
+		more int // messages
+	}{
+		"after the rest":  {func(q *Queue) { q.group.pacers[statusPace].run(statusPace) }, 0},
+		"on request":      {(*Queue).FlushPresence, 0},
+		"with a response": {func(q *Queue) { q.Send(&wire.OK{Re: 1}) }, 1},
+		"with an event of a large room": {func(q *Queue) {
+			q.PushEvent(&Message{Event: &event.Event{}, IsPaced: true})
+			q.group.Flush()
+		}, 1},
+		"as a full batch": {func(q *Queue) {
+			for range batchMessages - waiting {
+				q.PushPresence(online("ben"))
+			}
+		}, batchMessages - waiting},
+	} {
+		t.Run(name, func(t *testing.T) {
+			clocktest.Bubble(t, func(t *testing.T) {
+				g, client := newTestGroup(256), &recorder{}
+				q := newTestQueue(t, g, "ann", client)
+				written := func() [2]int {
+					synctest.Wait()
+					writes, messages, _ := client.counts()
+					return [2]int{writes, messages}
+				}
+				q.PushPresence(online("ben"))
+				require.Equal(t, [2]int{1, 1}, written(), "a single status does not wait")
+
+				g.pacers[statusPace].isRunning = true // as during a rest
+				for i := range waiting {
+					q.PushPresence(online(fmt.Sprint("user-", i)))
+				}
+				require.Equal(t, [2]int{1, 1}, written())
+				c.then(q)
+				require.Equal(t, [2]int{2, 1 + waiting + c.more}, written())
+			})
+		})
+	}
+}
+
+// The watchers of a user share the message for a status, and a stalled one does not hold up the others.
+func TestWatchersShareAStatus(t *testing.T) {
+	t.Parallel()
+	g, update := newTestGroup(16), online("ben")
+	stalled := &reader{read: make(chan struct{}), got: make(chan *Message, 1)}
+	ready := &reader{read: make(chan struct{}), got: make(chan *Message, 1)}
+	close(ready.read)
+	newTestQueue(t, g, "ann", stalled).PushPresence(update)
+	newTestQueue(t, g, "cyd", ready).PushPresence(update)
+	m := <-ready.got
+	close(stalled.read)
+	require.Same(t, m, <-stalled.got)
+}
+
+// BenchmarkPresence measures the change of a status for 100 watchers, without the cost of a write.
+func BenchmarkPresence(b *testing.B) {
+	g := newTestGroup(256)
+	g.OnWrite = func(batch []*Message) {
+		for _, m := range batch {
+			m.Text()
+		}
+	}
+	watchers := make([]*Queue, 100)
+	for i := range watchers {
+		watchers[i] = g.NewQueue(&Recipient{Context: b.Context()}, &recorder{}, func() {}, false)
+	}
+	b.ReportAllocs()
+	for b.Loop() {
+		update := online("ben")
+		for _, q := range watchers {
+			q.PushPresence(update)
+		}
+	}
+}
+
 func TestSlowClientGetsLatestThreadMark(t *testing.T) {
 	t.Parallel()
 	r := &reader{read: make(chan struct{}), got: make(chan *Message, 32)}

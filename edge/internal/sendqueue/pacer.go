@@ -9,17 +9,30 @@ import (
 	"time"
 )
 
+// blockedAfter is how long a write may take before a pacer assumes that it waits for its client.
+const blockedAfter = time.Millisecond
+
+// pace is a kind of messages that has a pacer of its own.
+type pace int
+
 const (
-	// maxRest bounds the pause between two rounds of the pacer.
-	maxRest = 100 * time.Millisecond
-	// blockedAfter is how long a write may take before the pacer assumes that it waits for its client.
-	blockedAfter = time.Millisecond
+	roomPace   pace = iota // events of large rooms
+	statusPace             // statuses of watched users
 )
 
-// pacer writes the events of large rooms. With a goroutine for each member, every step of every other message would
-// wait behind thousands of them. The pacer instead flushes the queues in rounds, on a few goroutines. After a round it
-// rests for as long as the round took, and what arrives meanwhile reaches each client in one write. So a single event
-// is not delayed, and a stream of them leaves time for other rooms.
+// rests has the pause of each pacer after a round: a multiple of the time that the round took, up to a limit.
+var rests = [...]struct {
+	factor float64
+	limit  time.Duration
+}{
+	roomPace:   {1, 100 * time.Millisecond},
+	statusPace: {20, 250 * time.Millisecond},
+}
+
+// pacer writes messages that go to many clients. With a goroutine for each client, every step of every other message
+// would wait behind thousands of them. The pacer instead flushes the queues in rounds, on a few goroutines. After a
+// round it rests, and what arrives meanwhile reaches each client in one write. So a single message is not delayed, and
+// a stream of them leaves time for other work.
 //
 // The zero value is ready. Its lock is taken last.
 type pacer struct {
@@ -28,24 +41,29 @@ type pacer struct {
 	isRunning bool
 }
 
-// add schedules a queue for the next round. The caller calls start after it has added all.
-func (p *pacer) add(q *Queue) {
+// scheduleLocked adds the queue to the next round of a pacer. The caller calls start after it has added all.
+func (q *Queue) scheduleLocked(by pace) {
+	if q.isScheduled[by] {
+		return
+	}
+	q.isScheduled[by] = true
+	p := &q.group.pacers[by]
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.waiting = append(p.waiting, q)
 }
 
 // start begins a round, unless no queue waits or another round will follow anyway.
-func (p *pacer) start() {
+func (p *pacer) start(by pace) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if !p.isRunning && len(p.waiting) > 0 {
 		p.isRunning = true
-		go p.run() // ends when no queue waits
+		go p.run(by) // ends when no queue waits
 	}
 }
 
-func (p *pacer) run() {
+func (p *pacer) run(by pace) {
 	for {
 		p.mu.Lock()
 		round := p.waiting
@@ -55,14 +73,14 @@ func (p *pacer) run() {
 			return
 		}
 		began := time.Now()
-		flushAll(round)
-		<-time.After(min(time.Since(began), maxRest))
+		flushAll(round, by)
+		<-time.After(min(time.Duration(rests[by].factor*float64(time.Since(began))), rests[by].limit))
 	}
 }
 
 // flushAll flushes queues, and returns when the last one is being written. A writer stays with a client that does not
 // read, so flushAll replaces blocked writers: twice over if all are, so that many stalled clients take little time.
-func flushAll(queues []*Queue) {
+func flushAll(queues []*Queue, by pace) {
 	var next atomic.Int64
 	began, done := time.Now(), make(chan struct{})
 	write := func(since *atomic.Int64) {
@@ -71,7 +89,7 @@ func flushAll(queues []*Queue) {
 				close(done)
 			}
 			since.Store(int64(time.Since(began)))
-			queues[i-1].flush()
+			queues[i-1].flush(by)
 		}
 	}
 	isBlocked := func(since *atomic.Int64) bool { return time.Since(began)-time.Duration(since.Load()) > blockedAfter }

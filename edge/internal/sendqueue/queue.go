@@ -60,15 +60,15 @@ type Queue struct {
 
 	mu             sync.Mutex
 	messages       []*Message
-	buffer         *buffer       // holds the first messages and batch; nil while the queue is idle
-	bytes          int           // size of messages
-	isWriting      bool          // a goroutine is in write or writeInline
-	isDue          bool          // Group.Flush will call writeInline
-	hasWaitingSent bool          // a sent frame in messages waits for its event
-	isScheduled    bool          // the pacer will call flush
-	wantsReplay    bool          // the writer has to call startReplay
-	startReplay    func()        // see OnSpace
-	drained        chan struct{} // closed when the queue is empty, if a goroutine waits for that
+	buffer         *buffer          // holds the first messages and batch; nil while the queue is idle
+	bytes          int              // size of messages
+	isWriting      bool             // a goroutine is in write or writeInline
+	isDue          bool             // Group.Flush will call writeInline
+	hasWaitingSent bool             // a sent frame in messages waits for its event
+	isScheduled    [len(rests)]bool // by pace: that pacer will call flush
+	wantsReplay    bool             // the writer has to call startReplay
+	startReplay    func()           // see OnSpace
+	drained        chan struct{}    // closed when the queue is empty, if a goroutine waits for that
 
 	batch        []*Message // the messages that are being written
 	writeStarted time.Time  // of batch
@@ -196,11 +196,11 @@ func (q *Queue) startWritingLocked() {
 	}
 }
 
-// flush writes the queue on the caller's goroutine, unless another one does so already. The pacer calls it.
-func (q *Queue) flush() {
+// flush writes the queue on the caller's goroutine, unless another one does so already. A pacer calls it.
+func (q *Queue) flush(by pace) {
 	q.mu.Lock()
 	isWriting := q.isWriting
-	q.isWriting, q.isScheduled = true, false
+	q.isWriting, q.isScheduled[by] = true, false
 	q.mu.Unlock()
 	if !isWriting {
 		q.write()
