@@ -56,6 +56,7 @@ func BenchmarkWatch(b *testing.B) {
 				answer[*wire.OK](ann, 3)
 			}
 			watch() // includes the time in which the new owner of the users waits for registrations
+			b.ReportAllocs()
 			for b.Loop() {
 				watch()
 			}

@@ -63,7 +63,7 @@ func (s *Session) Watch(home, user string) {
 	if s.watching == nil {
 		s.watching = make(map[string]*trackedUser)
 	}
-	u.watchers[s], s.watching[user] = struct{}{}, u
+	u.watchers[s], s.watching[u.user] = struct{}{}, u // all watchers share one copy of the name
 	if len(u.watchers) == 1 {
 		tr.publishLocked(u)
 	}

@@ -213,6 +213,9 @@ func (w *WatchList) showVisible(
 			offline = append(offline, user)
 		}
 	}
+	if len(w.hidden) == 0 {
+		w.hidden = nil // an empty map keeps its memory
+	}
 	w.hub.mu.Unlock()
 	defer w.queue.FlushPresence()
 	for _, user := range visible {
