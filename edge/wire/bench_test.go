@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -59,6 +60,10 @@ func BenchmarkDecode(b *testing.B) {
 	send := func(bytes int) []byte {
 		return AppendClient(nil, &Send{ID: 77, Conv: convA, Key: "3f0e6f4c-55a5-4a2e-9d6e-6ad1c3d1a9b0", Kind: event.KindMessage, Text: benchEvent(bytes).Text})
 	}
+	watch := &Watch{ID: 2}
+	for i := range MaxUsers {
+		watch.Users = append(watch.Users, fmt.Sprintf("user-%04d", i))
+	}
 	client := func(msg []byte) error { _, err := DecodeClient(msg); return err }
 	server := func(msg []byte) error { _, err := DecodeServer(msg); return err }
 	for _, c := range []struct {
@@ -70,6 +75,7 @@ func BenchmarkDecode(b *testing.B) {
 		{"send/text=256", send(256), client},
 		{"send/text=4096", send(4096), client},
 		{"ping", AppendClient(nil, &Ping{ID: 12}), client},
+		{"watch/users=200", AppendClient(nil, watch), client},
 		{"event/text=256", AppendEvent(nil, benchEvent(256)), server},
 	} {
 		b.Run("frame="+c.name, func(b *testing.B) {

@@ -201,6 +201,7 @@ func (r *reader) users(name string, low, high int) []string { return r.names(nam
 // names is users for an array that may have display names too.
 func (r *reader) names(name string, low, high int, hasDisplayNames bool) []string {
 	var users []string
+	seen := make(map[string]struct{})
 	for _, value := range elements(r.container(name, r.need(name), '[')) {
 		user := r.text(name, value, anySize)
 		if hasDisplayNames {
@@ -213,14 +214,14 @@ func (r *reader) names(name string, low, high int, hasDisplayNames bool) []strin
 		if r.err != nil {
 			return nil
 		}
-		if slices.Contains(users, user) {
+		if _, isDuplicate := seen[user]; isDuplicate {
 			continue
 		}
 		if len(users) == high {
 			r.fail(name, CodeTooLarge, "want at most %d users", high)
 			return nil
 		}
-		users = append(users, user)
+		users, seen[user] = append(users, user), struct{}{}
 	}
 	if len(users) < low {
 		r.fail(name, CodeBadRequest, "want at least %d user", low)
