@@ -1,6 +1,7 @@
 package event
 
 import (
+	"crypto/sha1" //nolint:gosec // for name-based UUIDs
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -81,7 +82,11 @@ func Direct(a, b string) Conv {
 	if b < a {
 		a, b = b, a
 	}
-	return Conv(uuid.NewSHA1(conversationNamespace, []byte(a+"\n"+b)))
+	// This is uuid.NewSHA1 without its allocations: a watch needs the identifier for each user.
+	name := append(make([]byte, 0, len(conversationNamespace)+2*MaxUser+1), conversationNamespace[:]...)
+	sum := sha1.Sum(append(append(append(name, a...), '\n'), b...)) //nolint:gosec // as RFC 9562 requires
+	sum[8] = sum[8]&0x3f | 0x80                                     // the variant
+	return Conv(sum[:len(Conv{})]).withVersion(keyedVersion)
 }
 
 // KeyedRoom returns the identifier of the room that creator creates with key. The same arguments always return the
