@@ -38,13 +38,15 @@ func (r Reader) Contacts(user string, others []string) (contacts []Contact, err 
 	if err != nil || len(joined) == 0 {
 		return nil, err
 	}
-	s := contactSearch{Reader: r, user: user, found: make(map[string]*Contact, len(others))}
-	for _, other := range slices.Compact(slices.Sorted(slices.Values(others))) {
-		if other == user {
-			continue
-		}
-		s.undecided = append(s.undecided, other)
-		plain, encrypted := event.Direct(user, other).DirectPair()
+	others = slices.Clone(others)
+	slices.Sort(others)
+	others = slices.DeleteFunc(slices.Compact(others), func(other string) bool { return other == user })
+	candidates := make([]candidate, len(others))
+	s := contactSearch{Reader: r, user: user, undecided: make([]*candidate, len(others))}
+	for i := range candidates {
+		other := &candidates[i]
+		other.User, s.undecided[i] = others[i], other
+		plain, encrypted := event.Direct(user, other.User).DirectPair()
 		for _, direct := range [...]event.Conv{plain, encrypted} {
 			if i, ok := slices.BinarySearchFunc(joined, direct, compareConvs); ok {
 				joined = slices.Delete(joined, i, i+1)
@@ -57,8 +59,10 @@ func (r Reader) Contacts(user string, others []string) (contacts []Contact, err 
 	if err := s.examineRooms(joined); err != nil {
 		return nil, err
 	}
-	for _, c := range s.found {
-		contacts = append(contacts, *c)
+	for i, c := range candidates {
+		if c.isShared {
+			contacts = append(slices.Grow(contacts, len(candidates)-i), c.Contact)
+		}
 	}
 	return contacts, nil
 }
@@ -88,27 +92,39 @@ func compareConvs(a, b event.Conv) int { return bytes.Compare(a[:], b[:]) }
 // contactSearch is the state of a Contacts query.
 type contactSearch struct {
 	Reader
-	user  string
-	found map[string]*Contact
-	// undecided are the other users of whom no conversation has shown yet that they know the user, sorted.
-	undecided []string
+	user string
+	// undecided are the other users whose answer a further room could change, sorted.
+	undecided []*candidate
+}
+
+// candidate is one of the other users of a Contacts query.
+type candidate struct {
+	Contact
+	isShared bool // they share a conversation with the user of the query
+}
+
+// share records a membership in a conversation with the user of the query, and returns the contact.
+func (c *candidate) share(membership *logpb.Membership) *Contact {
+	if !c.isShared {
+		c.isShared, c.Home = true, membership.GetMember().GetHome()
+	}
+	return &c.Contact
 }
 
 // examineDirect examines the direct conversation with another user.
-func (s *contactSearch) examineDirect(conv event.Conv, other string) error {
+func (s *contactSearch) examineDirect(conv event.Conv, other *candidate) error {
 	c, err := s.conversation(conv)
 	if err != nil || c == nil {
 		return err
 	}
-	membership, err := s.membership(conv, other)
+	membership, err := s.membership(conv, other.User)
 	if err != nil || membership == nil {
 		return err
 	}
-	contact := s.add(other, membership)
+	contact := other.share(membership)
 	if c.hasBlocks {
 		hasBlocked, isBlocked, err := s.blocksBetween(conv, s.user)
 		if contact.IsBlocked = hasBlocked || isBlocked; err != nil || contact.IsBlocked {
-			s.markDecided(contact)
 			return err
 		}
 	}
@@ -117,7 +133,7 @@ func (s *contactSearch) examineDirect(conv event.Conv, other string) error {
 
 // examineRooms examines rooms until no other user is undecided.
 func (s *contactSearch) examineRooms(rooms []event.Conv) (err error) {
-	if len(s.undecided) == 0 || len(rooms) == 0 {
+	if s.dropDecided(); len(s.undecided) == 0 || len(rooms) == 0 {
 		return nil
 	}
 	// One iterator for all rooms: it only moves forward, which is much faster than a new search for each member.
@@ -144,25 +160,26 @@ func (s *contactSearch) examineRooms(rooms []event.Conv) (err error) {
 		if err != nil {
 			return err
 		}
+		s.dropDecided()
 	}
 	return nil
 }
 
-// undecidedMembers returns the undecided users who are members of a room, and adds them to s.found. It reads at most as
-// many memberships as the room has members, and as there are undecided users.
+// undecidedMembers returns the undecided users who are members of a room, and records that they share it. It reads at
+// most as many memberships as the room has members, and as there are undecided users.
 func (s *contactSearch) undecidedMembers(it *pebble.Iterator, room event.Conv) (members []*Contact, err error) {
 	prefix := membershipKey(room, "")
 	remaining := s.undecided
-	for ok := it.SeekGE(append(prefix, remaining[0]...)); ok && bytes.HasPrefix(it.Key(), prefix); {
+	for ok := it.SeekGE(append(prefix, remaining[0].User...)); ok && bytes.HasPrefix(it.Key(), prefix); {
 		member := it.Key()[len(prefix):]
-		for len(remaining) > 0 && remaining[0] < string(member) {
+		for len(remaining) > 0 && remaining[0].User < string(member) {
 			remaining = remaining[1:]
 		}
 		if len(remaining) == 0 {
 			break
 		}
-		if remaining[0] != string(member) {
-			ok = it.SeekGE(append(prefix, remaining[0]...))
+		if remaining[0].User != string(member) {
+			ok = it.SeekGE(append(prefix, remaining[0].User...))
 			continue
 		}
 		value, err := it.ValueAndErr()
@@ -171,24 +188,14 @@ func (s *contactSearch) undecidedMembers(it *pebble.Iterator, room event.Conv) (
 		}
 		var membership logpb.Membership
 		if err := membership.UnmarshalVT(value); err != nil {
-			return nil, fmt.Errorf("member %q of %s: %w", remaining[0], room, err)
+			return nil, fmt.Errorf("member %q of %s: %w", remaining[0].User, room, err)
 		}
 		if !membership.GetLeft() {
-			members = append(members, s.add(remaining[0], &membership))
+			members = append(members, remaining[0].share(&membership))
 		}
 		ok = it.Next()
 	}
 	return members, it.Error()
-}
-
-// add returns the contact for a user, from a membership in a conversation with the user of the query.
-func (s *contactSearch) add(user string, membership *logpb.Membership) *Contact {
-	c := s.found[user]
-	if c == nil {
-		c = &Contact{User: user, Home: membership.GetMember().GetHome()}
-		s.found[user] = c
-	}
-	return c
 }
 
 // examineEvents decides from the latest events of a conversation which of its members know the user.
@@ -196,11 +203,6 @@ func (s *contactSearch) examineEvents(c *conversation, members []*Contact) (err 
 	DecideContacts(s.user, members, c.kind == event.ConvRoom, len(c.historyStart) > 0, func(yield func(*event.Event) bool) {
 		err = s.eachEvent(c, Query{}, yield)
 	})
-	for _, m := range members {
-		if m.KnowsUser {
-			s.markDecided(m)
-		}
-	}
 	return err
 }
 
@@ -240,9 +242,7 @@ func DecideContacts(user string, members []*Contact, isRoom, hasEarlier bool, ev
 	}
 }
 
-// markDecided removes a user from s.undecided, because later conversations cannot change the answer.
-func (s *contactSearch) markDecided(c *Contact) {
-	if i, ok := slices.BinarySearch(s.undecided, c.User); ok {
-		s.undecided = slices.Delete(s.undecided, i, i+1)
-	}
+// dropDecided removes the users from s.undecided whose answer later conversations cannot change.
+func (s *contactSearch) dropDecided() {
+	s.undecided = slices.DeleteFunc(s.undecided, func(c *candidate) bool { return c.KnowsUser || c.IsBlocked })
 }

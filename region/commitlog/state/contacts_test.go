@@ -12,6 +12,22 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
+// BenchmarkContacts measures the query for 200 users who share a room with the user.
+func BenchmarkContacts(b *testing.B) {
+	x, users := bench(b), make([]string, 201)
+	for i := range users {
+		users[i] = fmt.Sprint("a", i)
+	}
+	create := membership(event.NewRoom(), users[0], users...)
+	x.apply(b, &logpb.Entry{Now: 1, Commands: []*logpb.Command{{CreateConversation: create}}})
+	b.ReportAllocs()
+	for b.Loop() {
+		if contacts, err := x.Contacts(users[1], users); err != nil || len(contacts) != len(users)-1 {
+			b.Fatalf("%d contacts, error %v", len(contacts), err)
+		}
+	}
+}
+
 // Users know another one once they have written in a common conversation, or have joined one without being added by
 // that user. Both regions of a conversation agree on that.
 func TestContactsKnowAUserOnceTheyHaveWritten(t *testing.T) {
