@@ -143,6 +143,7 @@ var (
 	eventSeq    = []byte(`","seq":`)
 	isEvent     = []byte(`{"t":"event",`)
 	isSent      = []byte(`{"t":"sent",`)
+	isPresence  = []byte(`{"t":"presence","user":"`)
 	quote       = []byte(`"`)
 	comma       = []byte(`,`)
 )
@@ -159,6 +160,10 @@ func (c *parleyConn) readFrame() error {
 	msg := c.buffer.Bytes()
 	switch {
 	case bytes.HasPrefix(msg, isSent):
+		return nil
+	case bytes.HasPrefix(msg, isPresence):
+		user, _, _ := bytes.Cut(msg[len(isPresence):], quote)
+		c.noteStatus(user)
 		return nil
 	case bytes.HasPrefix(msg, isEvent):
 		c.advance(msg)
@@ -191,8 +196,6 @@ func (c *parleyConn) readFrame() error {
 		return fmt.Errorf("the server is disconnecting its clients: %s", f.Reason)
 	case *wire.OK, *wire.Invitation:
 		c.answers <- f
-	case *wire.Presence:
-		c.noteStatus(f)
 	case *wire.Conversation:
 		if f.Re != 0 {
 			c.answers <- f

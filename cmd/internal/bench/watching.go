@@ -63,8 +63,8 @@ func (w *Watching) Connect(ctx context.Context, connection int, name string, rec
 	var users []string
 	for i := first; i <= first+w.Watched; i++ {
 		if i != connection {
-			users = append(users, user(i))
-			c.unknownStatuses[user(i)] = struct{}{}
+			other := user(i)
+			users, c.unknownStatuses[other] = append(users, other), struct{}{}
 		}
 	}
 	go c.read()
@@ -81,12 +81,12 @@ func (w *Watching) Connect(ctx context.Context, connection int, name string, rec
 	}
 }
 
-// noteStatus records a status that the connection has received.
-func (c *parleyConn) noteStatus(f *wire.Presence) {
-	if _, ok := c.unknownStatuses[f.User]; !ok {
+// noteStatus records that the connection has received the status of a user.
+func (c *parleyConn) noteStatus(user []byte) {
+	if _, ok := c.unknownStatuses[string(user)]; !ok {
 		return
 	}
-	if delete(c.unknownStatuses, f.User); len(c.unknownStatuses) == 0 {
+	if delete(c.unknownStatuses, string(user)); len(c.unknownStatuses) == 0 {
 		close(c.statusesKnown)
 	}
 }
