@@ -248,6 +248,8 @@ func (c *parleyConn) ask(ctx context.Context, f wire.ClientFrame) (wire.ServerFr
 		var answer wire.ServerFrame
 		select {
 		case answer = <-c.answers:
+		case <-c.ended:
+			return nil, fmt.Errorf("%s was disconnected before the response to a request", c.user)
 		case <-ctx.Done():
 			return nil, fmt.Errorf("no response to a request from %s: %w", c.user, ctx.Err())
 		}
