@@ -12,6 +12,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -51,7 +53,8 @@ type Config struct {
 // Links has the connections of a region to all others.
 type Links struct {
 	cfg          Config
-	hasManyLinks atomic.Bool // so that some may be quiet: see pace.go
+	hasManyLinks atomic.Bool         // so that some may be quiet: see pace.go
+	searches     *semaphore.Weighted // counts up to maxSearches
 
 	mu         sync.Mutex
 	region     *region.Region // set by Follow, with leadership
@@ -75,7 +78,7 @@ func New(cfg Config) (*Links, error) {
 	if cfg.Steady == nil {
 		cfg.Steady = clock.NewSteady(cfg.Now)
 	}
-	l := &Links{cfg: cfg, detours: cfg.Detours}
+	l := &Links{cfg: cfg, detours: cfg.Detours, searches: semaphore.NewWeighted(maxSearches)}
 	if err := l.SetAddresses(cfg.Peers); err != nil {
 		return nil, errors.Join(err, l.Close())
 	}

@@ -104,7 +104,7 @@ func (p *path) probe(ctx context.Context, from string) error {
 		p.samples = append(p.samples[max(len(p.samples)+1-roundTripSamples, 0):], time.Since(p.askedAt))
 		p.roundTrip = slices.Sorted(slices.Values(p.samples))[(len(p.samples)-1)/2]
 	}
-	if p.hasFailed || isClearlyFaster(p.roundTrip, time.Since(p.askedAt)) {
+	if p.hasFailed || p.pace.IsQuiet() && isClearlyFaster(p.roundTrip, time.Since(p.askedAt)) {
 		p.pace.Alert()
 	}
 	p.askedAt = time.Time{}

@@ -19,6 +19,9 @@ const (
 	fasterInterval = 5 * time.Second
 	// searchPause is the time between two searches for a broken route, which each open several connections.
 	searchPause = 2 * time.Second
+	// maxSearches is how many searches a node runs at a time. When it is short of CPU time, the probes of all links are
+	// late, and a search for each would keep them so.
+	maxSearches = 4
 	// maxRacingDetours is how many detours one search tries.
 	maxRacingDetours = 3
 	// minSearchTime is the time for a search, to which searchRoundTrips of its longest detour are added: for the tunnel,
@@ -164,10 +167,18 @@ func (r *router) replaceBroken(ctx context.Context, broken *route) {
 		r.hasSearched.Store(false)
 		return
 	}
-	if r.hasSearched.Load() && time.Since(r.searchedAt) < searchPause {
+	hasManyLinks := r.pace.hasManyLinks.Load()
+	if (r.hasSearched.Load() || hasManyLinks) && time.Since(r.searchedAt) < searchPause {
 		return
 	}
-	mayHaveOldOffers := r.pace.hasManyLinks.Load() && time.Since(broken.health().answeredAt) < offerLag
+	mayHaveOldOffers := hasManyLinks && time.Since(broken.health().answeredAt) < offerLag
+	if r.links.searches.Acquire(ctx, 1) != nil {
+		return
+	}
+	defer r.links.searches.Release(1)
+	if !broken.health().isBroken {
+		return // it has recovered while others searched
+	}
 	found := r.search(ctx, detours)
 	switch {
 	case ctx.Err() != nil || !broken.health().isBroken: // it has recovered meanwhile
@@ -188,9 +199,10 @@ func (r *router) replaceSlow(ctx context.Context, slow *route, health pathHealth
 	detours := slices.DeleteFunc(r.links.detoursTo(r.to), func(d detour) bool {
 		return d.via.to == slow.via || !isClearlyFaster(d.roundTrip, health.roundTrip)
 	})
-	if len(detours) == 0 {
+	if len(detours) == 0 || !r.links.searches.TryAcquire(1) {
 		return
 	}
+	defer r.links.searches.Release(1)
 	if found := r.search(ctx, detours); found != nil {
 		r.use(ctx, found, "the detour is significantly faster")
 	}
