@@ -1,7 +1,6 @@
 package event
 
 import (
-	"crypto/sha1" //nolint:gosec // for name-based UUIDs
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -82,11 +81,7 @@ func Direct(a, b string) Conv {
 	if b < a {
 		a, b = b, a
 	}
-	// This is uuid.NewSHA1 without its allocations: a watch needs the identifier for each user.
-	name := append(make([]byte, 0, len(conversationNamespace)+2*MaxUser+1), conversationNamespace[:]...)
-	sum := sha1.Sum(append(append(append(name, a...), '\n'), b...)) //nolint:gosec // as RFC 9562 requires
-	sum[8] = sum[8]&0x3f | 0x80                                     // the variant
-	return Conv(sum[:len(Conv{})]).withVersion(keyedVersion)
+	return Conv(uuid.NewSHA1(conversationNamespace, []byte(a+"\n"+b)))
 }
 
 // KeyedRoom returns the identifier of the room that creator creates with key. The same arguments always return the
