@@ -159,7 +159,7 @@ func (b *Builder) Report() *Report {
 		NoObjective: []Pair{}, Objectives: []Result{}, Deliveries: []Delivery{}, Worst: []Minute{}, Failed: []Minute{},
 	}
 	r.Probes = b.reportProbes(r.Regions)
-	r.Incidents = b.diagnose()
+	r.Incidents, r.incidentsByLink = b.diagnose()
 	r.Availability = b.countAvailability(r.Regions, r.Incidents)
 	for _, from := range r.Regions {
 		for _, to := range r.Regions {

@@ -24,8 +24,8 @@ const (
 // forever is the end of an incident that still lasts.
 var forever = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// diagnose returns the incidents of the report's period, the latest first.
-func (b *Builder) diagnose() []Incident {
+// diagnose returns the incidents of the report's period, the latest first: with groupLinks, and for each link.
+func (b *Builder) diagnose() (grouped, byLink []Incident) {
 	records := make([]slo.Incident, len(b.incidents))
 	for n, i := range b.incidents {
 		if i.End.IsZero() || i.IsOngoing && b.cfg.To.Sub(i.End) < staleAfter {
@@ -36,10 +36,15 @@ func (b *Builder) diagnose() []Incident {
 	records = join(records, true)
 	records = b.addUnreachable(b.confirmOutages(records))
 	nameLostMajorities(records)
-	records = pairCutOffNodes(removeSymptoms(records))
+	records = join(pairCutOffNodes(removeSymptoms(records)), false)
+	byLink = b.toIncidents(records)
+	return b.toIncidents(groupLinks(records, len(b.regions))), byLink
+}
 
+// toIncidents converts the records that reach into the report's period, and puts the latest first.
+func (b *Builder) toIncidents(records []slo.Incident) []Incident {
 	incidents := []Incident{}
-	for _, i := range groupLinks(join(records, false), len(b.regions)) {
+	for _, i := range records {
 		if i.End.Before(b.cfg.From.Truncate(time.Minute)) {
 			continue
 		}

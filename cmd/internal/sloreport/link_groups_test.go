@@ -1,6 +1,8 @@
 package sloreport
 
 import (
+	"bytes"
+	"encoding/json"
 	"testing"
 	"time"
 
@@ -47,5 +49,19 @@ func TestRegionThatLosesMostLinksIsOneCause(t *testing.T) {
 		r := simulate(t, test.regions, 4*time.Minute, test.faults...)
 		require.Len(t, r.Incidents, test.incidents, name)
 		require.Contains(t, r.Causes[0].Text, test.cause, name)
+	}
+}
+
+func TestJSONHasAnIncidentForEachLink(t *testing.T) {
+	t.Parallel()
+	regions := manyRegions(8)
+	r := simulate(t, regions, 4*time.Minute, isolation(3*time.Minute, 30*time.Second, "eu-west", regions)...)
+	var written bytes.Buffer
+	require.NoError(t, r.JSON(&written))
+	var read struct{ Incidents []struct{ Peer string } }
+	require.NoError(t, json.Unmarshal(written.Bytes(), &read))
+	require.Len(t, read.Incidents, 14)
+	for _, i := range read.Incidents {
+		require.NotEmpty(t, i.Peer)
 	}
 }

@@ -40,6 +40,8 @@ type Report struct {
 
 	Waits    []Waits    `json:"waits"` // one for each region
 	CatchUps []CatchUps `json:"catch_ups"`
+
+	incidentsByLink []Incident // replaces Incidents in JSON, whose readers expect a peer in each incident of a link
 }
 
 // RegionAvailability is the share of time in which a region could commit messages, and answered probes.
@@ -166,5 +168,9 @@ type Incident struct {
 func (r *Report) JSON(out io.Writer) error {
 	e := json.NewEncoder(out)
 	e.SetIndent("", "  ")
-	return e.Encode(r)
+	written := *r
+	if r.incidentsByLink != nil {
+		written.Incidents = r.incidentsByLink
+	}
+	return e.Encode(&written)
 }
