@@ -20,9 +20,6 @@ const (
 	quietAfter = 10 * time.Second
 	// quietProbeInterval replaces probeInterval on a quiet link. It keeps round trips and offers of detours current.
 	quietProbeInterval = 30 * time.Second
-	// offerLag is how long a node may count on a detour over a quiet link that has been cut: until the third region has
-	// noticed that, and has been asked again.
-	offerLag = 7*time.Second + searchPause
 	// sparseHeartbeat is how often a region with many links confirms that an idle feed works. It is below maxSilence.
 	sparseHeartbeat = 3 * time.Second
 )

@@ -76,19 +76,26 @@ func TestARelayedFrameMakesItsLinkAlert(t *testing.T) {
 }
 
 func TestOldOffersOfQuietLinksDoNotHideADetour(t *testing.T) {
-	clocktest.Bubble(t, func(t *testing.T) {
-		w := startManyRegions(t)
-		offers := w.nodes[us].detoursTo(eu)
-		require.Len(t, offers, maxRacingDetours+1)
-		require.NoError(t, w.Cut(us, eu))
-		for _, d := range offers[:maxRacingDetours] {
-			require.NoError(t, w.Cut(d.via.to, eu))
-		}
-		router := w.nodes[us].allPeers()[eu].conn
-		t.Log(w.within(15*time.Second, "the slowest detour", func() bool {
-			return router.route().via == offers[maxRacingDetours].via.to
-		}))
-	})
+	for phase := range 4 { // of the pings and greetings
+		clocktest.Bubble(t, func(t *testing.T) {
+			w := startManyRegions(t)
+			time.Sleep(time.Duration(phase) * 1300 * time.Millisecond) // virtual time
+			router, offers := w.nodes[us].allPeers()[eu].conn, w.nodes[us].detoursTo(eu)
+			require.Len(t, offers, maxRacingDetours+1)
+			router.pace.Alert() // like the link between a region and its standby
+			require.NoError(t, w.Cut(us, eu))
+			for _, d := range offers[:maxRacingDetours] {
+				require.NoError(t, w.Cut(d.via.to, eu))
+			}
+			time.Sleep(2 * time.Second) // virtual time
+			w.within(8*time.Second, "the slowest detour, in the second search", func() bool {
+				if router.route().via == "" {
+					require.Zero(t, time.Since(router.reroutedAt()), "a standby has to wait")
+				}
+				return router.route().via == offers[maxRacingDetours].via.to
+			})
+		})
+	}
 }
 
 func TestASlowProbeMakesItsLinkAlert(t *testing.T) {

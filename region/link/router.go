@@ -49,10 +49,10 @@ type router struct {
 	pace    *pace
 	direct  *path
 	current atomic.Pointer[route]
-	// hasSearched means that a search has found no detour since the present route broke.
-	hasSearched atomic.Bool
-	isWatched   atomic.Bool // watchQuality needs probes, even if no detour is possible
-	running     sync.WaitGroup
+	// tried are the detours that have lost a search since the present route broke.
+	tried     triedDetours
+	isWatched atomic.Bool // watchQuality needs probes, even if no detour is possible
+	running   sync.WaitGroup
 
 	// Only for the goroutine of run.
 	hold       time.Duration // see minHold
@@ -106,7 +106,7 @@ func (r *router) setAddresses(addresses []string) {
 func (r *router) reroutedAt() time.Time {
 	route := r.route()
 	isSilent := time.Since(route.health().answeredAt) > probeInterval+probePatience && !r.pace.IsQuiet()
-	if isSilent && !r.hasSearched.Load() && len(r.links.detoursTo(r.to)) > 0 {
+	if isSilent && !r.tried.hasAll(r.links.detoursTo(r.to)) {
 		return time.Now()
 	}
 	return route.since
@@ -138,7 +138,7 @@ func (r *router) decide(ctx context.Context) {
 	case route.via != "" && r.hasDirectRecovered(health):
 		r.use(ctx, r.direct, "the direct link has recovered")
 	default:
-		r.hasSearched.Store(false)
+		r.tried.clear()
 		if health.isMeasured && time.Since(r.searchedAt) >= fasterInterval {
 			r.replaceSlow(ctx, route, health)
 		}
@@ -164,14 +164,12 @@ func (r *router) replaceBroken(ctx context.Context, broken *route) {
 	}
 	detours := r.links.detoursTo(r.to)
 	if len(detours) == 0 && broken.via == "" {
-		r.hasSearched.Store(false)
+		r.tried.clear()
 		return
 	}
-	hasManyLinks := r.pace.hasManyLinks.Load()
-	if (r.hasSearched.Load() || hasManyLinks) && time.Since(r.searchedAt) < searchPause {
+	if (r.tried.hasAll(detours) || r.pace.hasManyLinks.Load()) && time.Since(r.searchedAt) < searchPause {
 		return
 	}
-	mayHaveOldOffers := hasManyLinks && time.Since(broken.health().answeredAt) < offerLag
 	if r.links.searches.Acquire(ctx, 1) != nil {
 		return
 	}
@@ -179,6 +177,7 @@ func (r *router) replaceBroken(ctx context.Context, broken *route) {
 	if !broken.health().isBroken {
 		return // it has recovered while others searched
 	}
+	detours = r.tried.chooseNext(detours)
 	found := r.search(ctx, detours)
 	switch {
 	case ctx.Err() != nil || !broken.health().isBroken: // it has recovered meanwhile
@@ -190,7 +189,7 @@ func (r *router) replaceBroken(ctx context.Context, broken *route) {
 	case broken.via != "":
 		r.use(ctx, r.direct, "the detour is not responding")
 	default:
-		r.hasSearched.Store(!mayHaveOldOffers)
+		r.tried.add(detours)
 	}
 }
 
@@ -203,7 +202,7 @@ func (r *router) replaceSlow(ctx context.Context, slow *route, health pathHealth
 		return
 	}
 	defer r.links.searches.Release(1)
-	if found := r.search(ctx, detours); found != nil {
+	if found := r.search(ctx, detours[:min(len(detours), maxRacingDetours)]); found != nil {
 		r.use(ctx, found, "the detour is significantly faster")
 	}
 }
@@ -222,9 +221,9 @@ func (r *router) search(ctx context.Context, detours []detour) *path {
 	for _, address := range addresses {
 		add(newPath(r.meter.secured(), r.to, "", []string{address}, r.pace))
 	}
-	for _, d := range detours[:min(len(detours), maxRacingDetours)] {
+	for _, d := range detours {
 		add(d.newPath(r.to, len(addresses), r.pace))
-		timeout = minSearchTime + searchRoundTrips*d.roundTrip
+		timeout = max(timeout, minSearchTime+searchRoundTrips*d.roundTrip)
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -245,7 +244,7 @@ func (r *router) search(ctx context.Context, detours []detour) *path {
 func (r *router) use(ctx context.Context, p *path, why string) {
 	next := newRoute(ctx, p)
 	previous := r.current.Swap(next)
-	r.hasSearched.Store(false)
+	r.tried.clear()
 	if previous.health().isBroken {
 		previous.end(ErrRerouted)
 	}
