@@ -18,7 +18,7 @@
 //   - A broken link is detected within 5 s, and retried until it works. Until then requests fail with ErrUnavailable.
 //   - If a permitted third region reaches both ends of a broken link, a detour is in use within 5 s, or 8 s if the link
 //     was quiet (pace.go). It has one hop, and TLS and the checks of certificates remain between its ends. Traffic
-//     returns when the link has been good for a while.
+//     returns when the link has been good for a while. With many links, several that break at once may take longer.
 //   - Each byte between two regions is counted once, by the node that dialed its connection: see traffic.go.
 //
 // # Left to others

@@ -9,7 +9,6 @@ import (
 	"maps"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -52,9 +51,9 @@ type Config struct {
 
 // Links has the connections of a region to all others.
 type Links struct {
-	cfg          Config
-	hasManyLinks atomic.Bool         // so that some may be quiet: see pace.go
-	searches     *semaphore.Weighted // counts up to maxSearches
+	cfg       Config
+	attention *attention
+	searches  *semaphore.Weighted // counts up to maxSearches
 
 	mu         sync.Mutex
 	region     *region.Region // set by Follow, with leadership
@@ -78,7 +77,7 @@ func New(cfg Config) (*Links, error) {
 	if cfg.Steady == nil {
 		cfg.Steady = clock.NewSteady(cfg.Now)
 	}
-	l := &Links{cfg: cfg, detours: cfg.Detours, searches: semaphore.NewWeighted(maxSearches)}
+	l := &Links{cfg: cfg, detours: cfg.Detours, attention: newAttention(), searches: semaphore.NewWeighted(maxSearches)}
 	if err := l.SetAddresses(cfg.Peers); err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
@@ -139,7 +138,7 @@ func (l *Links) replacePeers(addresses map[string][]string) (removed []*peer, er
 		}
 	}
 	l.peers = peers
-	l.hasManyLinks.Store(len(peers) > maxAlertLinks)
+	l.attention.hasManyLinks.Store(len(peers) > maxAlertLinks)
 	return removed, nil
 }
 

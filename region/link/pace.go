@@ -2,6 +2,8 @@ package link
 
 import (
 	"context"
+	"maps"
+	"math/rand/v2"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -11,10 +13,11 @@ import (
 
 // Watching a link closely takes a dozen packets a second. A region with many links does that only for those on which
 // people would notice a fault. The others are quiet: a cut ends their connection within 5 s instead of 2 s, which
-// makes them alert again.
+// makes them suspect. Only a few suspects are alert at a time: when a node is short of CPU time, all of its links look
+// slow or broken, and watching them closely would keep them so.
 
 const (
-	// maxAlertLinks is the number of links up to which none is ever quiet.
+	// maxAlertLinks is the number of links up to which none is ever quiet, and of suspects that are alert.
 	maxAlertLinks = 4
 	// quietAfter is how long a link stays alert after an event, a relayed frame or a failure.
 	quietAfter = 10 * time.Second
@@ -24,11 +27,38 @@ const (
 	sparseHeartbeat = 3 * time.Second
 )
 
+// attention is what the paces of a node's links share. It is safe for concurrent use.
+type attention struct {
+	hasManyLinks atomic.Bool // so that some may be quiet
+	// haste shortens quiet intervals. It differs between nodes, so that those of one process don't all ask at once.
+	haste float64
+
+	mu       sync.Mutex
+	suspects map[*pace]time.Time // when each was last suspected
+}
+
+func newAttention() *attention {
+	return &attention{haste: 1 - rand.Float64()/4, suspects: make(map[*pace]time.Time)} //nolint:gosec // jitter
+}
+
+// admit reports whether a suspect may be alert.
+func (a *attention) admit(p *pace) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	maps.DeleteFunc(a.suspects, func(other *pace, at time.Time) bool { return other == p || time.Since(at) >= quietAfter })
+	if len(a.suspects) >= maxAlertLinks {
+		return false
+	}
+	a.suspects[p] = time.Now()
+	return true
+}
+
 // pace decides whether a link is alert or quiet. It is safe for concurrent use.
 type pace struct {
-	hasManyLinks *atomic.Bool
+	node *attention
 
 	mu        sync.Mutex
+	isPinned  bool
 	alertedAt time.Time
 	wokenAt   time.Time
 	alerted   chan struct{} // closed to end the quiet waits; nil while there are none
@@ -40,6 +70,24 @@ func (p *pace) Alert() {
 	defer p.mu.Unlock()
 	p.alertedAt = time.Now()
 	p.wakeLocked()
+}
+
+// pin sets whether the link stays alert whatever happens.
+func (p *pace) pin(isPinned bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.isPinned = isPinned; isPinned {
+		p.wakeLocked()
+	}
+}
+
+// Suspect implements rpc.Pace. It is Alert after a failure or a slow probe, or refresh if too many links are suspect.
+func (p *pace) Suspect() {
+	if p.node.admit(p) {
+		p.Alert()
+	} else {
+		p.refresh()
+	}
 }
 
 // refresh has a quiet link probed once, at most in each searchPause.
@@ -66,7 +114,7 @@ func (p *pace) IsQuiet() bool {
 }
 
 func (p *pace) isQuietLocked() bool {
-	return p.hasManyLinks.Load() && time.Since(p.alertedAt) >= quietAfter
+	return p.node.hasManyLinks.Load() && !p.isPinned && time.Since(p.alertedAt) >= quietAfter
 }
 
 // wait waits for the next tick of one of two intervals. Alert and refresh end a wait that is quiet.
@@ -78,7 +126,7 @@ func (p *pace) wait(ctx context.Context, alert, quiet time.Duration) (wasQuiet b
 		if p.alerted == nil {
 			p.alerted = make(chan struct{})
 		}
-		interval, alerted = quiet, p.alerted
+		interval, alerted = time.Duration(float64(quiet)*p.node.haste), p.alerted
 	}
 	p.mu.Unlock()
 	select {

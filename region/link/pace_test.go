@@ -1,6 +1,7 @@
 package link
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -12,7 +13,7 @@ import (
 // startManyRegions starts more regions than keep all links alert, and waits until the links are quiet.
 func startManyRegions(t *testing.T) *detourWorld {
 	w := startDetourWorld(t, us, eu, ap, "ap-east", "ap-northeast", "au-southeast")
-	time.Sleep(quietAfter) // virtual time
+	time.Sleep(roundTripSamples * searchPause) // virtual time
 	require.True(t, w.nodes[us].allPeers()[eu].conn.pace.IsQuiet())
 	return w
 }
@@ -104,5 +105,50 @@ func TestASlowProbeMakesItsLinkAlert(t *testing.T) {
 		require.NoError(t, w.SetDelay(us, eu, 250*time.Millisecond))
 		pace := w.nodes[us].allPeers()[eu].conn.pace
 		w.within(quietProbeInterval+time.Second, "an alert link", func() bool { return !pace.IsQuiet() })
+	})
+}
+
+func TestANodeWhoseLinksAllLookSlowWatchesOnlySome(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		w := startManyRegions(t)
+		for name := range w.nodes[us].allPeers() {
+			require.NoError(t, w.SetDelay(us, name, 400*time.Millisecond))
+		}
+		most := 0
+		for range 2 * quietProbeInterval / time.Second {
+			time.Sleep(time.Second) // virtual time
+			alert := 0
+			for _, p := range w.nodes[us].allPeers() {
+				if !p.conn.pace.IsQuiet() {
+					alert++
+				}
+			}
+			most = max(most, alert)
+		}
+		require.Equal(t, maxAlertLinks, most)
+	})
+}
+
+func TestMoreBrokenLinksThanAreWatchedAllTakeDetours(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		cut := []string{eu, ap, "ap-east", "ap-northeast", "au-southeast"}
+		w := startDetourWorld(t, append([]string{us, "us-west"}, cut...)...)
+		time.Sleep(quietAfter) // virtual time
+		for _, name := range cut {
+			require.NoError(t, w.Cut(us, name))
+		}
+		w.within(20*time.Second, "all detours", func() bool {
+			return !slices.ContainsFunc(cut, func(name string) bool { return w.nodes[us].Via(name) != "us-west" })
+		})
+		for range 60 {
+			time.Sleep(time.Second) // virtual time
+			for _, name := range cut {
+				require.NoError(t, w.call(us, name, time.Second))
+			}
+		}
+		w.ResetAll()
+		w.within(minHold+2*quietProbeInterval, "the direct links", func() bool {
+			return !slices.ContainsFunc(cut, func(name string) bool { return w.nodes[us].Via(name) != "" })
+		})
 	})
 }

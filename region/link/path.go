@@ -78,11 +78,19 @@ func (p *path) close() {
 
 // keepProbing probes the path until ctx ends. sender returns the name of this region, or "" while no probes are needed.
 func (p *path) keepProbing(ctx context.Context, sender func() string) {
-	for ; ctx.Err() == nil; p.pace.wait(ctx, probeInterval, quietProbeInterval) {
+	for ; ctx.Err() == nil; p.pace.wait(ctx, probeInterval, p.quietInterval()) {
 		if from := sender(); from != "" {
 			_ = p.probe(ctx, from) // health has the result
 		}
 	}
+}
+
+// quietInterval returns how often the path is examined while its link is quiet.
+func (p *path) quietInterval() time.Duration {
+	if h := p.health(); h.works() && h.isMeasured {
+		return quietProbeInterval
+	}
+	return searchPause
 }
 
 // probe measures one round trip. Unlike a successful dial, an answer proves that data flows in both directions, also
@@ -105,7 +113,7 @@ func (p *path) probe(ctx context.Context, from string) error {
 		p.roundTrip = slices.Sorted(slices.Values(p.samples))[(len(p.samples)-1)/2]
 	}
 	if p.hasFailed || p.pace.IsQuiet() && isClearlyFaster(p.roundTrip, time.Since(p.askedAt)) {
-		p.pace.Alert()
+		p.pace.Suspect()
 	}
 	p.askedAt = time.Time{}
 	return err

@@ -115,9 +115,7 @@ func (p *peer) watchURL() {
 			if len(reply.GetFailovers()) > 0 || reply.GetStandby() != "" {
 				wait = standbyGreetInterval
 			}
-			if p.hasFailoverAtStake(reply) {
-				p.conn.pace.Alert()
-			}
+			p.conn.pace.pin(p.hasFailoverAtStake(reply))
 			if !isConnected {
 				isConnected, wait = true, 0 // this greeting also took the time to connect
 			}
@@ -125,9 +123,9 @@ func (p *peer) watchURL() {
 			p.log.Error("a link's addresses belong to a different region", "err", err)
 		default:
 			wait = delays.NextBackOff()
-			p.alertWithStandby()
+			p.suspectWithStandby()
 		}
-		if wait > 0 && p.conn.pace.IsQuiet() {
+		if err == nil && wait > 0 && p.conn.pace.IsQuiet() {
 			p.conn.pace.wait(route.replaced, wait, greetInterval)
 		} else {
 			retry.Sleep(route.replaced, wait)
@@ -144,14 +142,14 @@ func (p *peer) hasFailoverAtStake(reply *linkpb.GreetReply) bool {
 	})
 }
 
-// alertWithStandby is called after a failure. It also alerts the link to the region's standby, which may take over.
-func (p *peer) alertWithStandby() {
-	p.conn.pace.Alert()
+// suspectWithStandby is called after a failure. It includes the link to the region's standby, which may take over.
+func (p *peer) suspectWithStandby() {
+	p.conn.pace.Suspect()
 	p.mu.Lock()
 	name := p.info.Standby
 	p.mu.Unlock()
 	if standby := p.conn.links.allPeers()[name]; standby != nil {
-		standby.conn.pace.Alert()
+		standby.conn.pace.Suspect()
 	}
 }
 

@@ -109,7 +109,7 @@ func (p *peer) watchQuality(ctx context.Context) {
 			}
 		}
 		if current != "" {
-			p.conn.pace.Alert()
+			p.conn.pace.Suspect()
 		}
 	}
 }

@@ -76,7 +76,7 @@ func (r *reader) read(ctx context.Context) {
 		if ctx.Err() != nil {
 			return
 		}
-		r.peer.alertWithStandby()
+		r.peer.suspectWithStandby()
 		if route != r.peer.conn.route() { // resume on the new path at once
 			if delays.Reset(); wasUp {
 				r.lastUp = time.Now()

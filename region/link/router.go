@@ -63,7 +63,7 @@ type router struct {
 // newRouter returns a router that uses the direct link. It works until ctx ends, and then close must be called.
 func newRouter(ctx context.Context, l *Links, to string, addresses []string) (*router, error) {
 	meter := &meter{network: l.cfg.Network}
-	pace := &pace{hasManyLinks: &l.hasManyLinks, alertedAt: time.Now()}
+	pace := &pace{node: l.attention}
 	direct, err := newPath(meter.secured(), to, "", addresses, pace)
 	if err != nil {
 		return nil, err
@@ -114,7 +114,7 @@ func (r *router) reroutedAt() time.Time {
 
 func (r *router) run(ctx context.Context) {
 	for {
-		if r.pace.wait(ctx, probeInterval, quietProbeInterval); ctx.Err() != nil {
+		if r.pace.wait(ctx, probeInterval, r.route().quietInterval()); ctx.Err() != nil {
 			return
 		}
 		r.decide(ctx)
@@ -126,7 +126,7 @@ func (r *router) decide(ctx context.Context) {
 	route := r.route()
 	health := route.health()
 	if route.via != "" || health.isBroken {
-		r.pace.Alert()
+		r.pace.Suspect()
 	}
 	switch {
 	case route.via != "" && !r.links.mayDetourVia(route.via):
@@ -167,7 +167,7 @@ func (r *router) replaceBroken(ctx context.Context, broken *route) {
 		r.tried.clear()
 		return
 	}
-	if (r.tried.hasAll(detours) || r.pace.hasManyLinks.Load()) && time.Since(r.searchedAt) < searchPause {
+	if (r.tried.hasAll(detours) || r.pace.node.hasManyLinks.Load()) && time.Since(r.searchedAt) < searchPause {
 		return
 	}
 	if r.links.searches.Acquire(ctx, 1) != nil {

@@ -161,7 +161,7 @@ func (s *Service) Read(q *linkpb.ReadRequest, stream grpc.ServerStreamingServer[
 // nextHeartbeat returns the time before which a feed sends no heartbeat. The times are the same for all feeds, so that
 // those of a link share a packet.
 func (s *Service) nextHeartbeat() time.Time {
-	if l := s.tunnels.links.Load(); l == nil || !l.hasManyLinks.Load() {
+	if l := s.tunnels.links.Load(); l == nil || !l.attention.hasManyLinks.Load() {
 		return time.Time{}
 	}
 	return time.Now().Add(clock.UntilTick(sparseHeartbeat) - 100*time.Millisecond) // a timer may be early

@@ -101,7 +101,7 @@ func closeWhenSilent(conn *grpc.ClientConn, w *monitoredConn, dialled time.Durat
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	if how.pace != nil {
-		defer how.pace.Alert()
+		defer how.pace.Suspect()
 	}
 	w.extraBeats.Store(extraBeats(dialled))
 	go measureRoundTrips(ctx, conn, w)

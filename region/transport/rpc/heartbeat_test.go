@@ -139,7 +139,7 @@ func TestConnectionToleratesTheSilenceItWasDialedWith(t *testing.T) {
 type quiet struct{ ended atomic.Int64 }
 
 func (*quiet) IsQuiet() bool { return true }
-func (q *quiet) Alert()      { q.ended.Add(1) }
+func (q *quiet) Suspect()    { q.ended.Add(1) }
 
 // A server sends no pings while it receives something, such as signals of typing.
 func TestQuietConnectionStaysUpWhileItOnlySends(t *testing.T) {

@@ -55,8 +55,8 @@ func DialWithSilence(network transport.Network, address string, silence time.Dur
 type Pace interface {
 	// IsQuiet reports whether it may now.
 	IsQuiet() bool
-	// Alert is called when the connection has ended.
-	Alert()
+	// Suspect is called when the connection has ended.
+	Suspect()
 }
 
 // DialWithPace is Dial for one of many connections that are mostly idle.
