@@ -21,6 +21,9 @@ import (
 const (
 	// settleInterval is how often a region settles newly sent files, and checks whether a sweep is due.
 	settleInterval = 5 * time.Second
+	// surveyPause is the time between two surveys of all regions, per region. An idle node therefore sends no more
+	// requests with many regions than with five.
+	surveyPause = time.Second
 	// A task of the sweeper pauses for sweepIdle times as long as it took, up to maxSweepPause.
 	sweepIdle, maxSweepPause = 20, 10 * time.Minute
 	// maxSettling is how many files a node settles at a time for one task.
@@ -36,6 +39,7 @@ type sweeper struct {
 
 	isDue             bool
 	sweptAt           time.Time
+	surveyedAt        time.Time
 	sending, sweeping pause
 	answering         map[string]bool   // the linked regions, and whether each has answered the latest survey
 	generations       map[string]string // by region, from its latest answer
@@ -107,9 +111,14 @@ func (s *sweeper) step(ctx context.Context) error {
 // it may lack any file.
 func (s *sweeper) watchRegions(ctx context.Context) {
 	names := s.regions()
-	found, answering := s.ask(ctx, names, &filespb.LocateRequest{}), make(map[string]bool)
 	hasSameLinks := slices.Equal(slices.Sorted(slices.Values(names)), slices.Sorted(maps.Keys(s.answering)))
 	isStale := s.wasRewritten.Swap(false) || !hasSameLinks || time.Since(s.settledSince) > settledTime
+	pause := time.Duration(len(names)) * surveyPause
+	if !isStale && pause > settleInterval && time.Since(s.surveyedAt) < pause {
+		return
+	}
+	s.surveyedAt = time.Now()
+	found, answering := s.ask(ctx, names, &filespb.LocateRequest{}), make(map[string]bool)
 	for _, name := range names {
 		reply := found.replies[name]
 		if answering[name] = reply != nil && !reply.GetStorageFailed(); answering[name] {
