@@ -129,7 +129,7 @@ func registerBot(ctx context.Context, s *Session, user string) (created time.Tim
 		return created, refusal(state.Conflict, "name: user %s already exists in %s: choose another name", user, home)
 	}
 	if i >= 0 { // the profile was erased with the earlier bot
-		profile := &logpb.Profile{User: user, Words: profileWords("", user)}
+		profile := &logpb.Profile{User: user, Words: accounts.ProfileWords("", user)}
 		if err := s.Region.Directory.SetProfile(ctx, profile); err != nil {
 			return created, err
 		}
@@ -326,7 +326,7 @@ func replaceBot(ctx context.Context, s *Session, f *wire.AddBot, user string) er
 	err = s.Region.Directory.SetProfile(ctx, &logpb.Profile{
 		User:        user,
 		Name:        former.GetName(),
-		Words:       profileWords(former.GetName(), user),
+		Words:       accounts.ProfileWords(former.GetName(), user),
 		Picture:     former.GetPicture(),
 		PictureType: former.GetPictureType(),
 	})

@@ -95,7 +95,7 @@ func (r *nameResolver) lookUp(ctx context.Context, name string) ([]*logpb.Profil
 		return nil, refusal(state.BadRequest,
 			"More than %d of these names aren't exact usernames. Enter fewer at a time.", maxDirectoryLookups)
 	}
-	found, err := r.Region.Directory.FindProfiles(ctx, wordsOf(name), maxCandidates)
+	found, err := r.Region.Directory.FindProfiles(ctx, accounts.NameWords(name), maxCandidates)
 	folded := foldName(name)
 	found = slices.DeleteFunc(found, func(x *logpb.Profile) bool {
 		return !strings.EqualFold(x.GetUser(), name) && (!r.hasDisplayNames || foldName(x.GetName()) != folded)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -64,7 +65,7 @@ func setProfile(ctx context.Context, s *Session, f *wire.SetProfile) (wire.Serve
 			return nil, refusal(state.BadRequest, "picture: %v", err)
 		}
 	}
-	x.Words = profileWords(x.GetName(), s.User)
+	x.Words = accounts.ProfileWords(x.GetName(), s.User)
 	change, err := detailsOf(f)
 	if err != nil {
 		return nil, err
@@ -194,7 +195,7 @@ func findUsers(ctx context.Context, s *Session, f *wire.Find) (wire.ServerFrame,
 	if directory != DirectoryAll {
 		limit = maxCandidates
 	}
-	found, err := s.Region.Directory.FindProfiles(ctx, wordsOf(f.Text), limit)
+	found, err := s.Region.Directory.FindProfiles(ctx, accounts.NameWords(f.Text), limit)
 	if err == nil && directory != DirectoryAll {
 		found, err = s.onlyContacts(found)
 	}

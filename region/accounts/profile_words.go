@@ -1,4 +1,4 @@
-package request
+package accounts
 
 import (
 	"slices"
@@ -21,9 +21,9 @@ var unspacedScripts = []*unicode.RangeTable{
 	unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Thai, unicode.Lao, unicode.Khmer, unicode.Myanmar,
 }
 
-// wordsOf returns the words of a text in lower case and without accents, each once. NFKD turns styled letters into
+// NameWords returns the words of a text in lower case and without accents, each once. NFKD turns styled letters into
 // common ones, also capitals.
-func wordsOf(text string) []string {
+func NameWords(text string) []string {
 	folded := strings.Map(func(r rune) rune {
 		if unicode.Is(unicode.Mn, r) {
 			return -1
@@ -37,10 +37,10 @@ func wordsOf(text string) []string {
 	return slices.Compact(words)
 }
 
-// profileWords returns the words by which a user is found: those of the name and of the user name. In scripts without
+// ProfileWords returns the words by which a user is found: those of the name and of the user name. In scripts without
 // spaces between words, a word may begin at each character.
-func profileWords(name, user string) []string {
-	words := wordsOf(name + " " + user)
+func ProfileWords(name, user string) []string {
+	words := NameWords(name + " " + user)
 	for _, word := range words {
 		if first, size := utf8.DecodeRuneInString(word); unicode.In(first, unspacedScripts...) {
 			for rest := word[size:]; rest != ""; rest = rest[size:] {
