@@ -79,13 +79,16 @@ func (c *converter) element(e *value) string {
 	case "emoji":
 		return cmp.Or(emoji.Named(optional("name")), escape(":"+optional("name")+":"))
 	case "user":
+		if c.workspace != nil {
+			return escape(c.member(optional("user_id"), ""))
+		}
 		return escape(c.mention(optional("user_id")))
 	case "broadcast":
 		return c.mention("room")
 	case "usergroup":
 		return escape("@" + optional("usergroup_id"))
 	case "channel":
-		return escape("#" + optional("channel_id"))
+		return escape("#" + cmp.Or(c.workspace.channel(optional("channel_id")), optional("channel_id")))
 	case "date":
 		return escape(cmp.Or(optional("fallback"), formatDate(optional("timestamp"))))
 	case "text":

@@ -1,4 +1,4 @@
-// Package slack converts the payloads of Slack's incoming webhooks to messages.
+// Package slack converts the payloads of Slack's incoming webhooks to messages, and the messages of its exports.
 //
 // Everything that a reader should see becomes Markdown in the message's text, so that every client, search,
 // notifications and exports have it. The message's data only adds a layout: which lines are an attachment's title,
@@ -11,6 +11,8 @@
 //     field. A malformed color, URL or other decoration is ignored, and text that is too long is truncated.
 //   - The result depends only on the payload, so a retry with the same idempotency key is the same message.
 //   - Time and memory are linear in the size of the payload, and no URL in it is fetched.
+//
+// The messages of an export are never refused or truncated: see Workspace.Convert.
 //
 // The package has no state and no locks.
 package slack

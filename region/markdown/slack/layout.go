@@ -27,6 +27,7 @@ type layout struct {
 	sections    []section
 	added       int // parts with text, including those that didn't fit
 	isTruncated bool
+	extraBytes  int // by which the text may exceed event.MaxText
 }
 
 // section is an attachment if it has a color, and otherwise the content between attachments.
@@ -58,7 +59,7 @@ func (l *layout) add(p part, text string) {
 	if l.text.Len() > 0 {
 		l.text.WriteByte('\n')
 	}
-	if room := event.MaxText - l.text.Len() - len("\n"+ellipsis); len(text) > room {
+	if room := event.MaxText + l.extraBytes - l.text.Len() - len("\n"+ellipsis); len(text) > room {
 		text, l.isTruncated = cut(text, max(room, 0))+ellipsis, true
 	}
 	l.text.WriteString(text)

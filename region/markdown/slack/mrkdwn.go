@@ -176,13 +176,15 @@ func (c *converter) reference(text string) (words, url string) {
 	target, label = strings.TrimSpace(target), strings.TrimSpace(label)
 	name, arguments, _ := strings.Cut(target[1:], "^")
 	switch {
+	case target[0] == '@' && c.workspace != nil:
+		return c.member(name, strings.TrimPrefix(label, "@")), ""
 	case target[0] == '@':
 		if slackUserID.MatchString(name) && label != "" {
 			name = strings.TrimPrefix(label, "@")
 		}
 		return c.mention(name), ""
 	case target[0] == '#':
-		return "#" + cmp.Or(strings.TrimPrefix(label, "#"), name), ""
+		return "#" + cmp.Or(c.workspace.channel(name), strings.TrimPrefix(label, "#"), name), ""
 	case target[0] != '!':
 		if strings.HasPrefix(target, "www.") {
 			target = "https://" + target

@@ -1,0 +1,139 @@
+package slack
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"strings"
+
+	"github.com/parley-chat/parley/region/event"
+)
+
+const (
+	// maxHistoryBytes bounds the text of a message in an export. Slack's own limit is 40,000 characters.
+	maxHistoryBytes = 1 << 20
+	// typedBackslash stands for a backslash that a person has typed, while the others in their message are escapes.
+	typedBackslash = "\x1a"
+)
+
+// Workspace has the names that the IDs in an export stand for.
+type Workspace struct {
+	Users    map[string]string // usernames in Parley
+	Bots     map[string]string // the names to show
+	Channels map[string]string
+}
+
+// Exported is the content of a message in an export.
+type Exported struct {
+	Text                string
+	Blocks, Attachments json.RawMessage // may be nil
+	Notes               []string        // lines in Slack's markup to add at the end
+	// IsByBot selects the Markdown of bots. That of people has no escapes, so their text reads as if they had typed it.
+	IsByBot bool
+}
+
+// Convert returns the messages for some content: none if it is empty, and several if it is too long for one. It leaves
+// out the previews of links, and whatever has the wrong type.
+func (w *Workspace) Convert(x Exported) []Message {
+	c := converter{workspace: w, layout: layout{extraBytes: maxHistoryBytes}}
+	c.begin("")
+	c.blocks(x.list(x.Blocks))
+	if c.added == 0 {
+		c.add(part{}, c.mrkdwn(x.protect(x.Text), syntax{hasMarks: true}))
+	}
+	for _, a := range x.list(x.Attachments).objects() {
+		if a.get("is_share").isOn() || a.get("from_url").optional()+a.get("original_url").optional() == "" {
+			c.attachment(a)
+		}
+	}
+	c.begin("")
+	for _, note := range x.Notes {
+		c.add(part{}, c.mrkdwn(x.protect(note), syntax{}))
+	}
+	text := c.text.String()
+	if !x.IsByBot && strings.ContainsAny(text, `\`+typedBackslash) {
+		text = unescape(text)
+	}
+	if len(text) <= event.MaxText && text != "" {
+		return []Message{{Text: text, Data: c.encode(), Mentions: c.mentions}}
+	}
+	var messages []Message
+	for _, piece := range split(text) {
+		messages = append(messages, Message{Text: piece, Mentions: c.mentions})
+	}
+	return messages
+}
+
+var unescape = strings.NewReplacer(`\`, "", typedBackslash, `\`).Replace
+
+// protect keeps the backslashes in a person's text apart from the converter's escapes.
+func (x *Exported) protect(text string) string {
+	if x.IsByBot {
+		return text
+	}
+	return strings.ReplaceAll(text, `\`, typedBackslash)
+}
+
+// list decodes blocks or attachments, and protects their backslashes.
+func (x *Exported) list(encoded json.RawMessage) *value {
+	v := &value{err: new(error)}
+	if len(encoded) == 0 {
+		return v
+	}
+	if !x.IsByBot {
+		encoded = bytes.ReplaceAll(encoded, []byte(`\\`), []byte(`\u001a`))
+	}
+	decoder := json.NewDecoder(bytes.NewReader(encoded))
+	decoder.UseNumber()
+	_ = decoder.Decode(&v.raw) // otherwise there are none
+	return v
+}
+
+// member returns the text for a reference to a user of the workspace, and records a mention. label may be "".
+func (c *converter) member(id, label string) string {
+	if user := c.workspace.Users[id]; user != "" {
+		return c.mention(user)
+	}
+	return "@" + cmp.Or(c.workspace.Bots[id], label, id)
+}
+
+// channel returns the name of a channel, or "". w may be nil.
+func (w *Workspace) channel(id string) string {
+	if w == nil {
+		return ""
+	}
+	return w.Channels[id]
+}
+
+// split cuts Markdown into pieces that fit into a message. A code block that is cut continues in the next piece.
+func split(text string) (pieces []string) {
+	const maxFence = 64
+	for len(text) > event.MaxText {
+		piece := cut(text, event.MaxText-maxFence-1)
+		text = text[len(piece):]
+		if piece = strings.TrimSuffix(piece, "\n"); strings.TrimSpace(piece) == "" {
+			continue
+		}
+		if fence := openFence(piece); fence != "" && len(fence) <= maxFence {
+			piece, text = piece+"\n"+fence, fence+"\n"+text
+		}
+		pieces = append(pieces, piece)
+	}
+	if strings.TrimSpace(text) != "" {
+		pieces = append(pieces, text)
+	}
+	return pieces
+}
+
+// openFence returns the fence of the code block in which a text ends, or "".
+func openFence(text string) (open string) {
+	for line := range strings.SplitSeq(text, "\n") {
+		switch {
+		case line == open:
+			open = ""
+		case open == "" && len(line) >= 3 && strings.Trim(line, "`") == "":
+			open = line
+		}
+	}
+	return open
+}

@@ -1,0 +1,59 @@
+package slack
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/region/event"
+)
+
+var workspace = &Workspace{
+	Users:    map[string]string{"U1": "ada_l"},
+	Bots:     map[string]string{"U2": "Builds"},
+	Channels: map[string]string{"C1": "general"},
+}
+
+func TestExportedMessageReadsAsItDidInSlack(t *testing.T) {
+	const unfurl, share = `[{"from_url": "https://example.net", "title": "Page"}]`, `[{"is_share": true, "text": "a\\b"}]`
+	for _, c := range []struct {
+		x        Exported
+		want     string
+		mentions []string
+	}{
+		{Exported{Text: "<@U1>, <@U2>, <@U3|zoe> in <#C1>"}, "@ada_l, @Builds, @zoe in #general", []string{"ada_l"}},
+		{Exported{Text: "<!here> <!subteam^S1|@ops>"}, "@room @ops", []string{event.MentionRoom}},
+		{Exported{Text: `C:\temp\*.txt, 2*3 and *bold*`}, `C:\temp\*.txt, 2*3 and **bold**`, nil},
+		{Exported{Text: "```a\\n*b*```"}, "```\na\\n*b*\n```", nil},
+		{Exported{Text: `2*3 \o/`, IsByBot: true}, `2\*3 \\o/`, nil},
+		{Exported{Text: "<https://example.net>", Attachments: []byte(unfurl)}, "https://example.net", nil},
+		{Exported{Text: "Look", Attachments: []byte(share)}, "Look\na\\b", nil},
+		{Exported{Text: "Still here", Blocks: []byte(`7`), Attachments: []byte(`[[]]`)}, "Still here", nil},
+	} {
+		messages := workspace.Convert(c.x)
+		require.Len(t, messages, 1, c.want)
+		require.Equal(t, c.want, messages[0].Text)
+		require.Equal(t, c.mentions, messages[0].Mentions)
+	}
+	require.Empty(t, workspace.Convert(Exported{Text: " \n"}))
+}
+
+func TestLongExportedMessageIsSplitAndLosesNothing(t *testing.T) {
+	for _, text := range []string{strings.Repeat("語", 40_000), "```" + strings.Repeat("語語語\n", 10_000) + "```"} {
+		letters := 0
+		for _, m := range workspace.Convert(Exported{Text: text}) {
+			require.LessOrEqual(t, len(m.Text), event.MaxText)
+			require.Equal(t, strings.Count(text, "```"), strings.Count(m.Text, "```"), "each piece closes its code block")
+			letters += strings.Count(m.Text, "語")
+		}
+		require.Equal(t, strings.Count(text, "語"), letters)
+	}
+}
+
+func BenchmarkConvertExported(b *testing.B) {
+	b.ReportAllocs()
+	for b.Loop() {
+		workspace.Convert(Exported{Text: "Thanks <@U1>! The *new* plan is in <#C1>, see <https://example.net/plan|here> :tada:"})
+	}
+}
