@@ -1671,6 +1671,7 @@ components:
         files: { type: array, items: { $ref: '#/components/schemas/file' } }
         mentions: { $ref: '#/components/schemas/mentions' }
         forwarded: { $ref: '#/components/schemas/user', description: The original author of a forwarded message. }
+        imported: { type: boolean, description: 'History from another service, with its original time. Treat it as read.' }
         replies: { type: integer, minimum: 1, maximum: 4294967295, description: The number of replies in the thread that this event started. Only included in pages. }
     server.sent:
       type: object

@@ -167,7 +167,7 @@ func serverFrames() []ServerFrame {
 		{ID: "us-east.x", Name: "a.zip", Type: "application/zip", Size: 1},
 	}
 	forwarded := sampleEvent()
-	forwarded.Forwarded = "carol"
+	forwarded.Forwarded, forwarded.Imported = "carol", true
 	hidden := sampleEvent()
 	hidden.Seq, hidden.Ref, hidden.InThread = 19, sampleEvent().ID(), true
 	thread := &Thread{

@@ -173,8 +173,8 @@ func (f *Event) decode(r reader) *Error {
 }
 
 // AppendEvent appends e as an event frame. The order of the fields is t, conv, origin, seq, ts, n, epoch, from, key,
-// kind, text, data, ref, thread, mentions, files, forwarded, in_thread. If epoch, or a field from text on, is
-// empty, it is omitted.
+// kind, text, data, ref, thread, mentions, files, forwarded, in_thread, imported. If epoch, or a field from text on,
+// is empty, it is omitted.
 func AppendEvent(dst []byte, e *event.Event) []byte {
 	dst = beginFrame(dst, TypeEvent)
 	dst = convField(dst, "conv", e.Conv)
@@ -190,6 +190,7 @@ func AppendEvent(dst []byte, e *event.Event) []byte {
 	}
 	dst = optStrField(dst, "forwarded", e.Forwarded)
 	dst = optBoolField(dst, "in_thread", e.InThread)
+	dst = optBoolField(dst, "imported", e.Imported)
 	return append(dst, '}')
 }
 
@@ -235,6 +236,7 @@ func (r *reader) event() *event.Event {
 		Mentions:  r.strings("mentions"),
 		Files:     objects(r, "files", (*reader).eventFile),
 		Forwarded: r.optStr("forwarded", anySize),
+		Imported:  r.boolean("imported"),
 	}
 }
 

@@ -156,7 +156,7 @@ func (l *Leader) enqueue(ctx context.Context, r request) error {
 	if r.command != nil && !state.Supports(l.shard.version(), r.command) {
 		r.command = &logpb.Command{} // the state refuses an empty command when its turn comes
 	}
-	if r.command.GetPostEvent() != nil && l.shard.refusesMessages() {
+	if (r.command.GetPostEvent() != nil || r.command.GetImportHistory() != nil) && l.shard.refusesMessages() {
 		r.command = &logpb.Command{BacklogFull: true}
 	}
 	size := r.replicated.SizeVT()

@@ -38,8 +38,11 @@ func (e *Event) IsCall() bool {
 	return false
 }
 
-// CountsAsUnread reports whether events of this kind count as unread and notify: messages and missed calls.
-func (e *Event) CountsAsUnread() bool { return e.Kind == KindMessage || e.Kind == KindCallMissed }
+// CountsAsUnread reports whether events like this one count as unread and notify: messages that weren't imported, and
+// missed calls.
+func (e *Event) CountsAsUnread() bool {
+	return e.Kind == KindMessage && !e.Imported || e.Kind == KindCallMissed
+}
 
 // Call returns what the event records of a call. It returns false for other events, and for a deleted one.
 func (e *Event) Call() (Call, bool) {

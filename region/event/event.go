@@ -112,6 +112,8 @@ type Event struct {
 	Stored bool
 	// InThread marks a reply that stays in its thread: the room doesn't show it. It outlasts a deletion.
 	InThread bool
+	// Imported marks history from another service. Its stamp has the original time, and everybody has read it.
+	Imported bool
 }
 
 // Check returns an error if e is not valid. A log must accept only valid events: other regions would refuse an invalid

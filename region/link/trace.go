@@ -63,11 +63,11 @@ func (p *peer) compareClock(sentAt time.Time, c *linkpb.ClockSample) {
 }
 
 // traceFetched gives fetched events the traces that their rows had, as far as their stamps tell. It leaves out this
-// region's own events. The clock of a third region is taken to be that of the peer.
+// region's own events, and imported ones. The clock of a third region is taken to be that of the peer.
 func (p *peer) traceFetched(items []*logpb.ReplicationItem, region string) {
 	for _, item := range items {
 		if x := item.GetEvent(); x != nil {
-			if e, err := x.Event(); err == nil && event.RegionOf(e.Origin) != region {
+			if e, err := x.Event(); err == nil && event.RegionOf(e.Origin) != region && !e.Imported {
 				item.Trace = &logpb.DeliveryTrace{AcceptedAt: time.UnixMilli(e.Stamp.TS).UnixMicro(), Skew: 1000}
 			}
 		}

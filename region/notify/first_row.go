@@ -42,7 +42,8 @@ func (w *worker) lastRowBefore(l commitlog.LeaderView, since int64) (uint64, err
 			}
 			for _, row := range rows {
 				x, isEvent := row.Change.(*state.EventAdded)
-				if isEvent && x.Event.Origin == meta.GetBootstrap().GetOrigin() && x.Event.Stamp.TS < since {
+				isDated := isEvent && !x.Event.Imported && x.Event.Origin == meta.GetBootstrap().GetOrigin()
+				if isDated && x.Event.Stamp.TS < since {
 					found = row.N
 				}
 			}

@@ -9,14 +9,15 @@ import (
 )
 
 // The column members of the table events is a list for an event that changes members, and an object for one with files,
-// the author of a forwarded message, a place in a thread that its ref doesn't tell, or a basis.
-// Only entries of version 5 have a basis, so no earlier binary reads members from an object.
+// the author of a forwarded message, a place in a thread that its ref doesn't tell, a basis, or the mark of an import.
+// Only entries of version 5 have the last two, so no earlier binary reads members from an object.
 
 type details struct {
 	Files     []event.File `json:"files"`
 	Forwarded string       `json:"forwarded,omitempty"`
 	Thread    event.ID     `json:"thread,omitzero"`
 	InThread  bool         `json:"in_thread,omitempty"`
+	Imported  bool         `json:"imported,omitempty"`
 
 	Members []event.Member `json:"members,omitempty"`
 	Basis   []byte         `json:"basis,omitempty"`
@@ -27,12 +28,13 @@ type details struct {
 func encodeDetails(e *event.Event) *string {
 	var data []byte
 	switch {
-	case len(e.Basis) > 0:
-		data, _ = json.Marshal(details{Members: e.Members, Basis: e.Basis, Before: e.Before}) // cannot fail
+	case len(e.Basis) > 0, e.Imported && len(e.Members) > 0:
+		change := details{Members: e.Members, Basis: e.Basis, Before: e.Before, Imported: e.Imported}
+		data, _ = json.Marshal(change) // cannot fail
 	case len(e.Members) > 0:
 		data, _ = json.Marshal(e.Members) // cannot fail: a list of strings
-	case len(e.Files) > 0 || e.Forwarded != "" || !e.Thread.IsZero() || e.InThread:
-		other := details{Files: e.Files, Forwarded: e.Forwarded, Thread: e.Thread, InThread: e.InThread}
+	case len(e.Files) > 0 || e.Forwarded != "" || !e.Thread.IsZero() || e.InThread || e.Imported:
+		other := details{Files: e.Files, Forwarded: e.Forwarded, Thread: e.Thread, InThread: e.InThread, Imported: e.Imported}
 		data, _ = json.Marshal(other) // likewise
 	default:
 		return nil

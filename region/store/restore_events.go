@@ -137,7 +137,7 @@ func scanEvent(row pgx.CollectableRow) (storedEvent, error) {
 	}
 	members, other, err := decodeDetails(details)
 	e.Members, e.Files, e.Forwarded = members, other.Files, other.Forwarded
-	e.Thread, e.InThread = other.Thread, other.InThread
+	e.Thread, e.InThread, e.Imported = other.Thread, other.InThread, other.Imported
 	e.Basis, e.Before = other.Basis, other.Before
 	if mentions != nil && err == nil {
 		err = json.Unmarshal(mentions, &e.Mentions)

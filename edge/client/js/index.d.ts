@@ -30,6 +30,8 @@ export interface Event {
   files?: { id: string; name: string; type: string; size: number }[];
   /** The author of the original, if the message was forwarded. */
   forwarded?: string;
+  /** History from another service, with its original time. Treat it as read. */
+  imported?: true;
 }
 
 export interface Message {

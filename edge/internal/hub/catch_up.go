@@ -21,7 +21,7 @@ func interruptionOf(ms int64, now time.Time) interruption {
 
 // covers reports whether an event is a message to user that was sent during the interruption.
 func (i interruption) covers(e *event.Event, user string) bool {
-	return e.Stamp.TS < i.end && e.Stamp.TS >= i.start && e.Kind == event.KindMessage && e.From != user
+	return e.Stamp.TS < i.end && e.Stamp.TS >= i.start && e.Kind == event.KindMessage && !e.Imported && e.From != user
 }
 
 // noteQueuedLocked measures the delay of an event, if the client has missed it by no choice of its own.

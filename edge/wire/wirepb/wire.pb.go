@@ -7491,6 +7491,7 @@ type Event struct {
 	Files         []*File                `protobuf:"bytes,370,rep,name=files,proto3" json:"files,omitempty"`
 	Forwarded     *string                `protobuf:"bytes,830,opt,name=forwarded,proto3,oneof" json:"forwarded,omitempty"`
 	InThread      *bool                  `protobuf:"varint,1700,opt,name=in_thread,json=inThread,proto3,oneof" json:"in_thread,omitempty"`
+	Imported      *bool                  `protobuf:"varint,2600,opt,name=imported,proto3,oneof" json:"imported,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7647,6 +7648,13 @@ func (x *Event) GetForwarded() string {
 func (x *Event) GetInThread() bool {
 	if x != nil && x.InThread != nil {
 		return *x.InThread
+	}
+	return false
+}
+
+func (x *Event) GetImported() bool {
+	if x != nil && x.Imported != nil {
+		return *x.Imported
 	}
 	return false
 }
@@ -9820,7 +9828,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x122\n" +
 	"\amembers\x18\x03 \x03(\v2\x18.parley.client.v1.MemberR\amembers\x12\x12\n" +
-	"\x04more\x18\x04 \x01(\bR\x04more\"\xa9\x04\n" +
+	"\x04more\x18\x04 \x01(\bR\x04more\"\xd8\x04\n" +
 	"\x05Event\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\tR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -9840,7 +9848,8 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x05epoch\x18F \x01(\x04H\x05R\x05epoch\x88\x01\x01\x12-\n" +
 	"\x05files\x18\xf2\x02 \x03(\v2\x16.parley.client.v1.FileR\x05files\x12\"\n" +
 	"\tforwarded\x18\xbe\x06 \x01(\tH\x06R\tforwarded\x88\x01\x01\x12!\n" +
-	"\tin_thread\x18\xa4\r \x01(\bH\aR\binThread\x88\x01\x01B\a\n" +
+	"\tin_thread\x18\xa4\r \x01(\bH\aR\binThread\x88\x01\x01\x12 \n" +
+	"\bimported\x18\xa8\x14 \x01(\bH\bR\bimported\x88\x01\x01B\a\n" +
 	"\x05_textB\a\n" +
 	"\x05_dataB\x06\n" +
 	"\x04_refB\t\n" +
@@ -9851,7 +9860,8 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
 	"_forwardedB\f\n" +
 	"\n" +
-	"_in_thread\"\xca\x01\n" +
+	"_in_threadB\v\n" +
+	"\t_imported\"\xca\x01\n" +
 	"\x04File\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +

@@ -11,7 +11,7 @@ func FromEvent(e *event.Event) *Event {
 		From: e.From, Key: e.Key, Kind: e.Kind, Text: e.Text, Data: e.Data, Files: FromFiles(e.Files),
 		RefOrigin: e.Ref.Origin, RefSeq: e.Ref.Seq, Members: FromMembers(e.Members), ContentHash: e.Said, Before: FromCursor(e.Before), Stored: e.Stored,
 		Mentions: e.Mentions, ThreadOrigin: e.Thread.Origin, ThreadSeq: e.Thread.Seq, Forwarded: e.Forwarded,
-		InThread: e.InThread, Basis: e.Basis,
+		InThread: e.InThread, Basis: e.Basis, Imported: e.Imported,
 	}
 }
 
@@ -27,7 +27,7 @@ func (x *Event) Event() (*event.Event, error) {
 		From: x.GetFrom(), Key: x.GetKey(), Kind: x.GetKind(), Text: x.GetText(), Data: x.GetData(), Files: ToFiles(x.GetFiles()),
 		Ref: event.ID{Origin: x.GetRefOrigin(), Seq: x.GetRefSeq()}, Members: ToMembers(x.GetMembers()), Said: x.GetContentHash(), Before: ToCursor(x.GetBefore()), Stored: x.GetStored(),
 		Mentions: x.GetMentions(), Thread: event.ID{Origin: x.GetThreadOrigin(), Seq: x.GetThreadSeq()}, Forwarded: x.GetForwarded(),
-		InThread: x.GetInThread(), Basis: x.GetBasis(),
+		InThread: x.GetInThread(), Basis: x.GetBasis(), Imported: x.GetImported(),
 	}, nil
 }
 

@@ -129,7 +129,7 @@ func (x InvitationChange_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use InvitationChange_Step.Descriptor instead.
 func (InvitationChange_Step) EnumDescriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52, 0}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55, 0}
 }
 
 type Event struct {
@@ -151,6 +151,7 @@ type Event struct {
 	Before        []*Pos                 `protobuf:"bytes,15,rep,name=before,proto3" json:"before,omitempty"`                                  // of a join, or a change of the conversation: the heads before it
 	Basis         []byte                 `protobuf:"bytes,2400,opt,name=basis,proto3" json:"basis,omitempty"`                                  // an encoded Basis; from version 5 on
 	InThread      bool                   `protobuf:"varint,17,opt,name=in_thread,json=inThread,proto3" json:"in_thread,omitempty"`             // from version 4 on
+	Imported      bool                   `protobuf:"varint,18,opt,name=imported,proto3" json:"imported,omitempty"`                             // from version 5 on
 	Stored        bool                   `protobuf:"varint,16,opt,name=stored,proto3" json:"stored,omitempty"`                                 // text, data and files are only in the database, except for the IDs of the files
 	Files         []*File                `protobuf:"bytes,370,rep,name=files,proto3" json:"files,omitempty"`                                   // of a message; from version 3 on
 	Mentions      []string               `protobuf:"bytes,380,rep,name=mentions,proto3" json:"mentions,omitempty"`                             // from version 3 on
@@ -306,6 +307,13 @@ func (x *Event) GetBasis() []byte {
 func (x *Event) GetInThread() bool {
 	if x != nil {
 		return x.InThread
+	}
+	return false
+}
+
+func (x *Event) GetImported() bool {
+	if x != nil {
+		return x.Imported
 	}
 	return false
 }
@@ -732,6 +740,7 @@ type ConversationSnapshot struct {
 	Pins          []*Pin                 `protobuf:"bytes,831,rep,name=pins,proto3" json:"pins,omitempty"`
 	Settings      *RoomSettings          `protobuf:"bytes,1400,opt,name=settings,proto3" json:"settings,omitempty"`
 	Zone          *Zone                  `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"` // of a pinned room, in every snapshot of it
+	Imported      *Imported              `protobuf:"bytes,2600,opt,name=imported,proto3" json:"imported,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -909,6 +918,13 @@ func (x *ConversationSnapshot) GetSettings() *RoomSettings {
 func (x *ConversationSnapshot) GetZone() *Zone {
 	if x != nil {
 		return x.Zone
+	}
+	return nil
+}
+
+func (x *ConversationSnapshot) GetImported() *Imported {
+	if x != nil {
+		return x.Imported
 	}
 	return nil
 }
@@ -2071,6 +2087,7 @@ type Command struct {
 	PostEvent           *Event                 `protobuf:"bytes,1,opt,name=post_event,json=postEvent,proto3" json:"post_event,omitempty"` // conv, from, key, kind, text, data and ref
 	CreateConversation  *ConversationChange    `protobuf:"bytes,2,opt,name=create_conversation,json=createConversation,proto3" json:"create_conversation,omitempty"`
 	CreatePinnedRoom    *ConversationChange    `protobuf:"bytes,1000,opt,name=create_pinned_room,json=createPinnedRoom,proto3" json:"create_pinned_room,omitempty"` // from version 4 on
+	ImportHistory       *Import                `protobuf:"bytes,2600,opt,name=import_history,json=importHistory,proto3" json:"import_history,omitempty"`            // from version 5 on
 	AddMembers          *ConversationChange    `protobuf:"bytes,3,opt,name=add_members,json=addMembers,proto3" json:"add_members,omitempty"`
 	RemoveMembers       *ConversationChange    `protobuf:"bytes,4,opt,name=remove_members,json=removeMembers,proto3" json:"remove_members,omitempty"`
 	RegisterUser        *UserHome              `protobuf:"bytes,5,opt,name=register_user,json=registerUser,proto3" json:"register_user,omitempty"`
@@ -2188,6 +2205,13 @@ func (x *Command) GetCreateConversation() *ConversationChange {
 func (x *Command) GetCreatePinnedRoom() *ConversationChange {
 	if x != nil {
 		return x.CreatePinnedRoom
+	}
+	return nil
+}
+
+func (x *Command) GetImportHistory() *Import {
+	if x != nil {
+		return x.ImportHistory
 	}
 	return nil
 }
@@ -3940,6 +3964,253 @@ func (x *ConversationChange) GetZone() *Zone {
 	return nil
 }
 
+// Import adds history from another service to a conversation that has nothing else: see state/import.go.
+type Import struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Conv          []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
+	Kind          string                 `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`                                        // of a new conversation
+	Name          string                 `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`                                        // likewise
+	Created       int64                  `protobuf:"varint,4,opt,name=created,proto3" json:"created,omitempty"`                                 // likewise, Unix milliseconds
+	Public        bool                   `protobuf:"varint,5,opt,name=public,proto3" json:"public,omitempty"`                                   // likewise
+	Members       []*Member              `protobuf:"bytes,6,rep,name=members,proto3" json:"members,omitempty"`                                  // see importMembers; the first one owns a new room
+	FormerMembers []*Member              `protobuf:"bytes,7,rep,name=former_members,json=formerMembers,proto3" json:"former_members,omitempty"` // who have written in it, and aren't members
+	Messages      []*ImportedMessage     `protobuf:"bytes,8,rep,name=messages,proto3" json:"messages,omitempty"`                                // the oldest first
+	End           *ImportEnd             `protobuf:"bytes,9,opt,name=end,proto3" json:"end,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Import) Reset() {
+	*x = Import{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Import) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Import) ProtoMessage() {}
+
+func (x *Import) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Import.ProtoReflect.Descriptor instead.
+func (*Import) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{37}
+}
+
+func (x *Import) GetConv() []byte {
+	if x != nil {
+		return x.Conv
+	}
+	return nil
+}
+
+func (x *Import) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *Import) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Import) GetCreated() int64 {
+	if x != nil {
+		return x.Created
+	}
+	return 0
+}
+
+func (x *Import) GetPublic() bool {
+	if x != nil {
+		return x.Public
+	}
+	return false
+}
+
+func (x *Import) GetMembers() []*Member {
+	if x != nil {
+		return x.Members
+	}
+	return nil
+}
+
+func (x *Import) GetFormerMembers() []*Member {
+	if x != nil {
+		return x.FormerMembers
+	}
+	return nil
+}
+
+func (x *Import) GetMessages() []*ImportedMessage {
+	if x != nil {
+		return x.Messages
+	}
+	return nil
+}
+
+func (x *Import) GetEnd() *ImportEnd {
+	if x != nil {
+		return x.End
+	}
+	return nil
+}
+
+// ImportedMessage is a message with what refers to it.
+type ImportedMessage struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Message       *Event                 `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`                   // from, key, ts, text, data, files, mentions and in_thread
+	RootFrom      string                 `protobuf:"bytes,2,opt,name=root_from,json=rootFrom,proto3" json:"root_from,omitempty"` // of a reply: the sender and the key of its thread's first message
+	RootKey       string                 `protobuf:"bytes,3,opt,name=root_key,json=rootKey,proto3" json:"root_key,omitempty"`
+	Reactions     []*Event               `protobuf:"bytes,4,rep,name=reactions,proto3" json:"reactions,omitempty"` // from and text
+	PinnedBy      string                 `protobuf:"bytes,5,opt,name=pinned_by,json=pinnedBy,proto3" json:"pinned_by,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ImportedMessage) Reset() {
+	*x = ImportedMessage{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ImportedMessage) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ImportedMessage) ProtoMessage() {}
+
+func (x *ImportedMessage) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ImportedMessage.ProtoReflect.Descriptor instead.
+func (*ImportedMessage) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{38}
+}
+
+func (x *ImportedMessage) GetMessage() *Event {
+	if x != nil {
+		return x.Message
+	}
+	return nil
+}
+
+func (x *ImportedMessage) GetRootFrom() string {
+	if x != nil {
+		return x.RootFrom
+	}
+	return ""
+}
+
+func (x *ImportedMessage) GetRootKey() string {
+	if x != nil {
+		return x.RootKey
+	}
+	return ""
+}
+
+func (x *ImportedMessage) GetReactions() []*Event {
+	if x != nil {
+		return x.Reactions
+	}
+	return nil
+}
+
+func (x *ImportedMessage) GetPinnedBy() string {
+	if x != nil {
+		return x.PinnedBy
+	}
+	return ""
+}
+
+// ImportEnd completes the import of a conversation.
+type ImportEnd struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Topic         string                 `protobuf:"bytes,1,opt,name=topic,proto3" json:"topic,omitempty"`
+	Archived      bool                   `protobuf:"varint,2,opt,name=archived,proto3" json:"archived,omitempty"`
+	Default       bool                   `protobuf:"varint,3,opt,name=default,proto3" json:"default,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ImportEnd) Reset() {
+	*x = ImportEnd{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ImportEnd) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ImportEnd) ProtoMessage() {}
+
+func (x *ImportEnd) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ImportEnd.ProtoReflect.Descriptor instead.
+func (*ImportEnd) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{39}
+}
+
+func (x *ImportEnd) GetTopic() string {
+	if x != nil {
+		return x.Topic
+	}
+	return ""
+}
+
+func (x *ImportEnd) GetArchived() bool {
+	if x != nil {
+		return x.Archived
+	}
+	return false
+}
+
+func (x *ImportEnd) GetDefault() bool {
+	if x != nil {
+		return x.Default
+	}
+	return false
+}
+
 // UserHome is the home region of a user.
 type UserHome struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
@@ -3968,7 +4239,7 @@ type UserHome struct {
 
 func (x *UserHome) Reset() {
 	*x = UserHome{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3980,7 +4251,7 @@ func (x *UserHome) String() string {
 func (*UserHome) ProtoMessage() {}
 
 func (x *UserHome) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3993,7 +4264,7 @@ func (x *UserHome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserHome.ProtoReflect.Descriptor instead.
 func (*UserHome) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{37}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *UserHome) GetUser() string {
@@ -4138,7 +4409,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4150,7 +4421,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4163,7 +4434,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{38}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Profile) GetUser() string {
@@ -4268,7 +4539,7 @@ type UserStatus struct {
 
 func (x *UserStatus) Reset() {
 	*x = UserStatus{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4280,7 +4551,7 @@ func (x *UserStatus) String() string {
 func (*UserStatus) ProtoMessage() {}
 
 func (x *UserStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4293,7 +4564,7 @@ func (x *UserStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserStatus.ProtoReflect.Descriptor instead.
 func (*UserStatus) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{39}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *UserStatus) GetText() string {
@@ -4323,7 +4594,7 @@ type ProfileChange struct {
 
 func (x *ProfileChange) Reset() {
 	*x = ProfileChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4335,7 +4606,7 @@ func (x *ProfileChange) String() string {
 func (*ProfileChange) ProtoMessage() {}
 
 func (x *ProfileChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4348,7 +4619,7 @@ func (x *ProfileChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileChange.ProtoReflect.Descriptor instead.
 func (*ProfileChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{40}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *ProfileChange) GetProfile() *Profile {
@@ -4405,7 +4676,7 @@ type NotificationSettings struct {
 
 func (x *NotificationSettings) Reset() {
 	*x = NotificationSettings{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4417,7 +4688,7 @@ func (x *NotificationSettings) String() string {
 func (*NotificationSettings) ProtoMessage() {}
 
 func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4430,7 +4701,7 @@ func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationSettings.ProtoReflect.Descriptor instead.
 func (*NotificationSettings) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{41}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *NotificationSettings) GetUser() string {
@@ -4557,7 +4828,7 @@ type EmailCode struct {
 
 func (x *EmailCode) Reset() {
 	*x = EmailCode{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4569,7 +4840,7 @@ func (x *EmailCode) String() string {
 func (*EmailCode) ProtoMessage() {}
 
 func (x *EmailCode) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4582,7 +4853,7 @@ func (x *EmailCode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EmailCode.ProtoReflect.Descriptor instead.
 func (*EmailCode) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *EmailCode) GetCode() string {
@@ -4618,7 +4889,7 @@ type MailQuota struct {
 
 func (x *MailQuota) Reset() {
 	*x = MailQuota{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4630,7 +4901,7 @@ func (x *MailQuota) String() string {
 func (*MailQuota) ProtoMessage() {}
 
 func (x *MailQuota) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4643,7 +4914,7 @@ func (x *MailQuota) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailQuota.ProtoReflect.Descriptor instead.
 func (*MailQuota) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *MailQuota) GetSubject() []byte {
@@ -4682,7 +4953,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4694,7 +4965,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4707,7 +4978,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -4764,7 +5035,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4776,7 +5047,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4789,7 +5060,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *QuietHours) GetFrom() uint32 {
@@ -4836,7 +5107,7 @@ type NotificationChange struct {
 
 func (x *NotificationChange) Reset() {
 	*x = NotificationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4848,7 +5119,7 @@ func (x *NotificationChange) String() string {
 func (*NotificationChange) ProtoMessage() {}
 
 func (x *NotificationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4861,7 +5132,7 @@ func (x *NotificationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationChange.ProtoReflect.Descriptor instead.
 func (*NotificationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *NotificationChange) GetUser() string {
@@ -4986,7 +5257,7 @@ type Notice struct {
 
 func (x *Notice) Reset() {
 	*x = Notice{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4998,7 +5269,7 @@ func (x *Notice) String() string {
 func (*Notice) ProtoMessage() {}
 
 func (x *Notice) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5011,7 +5282,7 @@ func (x *Notice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notice.ProtoReflect.Descriptor instead.
 func (*Notice) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Notice) GetUser() string {
@@ -5118,7 +5389,7 @@ type Notices struct {
 
 func (x *Notices) Reset() {
 	*x = Notices{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5130,7 +5401,7 @@ func (x *Notices) String() string {
 func (*Notices) ProtoMessage() {}
 
 func (x *Notices) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5143,7 +5414,7 @@ func (x *Notices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notices.ProtoReflect.Descriptor instead.
 func (*Notices) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Notices) GetPut() []*Notice {
@@ -5194,7 +5465,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5206,7 +5477,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5219,7 +5490,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Invitation) GetConv() []byte {
@@ -5312,7 +5583,7 @@ type InvitationMove struct {
 
 func (x *InvitationMove) Reset() {
 	*x = InvitationMove{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5324,7 +5595,7 @@ func (x *InvitationMove) String() string {
 func (*InvitationMove) ProtoMessage() {}
 
 func (x *InvitationMove) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5337,7 +5608,7 @@ func (x *InvitationMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationMove.ProtoReflect.Descriptor instead.
 func (*InvitationMove) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *InvitationMove) GetInvitation() *Invitation {
@@ -5380,7 +5651,7 @@ type Joins struct {
 
 func (x *Joins) Reset() {
 	*x = Joins{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5392,7 +5663,7 @@ func (x *Joins) String() string {
 func (*Joins) ProtoMessage() {}
 
 func (x *Joins) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5405,7 +5676,7 @@ func (x *Joins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Joins.ProtoReflect.Descriptor instead.
 func (*Joins) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Joins) GetConv() []byte {
@@ -5442,7 +5713,7 @@ type InvitationChange struct {
 
 func (x *InvitationChange) Reset() {
 	*x = InvitationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5454,7 +5725,7 @@ func (x *InvitationChange) String() string {
 func (*InvitationChange) ProtoMessage() {}
 
 func (x *InvitationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5467,7 +5738,7 @@ func (x *InvitationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationChange.ProtoReflect.Descriptor instead.
 func (*InvitationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *InvitationChange) GetInvitation() *Invitation {
@@ -5515,7 +5786,7 @@ type ReplicationBatch struct {
 
 func (x *ReplicationBatch) Reset() {
 	*x = ReplicationBatch{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5527,7 +5798,7 @@ func (x *ReplicationBatch) String() string {
 func (*ReplicationBatch) ProtoMessage() {}
 
 func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5540,7 +5811,7 @@ func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationBatch.ProtoReflect.Descriptor instead.
 func (*ReplicationBatch) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *ReplicationBatch) GetOrigin() string {
@@ -5611,7 +5882,7 @@ type Reconciliation struct {
 
 func (x *Reconciliation) Reset() {
 	*x = Reconciliation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5623,7 +5894,7 @@ func (x *Reconciliation) String() string {
 func (*Reconciliation) ProtoMessage() {}
 
 func (x *Reconciliation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5636,7 +5907,7 @@ func (x *Reconciliation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reconciliation.ProtoReflect.Descriptor instead.
 func (*Reconciliation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Reconciliation) GetDone() bool {
@@ -5676,7 +5947,7 @@ type ReplicationItem struct {
 
 func (x *ReplicationItem) Reset() {
 	*x = ReplicationItem{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5688,7 +5959,7 @@ func (x *ReplicationItem) String() string {
 func (*ReplicationItem) ProtoMessage() {}
 
 func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5701,7 +5972,7 @@ func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationItem.ProtoReflect.Descriptor instead.
 func (*ReplicationItem) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ReplicationItem) GetEvent() *Event {
@@ -5771,7 +6042,7 @@ type LostEvents struct {
 
 func (x *LostEvents) Reset() {
 	*x = LostEvents{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5783,7 +6054,7 @@ func (x *LostEvents) String() string {
 func (*LostEvents) ProtoMessage() {}
 
 func (x *LostEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5796,7 +6067,7 @@ func (x *LostEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostEvents.ProtoReflect.Descriptor instead.
 func (*LostEvents) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *LostEvents) GetConv() []byte {
@@ -5841,13 +6112,14 @@ type Conversation struct {
 	Topic          *Topic                 `protobuf:"bytes,830,opt,name=topic,proto3" json:"topic,omitempty"`
 	Settings       *RoomSettings          `protobuf:"bytes,1400,opt,name=settings,proto3" json:"settings,omitempty"`
 	Zone           *Zone                  `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"` // of a pinned room
+	Imported       *Imported              `protobuf:"bytes,2600,opt,name=imported,proto3" json:"imported,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5859,7 +6131,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5872,7 +6144,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Conversation) GetKind() string {
@@ -6057,6 +6329,13 @@ func (x *Conversation) GetZone() *Zone {
 	return nil
 }
 
+func (x *Conversation) GetImported() *Imported {
+	if x != nil {
+		return x.Imported
+	}
+	return nil
+}
+
 // Thread is the state of a thread in a conversation.
 type Thread struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -6067,7 +6346,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6079,7 +6358,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6092,7 +6371,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Thread) GetReplies() uint32 {
@@ -6115,7 +6394,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6127,7 +6406,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6140,7 +6419,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *EventRef) GetOrigin() string {
@@ -6184,7 +6463,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6196,7 +6475,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6209,7 +6488,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Replica) GetRegion() string {
@@ -6256,7 +6535,7 @@ type IdempotencyKey struct {
 
 func (x *IdempotencyKey) Reset() {
 	*x = IdempotencyKey{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6268,7 +6547,7 @@ func (x *IdempotencyKey) String() string {
 func (*IdempotencyKey) ProtoMessage() {}
 
 func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6281,7 +6560,7 @@ func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdempotencyKey.ProtoReflect.Descriptor instead.
 func (*IdempotencyKey) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *IdempotencyKey) GetOrigin() string {
@@ -6361,7 +6640,7 @@ type Meta struct {
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6373,7 +6652,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6386,7 +6665,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Meta) GetApplied() uint64 {
@@ -6542,7 +6821,7 @@ type LinkPosition struct {
 
 func (x *LinkPosition) Reset() {
 	*x = LinkPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6554,7 +6833,7 @@ func (x *LinkPosition) String() string {
 func (*LinkPosition) ProtoMessage() {}
 
 func (x *LinkPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6567,7 +6846,7 @@ func (x *LinkPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPosition.ProtoReflect.Descriptor instead.
 func (*LinkPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *LinkPosition) GetOrigin() string {
@@ -6623,7 +6902,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6635,7 +6914,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6648,7 +6927,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{64}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Row) GetConv() []byte {
@@ -6784,7 +7063,7 @@ type ConversationInfo struct {
 
 func (x *ConversationInfo) Reset() {
 	*x = ConversationInfo{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6796,7 +7075,7 @@ func (x *ConversationInfo) String() string {
 func (*ConversationInfo) ProtoMessage() {}
 
 func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6809,7 +7088,7 @@ func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationInfo.ProtoReflect.Descriptor instead.
 func (*ConversationInfo) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{65}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *ConversationInfo) GetKind() string {
@@ -6900,7 +7179,7 @@ var File_region_commitlog_logpb_log_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
-	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a%region/commitlog/logpb/decision.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a#region/commitlog/logpb/fields.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a$region/commitlog/logpb/sign_up.proto\x1a!region/commitlog/logpb/zone.proto\"\xf7\x04\n" +
+	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a%region/commitlog/logpb/decision.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a#region/commitlog/logpb/fields.proto\x1a#region/commitlog/logpb/import.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a&region/commitlog/logpb/retention.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a$region/commitlog/logpb/sign_up.proto\x1a!region/commitlog/logpb/zone.proto\"\x93\x05\n" +
 	"\x05Event\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -6920,7 +7199,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\fcontent_hash\x18\x0e \x01(\x06R\vcontentHash\x12*\n" +
 	"\x06before\x18\x0f \x03(\v2\x12.parley.log.v1.PosR\x06before\x12\x15\n" +
 	"\x05basis\x18\xe0\x12 \x01(\fR\x05basis\x12\x1b\n" +
-	"\tin_thread\x18\x11 \x01(\bR\binThread\x12\x16\n" +
+	"\tin_thread\x18\x11 \x01(\bR\binThread\x12\x1a\n" +
+	"\bimported\x18\x12 \x01(\bR\bimported\x12\x16\n" +
 	"\x06stored\x18\x10 \x01(\bR\x06stored\x12*\n" +
 	"\x05files\x18\xf2\x02 \x03(\v2\x13.parley.log.v1.FileR\x05files\x12\x1b\n" +
 	"\bmentions\x18\xfc\x02 \x03(\tR\bmentions\x12$\n" +
@@ -6959,7 +7239,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x06origin\x18\x05 \x01(\tR\x06origin\x12\x1b\n" +
 	"\tnext_home\x18\x06 \x01(\tR\bnextHome\x12\x14\n" +
 	"\x05moves\x18\a \x01(\rR\x05moves\x12+\n" +
-	"\x05since\x18\xba\x13 \x01(\v2\x14.parley.log.v1.PlaceR\x05since\"\x80\x06\n" +
+	"\x05since\x18\xba\x13 \x01(\v2\x14.parley.log.v1.PlaceR\x05since\"\xb6\x06\n" +
 	"\x14ConversationSnapshot\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -6985,7 +7265,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x04pins\x18\xbf\x06 \x03(\v2\x12.parley.log.v1.PinR\x04pins\x128\n" +
 	"\bsettings\x18\xf8\n" +
 	" \x01(\v2\x1b.parley.log.v1.RoomSettingsR\bsettings\x12(\n" +
-	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\x7f\n" +
+	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\x124\n" +
+	"\bimported\x18\xa8\x14 \x01(\v2\x17.parley.log.v1.ImportedR\bimported\"\x7f\n" +
 	"\x03Pin\x12(\n" +
 	"\x05event\x18\x01 \x01(\v2\x12.parley.log.v1.PosR\x05event\x12\x18\n" +
 	"\aremoved\x18\x02 \x01(\bR\aremoved\x12\x0e\n" +
@@ -7096,12 +7377,13 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\x12(\n" +
 	"\x0fawaits_database\x18\xe6\x10 \x01(\bR\x0eawaitsDatabase\x12<\n" +
 	"\fsign_up_rule\x18\xca\x11 \x01(\v2\x19.parley.log.v1.SignUpRuleR\n" +
-	"signUpRule\"\xc8\x1f\n" +
+	"signUpRule\"\x87 \n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
 	"\x13create_conversation\x18\x02 \x01(\v2!.parley.log.v1.ConversationChangeR\x12createConversation\x12P\n" +
-	"\x12create_pinned_room\x18\xe8\a \x01(\v2!.parley.log.v1.ConversationChangeR\x10createPinnedRoom\x12B\n" +
+	"\x12create_pinned_room\x18\xe8\a \x01(\v2!.parley.log.v1.ConversationChangeR\x10createPinnedRoom\x12=\n" +
+	"\x0eimport_history\x18\xa8\x14 \x01(\v2\x15.parley.log.v1.ImportR\rimportHistory\x12B\n" +
 	"\vadd_members\x18\x03 \x01(\v2!.parley.log.v1.ConversationChangeR\n" +
 	"addMembers\x12H\n" +
 	"\x0eremove_members\x18\x04 \x01(\v2!.parley.log.v1.ConversationChangeR\rremoveMembers\x12<\n" +
@@ -7304,7 +7586,27 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\radministrator\x18\xe0\x12 \x01(\tR\radministrator\x12\x1b\n" +
 	"\bsettings\x18\xf8\n" +
 	" \x03(\tR\bsettings\x12(\n" +
-	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\xfe\x05\n" +
+	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\xcd\x02\n" +
+	"\x06Import\x12\x12\n" +
+	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x12\n" +
+	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
+	"\x04name\x18\x03 \x01(\tR\x04name\x12\x18\n" +
+	"\acreated\x18\x04 \x01(\x03R\acreated\x12\x16\n" +
+	"\x06public\x18\x05 \x01(\bR\x06public\x12/\n" +
+	"\amembers\x18\x06 \x03(\v2\x15.parley.log.v1.MemberR\amembers\x12<\n" +
+	"\x0eformer_members\x18\a \x03(\v2\x15.parley.log.v1.MemberR\rformerMembers\x12:\n" +
+	"\bmessages\x18\b \x03(\v2\x1e.parley.log.v1.ImportedMessageR\bmessages\x12*\n" +
+	"\x03end\x18\t \x01(\v2\x18.parley.log.v1.ImportEndR\x03end\"\xca\x01\n" +
+	"\x0fImportedMessage\x12.\n" +
+	"\amessage\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\amessage\x12\x1b\n" +
+	"\troot_from\x18\x02 \x01(\tR\brootFrom\x12\x19\n" +
+	"\broot_key\x18\x03 \x01(\tR\arootKey\x122\n" +
+	"\treactions\x18\x04 \x03(\v2\x14.parley.log.v1.EventR\treactions\x12\x1b\n" +
+	"\tpinned_by\x18\x05 \x01(\tR\bpinnedBy\"W\n" +
+	"\tImportEnd\x12\x14\n" +
+	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x1a\n" +
+	"\barchived\x18\x02 \x01(\bR\barchived\x12\x18\n" +
+	"\adefault\x18\x03 \x01(\bR\adefault\"\xfe\x05\n" +
 	"\bUserHome\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x12\x1b\n" +
@@ -7497,7 +7799,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"LostEvents\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12(\n" +
-	"\x05heads\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\xd6\a\n" +
+	"\x05heads\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\x8c\b\n" +
 	"\fConversation\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12(\n" +
@@ -7528,7 +7830,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x05topic\x18\xbe\x06 \x01(\v2\x14.parley.log.v1.TopicR\x05topic\x128\n" +
 	"\bsettings\x18\xf8\n" +
 	" \x01(\v2\x1b.parley.log.v1.RoomSettingsR\bsettings\x12(\n" +
-	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\"\n" +
+	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\x124\n" +
+	"\bimported\x18\xa8\x14 \x01(\v2\x17.parley.log.v1.ImportedR\bimported\"\"\n" +
 	"\x06Thread\x12\x18\n" +
 	"\areplies\x18\x01 \x01(\rR\areplies\"R\n" +
 	"\bEventRef\x12\x16\n" +
@@ -7619,7 +7922,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x12EARLY_RECORDS_DONE\x10\x02\x12\x10\n" +
 	"\fCONVERSATION\x10\x03\x12\x15\n" +
 	"\x11CONVERSATION_DONE\x10\x04\x12\x10\n" +
-	"\fLATE_RECORDS\x10\x05B6Z4github.com/parley-chat/parley/region/commitlog/logpbP\vb\x06proto3"
+	"\fLATE_RECORDS\x10\x05B6Z4github.com/parley-chat/parley/region/commitlog/logpbP\fb\x06proto3"
 
 var (
 	file_region_commitlog_logpb_log_proto_rawDescOnce sync.Once
@@ -7634,7 +7937,7 @@ func file_region_commitlog_logpb_log_proto_rawDescGZIP() []byte {
 }
 
 var file_region_commitlog_logpb_log_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 66)
+var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 69)
 var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(RestoreStep)(0),             // 0: parley.log.v1.RestoreStep
 	(InvitationChange_Step)(0),   // 1: parley.log.v1.InvitationChange.Step
@@ -7675,252 +7978,265 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*DropReplica)(nil),          // 36: parley.log.v1.DropReplica
 	(*TrimContent)(nil),          // 37: parley.log.v1.TrimContent
 	(*ConversationChange)(nil),   // 38: parley.log.v1.ConversationChange
-	(*UserHome)(nil),             // 39: parley.log.v1.UserHome
-	(*Profile)(nil),              // 40: parley.log.v1.Profile
-	(*UserStatus)(nil),           // 41: parley.log.v1.UserStatus
-	(*ProfileChange)(nil),        // 42: parley.log.v1.ProfileChange
-	(*NotificationSettings)(nil), // 43: parley.log.v1.NotificationSettings
-	(*EmailCode)(nil),            // 44: parley.log.v1.EmailCode
-	(*MailQuota)(nil),            // 45: parley.log.v1.MailQuota
-	(*PushSubscription)(nil),     // 46: parley.log.v1.PushSubscription
-	(*QuietHours)(nil),           // 47: parley.log.v1.QuietHours
-	(*NotificationChange)(nil),   // 48: parley.log.v1.NotificationChange
-	(*Notice)(nil),               // 49: parley.log.v1.Notice
-	(*Notices)(nil),              // 50: parley.log.v1.Notices
-	(*Invitation)(nil),           // 51: parley.log.v1.Invitation
-	(*InvitationMove)(nil),       // 52: parley.log.v1.InvitationMove
-	(*Joins)(nil),                // 53: parley.log.v1.Joins
-	(*InvitationChange)(nil),     // 54: parley.log.v1.InvitationChange
-	(*ReplicationBatch)(nil),     // 55: parley.log.v1.ReplicationBatch
-	(*Reconciliation)(nil),       // 56: parley.log.v1.Reconciliation
-	(*ReplicationItem)(nil),      // 57: parley.log.v1.ReplicationItem
-	(*LostEvents)(nil),           // 58: parley.log.v1.LostEvents
-	(*Conversation)(nil),         // 59: parley.log.v1.Conversation
-	(*Thread)(nil),               // 60: parley.log.v1.Thread
-	(*EventRef)(nil),             // 61: parley.log.v1.EventRef
-	(*Replica)(nil),              // 62: parley.log.v1.Replica
-	(*IdempotencyKey)(nil),       // 63: parley.log.v1.IdempotencyKey
-	(*Meta)(nil),                 // 64: parley.log.v1.Meta
-	(*LinkPosition)(nil),         // 65: parley.log.v1.LinkPosition
-	(*Row)(nil),                  // 66: parley.log.v1.Row
-	(*ConversationInfo)(nil),     // 67: parley.log.v1.ConversationInfo
-	(*Pos)(nil),                  // 68: parley.log.v1.Pos
-	(*Place)(nil),                // 69: parley.log.v1.Place
-	(*Ban)(nil),                  // 70: parley.log.v1.Ban
-	(*Decision)(nil),             // 71: parley.log.v1.Decision
-	(*RoomSettings)(nil),         // 72: parley.log.v1.RoomSettings
-	(*Zone)(nil),                 // 73: parley.log.v1.Zone
-	(*FieldStamps)(nil),          // 74: parley.log.v1.FieldStamps
-	(*SignUpRule)(nil),           // 75: parley.log.v1.SignUpRule
-	(*Report)(nil),               // 76: parley.log.v1.Report
-	(*AddRecords)(nil),           // 77: parley.log.v1.AddRecords
-	(*RecordSet)(nil),            // 78: parley.log.v1.RecordSet
-	(*Retention)(nil),            // 79: parley.log.v1.Retention
-	(*Measurements)(nil),         // 80: parley.log.v1.Measurements
-	(*AuditEntry)(nil),           // 81: parley.log.v1.AuditEntry
-	(*Seen)(nil),                 // 82: parley.log.v1.Seen
-	(*Binding)(nil),              // 83: parley.log.v1.Binding
-	(*Reservation)(nil),          // 84: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 85: parley.log.v1.LoginChange
-	(*Login)(nil),                // 86: parley.log.v1.Login
-	(*HiddenRoom)(nil),           // 87: parley.log.v1.HiddenRoom
-	(*Newcomers)(nil),            // 88: parley.log.v1.Newcomers
-	(*Account)(nil),              // 89: parley.log.v1.Account
-	(*KeysInUse)(nil),            // 90: parley.log.v1.KeysInUse
-	(*Placement)(nil),            // 91: parley.log.v1.Placement
-	(*Warrant)(nil),              // 92: parley.log.v1.Warrant
-	(*AccessEpoch)(nil),          // 93: parley.log.v1.AccessEpoch
-	(*DeliveryTrace)(nil),        // 94: parley.log.v1.DeliveryTrace
+	(*Import)(nil),               // 39: parley.log.v1.Import
+	(*ImportedMessage)(nil),      // 40: parley.log.v1.ImportedMessage
+	(*ImportEnd)(nil),            // 41: parley.log.v1.ImportEnd
+	(*UserHome)(nil),             // 42: parley.log.v1.UserHome
+	(*Profile)(nil),              // 43: parley.log.v1.Profile
+	(*UserStatus)(nil),           // 44: parley.log.v1.UserStatus
+	(*ProfileChange)(nil),        // 45: parley.log.v1.ProfileChange
+	(*NotificationSettings)(nil), // 46: parley.log.v1.NotificationSettings
+	(*EmailCode)(nil),            // 47: parley.log.v1.EmailCode
+	(*MailQuota)(nil),            // 48: parley.log.v1.MailQuota
+	(*PushSubscription)(nil),     // 49: parley.log.v1.PushSubscription
+	(*QuietHours)(nil),           // 50: parley.log.v1.QuietHours
+	(*NotificationChange)(nil),   // 51: parley.log.v1.NotificationChange
+	(*Notice)(nil),               // 52: parley.log.v1.Notice
+	(*Notices)(nil),              // 53: parley.log.v1.Notices
+	(*Invitation)(nil),           // 54: parley.log.v1.Invitation
+	(*InvitationMove)(nil),       // 55: parley.log.v1.InvitationMove
+	(*Joins)(nil),                // 56: parley.log.v1.Joins
+	(*InvitationChange)(nil),     // 57: parley.log.v1.InvitationChange
+	(*ReplicationBatch)(nil),     // 58: parley.log.v1.ReplicationBatch
+	(*Reconciliation)(nil),       // 59: parley.log.v1.Reconciliation
+	(*ReplicationItem)(nil),      // 60: parley.log.v1.ReplicationItem
+	(*LostEvents)(nil),           // 61: parley.log.v1.LostEvents
+	(*Conversation)(nil),         // 62: parley.log.v1.Conversation
+	(*Thread)(nil),               // 63: parley.log.v1.Thread
+	(*EventRef)(nil),             // 64: parley.log.v1.EventRef
+	(*Replica)(nil),              // 65: parley.log.v1.Replica
+	(*IdempotencyKey)(nil),       // 66: parley.log.v1.IdempotencyKey
+	(*Meta)(nil),                 // 67: parley.log.v1.Meta
+	(*LinkPosition)(nil),         // 68: parley.log.v1.LinkPosition
+	(*Row)(nil),                  // 69: parley.log.v1.Row
+	(*ConversationInfo)(nil),     // 70: parley.log.v1.ConversationInfo
+	(*Pos)(nil),                  // 71: parley.log.v1.Pos
+	(*Place)(nil),                // 72: parley.log.v1.Place
+	(*Ban)(nil),                  // 73: parley.log.v1.Ban
+	(*Decision)(nil),             // 74: parley.log.v1.Decision
+	(*RoomSettings)(nil),         // 75: parley.log.v1.RoomSettings
+	(*Zone)(nil),                 // 76: parley.log.v1.Zone
+	(*Imported)(nil),             // 77: parley.log.v1.Imported
+	(*FieldStamps)(nil),          // 78: parley.log.v1.FieldStamps
+	(*SignUpRule)(nil),           // 79: parley.log.v1.SignUpRule
+	(*Report)(nil),               // 80: parley.log.v1.Report
+	(*AddRecords)(nil),           // 81: parley.log.v1.AddRecords
+	(*RecordSet)(nil),            // 82: parley.log.v1.RecordSet
+	(*Retention)(nil),            // 83: parley.log.v1.Retention
+	(*Measurements)(nil),         // 84: parley.log.v1.Measurements
+	(*AuditEntry)(nil),           // 85: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 86: parley.log.v1.Seen
+	(*Binding)(nil),              // 87: parley.log.v1.Binding
+	(*Reservation)(nil),          // 88: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 89: parley.log.v1.LoginChange
+	(*Login)(nil),                // 90: parley.log.v1.Login
+	(*HiddenRoom)(nil),           // 91: parley.log.v1.HiddenRoom
+	(*Newcomers)(nil),            // 92: parley.log.v1.Newcomers
+	(*Account)(nil),              // 93: parley.log.v1.Account
+	(*KeysInUse)(nil),            // 94: parley.log.v1.KeysInUse
+	(*Placement)(nil),            // 95: parley.log.v1.Placement
+	(*Warrant)(nil),              // 96: parley.log.v1.Warrant
+	(*AccessEpoch)(nil),          // 97: parley.log.v1.AccessEpoch
+	(*DeliveryTrace)(nil),        // 98: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	5,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
-	68,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
+	71,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
 	3,   // 2: parley.log.v1.Event.files:type_name -> parley.log.v1.File
 	5,   // 3: parley.log.v1.Membership.member:type_name -> parley.log.v1.Member
-	69,  // 4: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
+	72,  // 4: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
 	6,   // 5: parley.log.v1.ConversationSnapshot.memberships:type_name -> parley.log.v1.Membership
-	68,  // 6: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
+	71,  // 6: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
 	11,  // 7: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
 	12,  // 8: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
 	10,  // 9: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
-	70,  // 10: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
-	71,  // 11: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
+	73,  // 10: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
+	74,  // 11: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
 	9,   // 12: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
 	8,   // 13: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
-	72,  // 14: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
-	73,  // 15: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
-	68,  // 16: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
-	69,  // 17: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
-	68,  // 18: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
-	18,  // 19: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
-	13,  // 20: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
-	68,  // 21: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
-	68,  // 22: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
-	68,  // 23: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
-	68,  // 24: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
-	68,  // 25: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
-	68,  // 26: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
-	17,  // 27: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
-	17,  // 28: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
-	68,  // 29: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
-	68,  // 30: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
-	68,  // 31: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	74,  // 32: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	20,  // 33: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
-	21,  // 34: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
-	55,  // 35: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
-	31,  // 36: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	75,  // 37: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	2,   // 38: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
-	38,  // 39: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
-	38,  // 40: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
-	38,  // 41: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
-	38,  // 42: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
-	39,  // 43: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
-	12,  // 44: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
-	37,  // 45: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
-	39,  // 46: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
-	35,  // 47: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
-	36,  // 48: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
-	34,  // 49: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	76,  // 50: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
-	77,  // 51: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
-	78,  // 52: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.RecordSet
-	76,  // 53: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
-	38,  // 54: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
-	79,  // 55: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
-	80,  // 56: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	81,  // 57: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	82,  // 58: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
-	22,  // 59: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	83,  // 60: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	83,  // 61: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	84,  // 62: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	84,  // 63: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	85,  // 64: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	86,  // 65: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
-	12,  // 66: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
-	14,  // 67: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
-	38,  // 68: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	38,  // 69: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
-	38,  // 70: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	87,  // 71: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
-	53,  // 72: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	88,  // 73: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
-	27,  // 74: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	32,  // 75: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
-	28,  // 76: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
-	29,  // 77: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
-	30,  // 78: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	89,  // 79: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
-	24,  // 80: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
-	24,  // 81: parley.log.v1.Command.renew_bot:type_name -> parley.log.v1.Bot
-	33,  // 82: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	40,  // 83: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	42,  // 84: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
-	54,  // 85: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	48,  // 86: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	50,  // 87: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	39,  // 88: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	31,  // 89: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	52,  // 90: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	45,  // 91: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	53,  // 92: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	75,  // 93: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	90,  // 94: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
-	91,  // 95: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
-	23,  // 96: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
-	68,  // 97: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
-	92,  // 98: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
-	39,  // 99: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	39,  // 100: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	68,  // 101: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	9,   // 102: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	68,  // 103: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	2,   // 104: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	68,  // 105: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	5,   // 106: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	68,  // 107: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	73,  // 108: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	22,  // 109: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	40,  // 110: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	83,  // 111: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	86,  // 112: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
-	43,  // 113: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	24,  // 114: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	81,  // 115: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
-	79,  // 116: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
-	76,  // 117: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
-	78,  // 118: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
-	89,  // 119: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	50,  // 120: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	74,  // 121: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	41,  // 122: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	40,  // 123: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	41,  // 124: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	46,  // 125: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	47,  // 126: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	44,  // 127: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	74,  // 128: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	93,  // 129: parley.log.v1.NotificationSettings.email_epoch:type_name -> parley.log.v1.AccessEpoch
-	46,  // 130: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	47,  // 131: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	44,  // 132: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	68,  // 133: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	68,  // 134: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	68,  // 135: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	49,  // 136: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	49,  // 137: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	49,  // 138: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	49,  // 139: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	92,  // 140: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
-	51,  // 141: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	5,   // 142: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	51,  // 143: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	5,   // 144: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	1,   // 145: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
-	57,  // 146: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	56,  // 147: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 148: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
-	2,   // 149: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	7,   // 150: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	58,  // 151: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	12,  // 152: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	94,  // 153: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	39,  // 154: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	68,  // 155: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	68,  // 156: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	68,  // 157: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	62,  // 158: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	61,  // 159: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	11,  // 160: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	68,  // 161: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	68,  // 162: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	9,   // 163: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	72,  // 164: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	73,  // 165: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	68,  // 166: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	20,  // 167: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	26,  // 168: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	68,  // 169: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	31,  // 170: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	75,  // 171: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	67,  // 172: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	7,   // 173: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	12,  // 174: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	94,  // 175: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	39,  // 176: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	12,  // 177: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	68,  // 178: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	5,   // 179: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	12,  // 180: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	72,  // 181: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	73,  // 182: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	183, // [183:183] is the sub-list for method output_type
-	183, // [183:183] is the sub-list for method input_type
-	183, // [183:183] is the sub-list for extension type_name
-	183, // [183:183] is the sub-list for extension extendee
-	0,   // [0:183] is the sub-list for field type_name
+	75,  // 14: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
+	76,  // 15: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
+	77,  // 16: parley.log.v1.ConversationSnapshot.imported:type_name -> parley.log.v1.Imported
+	71,  // 17: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
+	72,  // 18: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
+	71,  // 19: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
+	18,  // 20: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
+	13,  // 21: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
+	71,  // 22: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
+	71,  // 23: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
+	71,  // 24: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
+	71,  // 25: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
+	71,  // 26: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
+	71,  // 27: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
+	17,  // 28: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
+	17,  // 29: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
+	71,  // 30: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
+	71,  // 31: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
+	71,  // 32: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
+	78,  // 33: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	20,  // 34: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
+	21,  // 35: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
+	58,  // 36: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
+	31,  // 37: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	79,  // 38: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	2,   // 39: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
+	38,  // 40: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
+	38,  // 41: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
+	39,  // 42: parley.log.v1.Command.import_history:type_name -> parley.log.v1.Import
+	38,  // 43: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
+	38,  // 44: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
+	42,  // 45: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
+	12,  // 46: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
+	37,  // 47: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
+	42,  // 48: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
+	35,  // 49: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
+	36,  // 50: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
+	34,  // 51: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
+	80,  // 52: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
+	81,  // 53: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
+	82,  // 54: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.RecordSet
+	80,  // 55: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
+	38,  // 56: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
+	83,  // 57: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	84,  // 58: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	85,  // 59: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	86,  // 60: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	22,  // 61: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
+	87,  // 62: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	87,  // 63: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	88,  // 64: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	88,  // 65: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	89,  // 66: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	90,  // 67: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	12,  // 68: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
+	14,  // 69: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
+	38,  // 70: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	38,  // 71: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
+	38,  // 72: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
+	91,  // 73: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
+	56,  // 74: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	92,  // 75: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	27,  // 76: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
+	32,  // 77: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	28,  // 78: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
+	29,  // 79: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
+	30,  // 80: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
+	93,  // 81: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	24,  // 82: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
+	24,  // 83: parley.log.v1.Command.renew_bot:type_name -> parley.log.v1.Bot
+	33,  // 84: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	43,  // 85: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	45,  // 86: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
+	57,  // 87: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	51,  // 88: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	53,  // 89: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	42,  // 90: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	31,  // 91: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
+	55,  // 92: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	48,  // 93: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	56,  // 94: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	79,  // 95: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	94,  // 96: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
+	95,  // 97: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	23,  // 98: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
+	71,  // 99: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
+	96,  // 100: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
+	42,  // 101: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	42,  // 102: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	71,  // 103: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	9,   // 104: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	71,  // 105: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	2,   // 106: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	71,  // 107: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	5,   // 108: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	71,  // 109: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	76,  // 110: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	5,   // 111: parley.log.v1.Import.members:type_name -> parley.log.v1.Member
+	5,   // 112: parley.log.v1.Import.former_members:type_name -> parley.log.v1.Member
+	40,  // 113: parley.log.v1.Import.messages:type_name -> parley.log.v1.ImportedMessage
+	41,  // 114: parley.log.v1.Import.end:type_name -> parley.log.v1.ImportEnd
+	2,   // 115: parley.log.v1.ImportedMessage.message:type_name -> parley.log.v1.Event
+	2,   // 116: parley.log.v1.ImportedMessage.reactions:type_name -> parley.log.v1.Event
+	22,  // 117: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	43,  // 118: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	87,  // 119: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	90,  // 120: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
+	46,  // 121: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	24,  // 122: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	85,  // 123: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
+	83,  // 124: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
+	80,  // 125: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
+	82,  // 126: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
+	93,  // 127: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	53,  // 128: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	78,  // 129: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	44,  // 130: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	43,  // 131: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	44,  // 132: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	49,  // 133: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	50,  // 134: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	47,  // 135: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	78,  // 136: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	97,  // 137: parley.log.v1.NotificationSettings.email_epoch:type_name -> parley.log.v1.AccessEpoch
+	49,  // 138: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	50,  // 139: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	47,  // 140: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	71,  // 141: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	71,  // 142: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	71,  // 143: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	52,  // 144: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	52,  // 145: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	52,  // 146: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	52,  // 147: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	96,  // 148: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
+	54,  // 149: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	5,   // 150: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	54,  // 151: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	5,   // 152: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	1,   // 153: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
+	60,  // 154: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	59,  // 155: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 156: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
+	2,   // 157: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	7,   // 158: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	61,  // 159: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	12,  // 160: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	98,  // 161: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	42,  // 162: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	71,  // 163: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	71,  // 164: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	71,  // 165: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	65,  // 166: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	64,  // 167: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	11,  // 168: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	71,  // 169: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	71,  // 170: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	9,   // 171: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	75,  // 172: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	76,  // 173: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	77,  // 174: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
+	71,  // 175: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	20,  // 176: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	26,  // 177: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	71,  // 178: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	31,  // 179: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	79,  // 180: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	70,  // 181: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	7,   // 182: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	12,  // 183: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	98,  // 184: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	42,  // 185: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	12,  // 186: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	71,  // 187: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	5,   // 188: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	12,  // 189: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	75,  // 190: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	76,  // 191: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	192, // [192:192] is the sub-list for method output_type
+	192, // [192:192] is the sub-list for method input_type
+	192, // [192:192] is the sub-list for extension type_name
+	192, // [192:192] is the sub-list for extension extendee
+	0,   // [0:192] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -7935,6 +8251,7 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_encryption_proto_init()
 	file_region_commitlog_logpb_record_sets_proto_init()
 	file_region_commitlog_logpb_fields_proto_init()
+	file_region_commitlog_logpb_import_proto_init()
 	file_region_commitlog_logpb_login_proto_init()
 	file_region_commitlog_logpb_measurements_proto_init()
 	file_region_commitlog_logpb_moderation_proto_init()
@@ -7945,15 +8262,15 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_sign_up_proto_init()
 	file_region_commitlog_logpb_zone_proto_init()
 	file_region_commitlog_logpb_log_proto_msgTypes[12].OneofWrappers = []any{}
-	file_region_commitlog_logpb_log_proto_msgTypes[40].OneofWrappers = []any{}
-	file_region_commitlog_logpb_log_proto_msgTypes[46].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[43].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[49].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_log_proto_rawDesc), len(file_region_commitlog_logpb_log_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   66,
+			NumMessages:   69,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -158,7 +158,11 @@ func (t *txn) origin() string { return t.s.meta.GetBootstrap().GetOrigin() }
 func (t *txn) assignSeq(c *conversation, e *event.Event) {
 	e.Conv, e.Origin = c.id, t.origin()
 	e.Seq = c.heads.Get(e.Origin) + 1
-	e.Stamp = t.nextStamp(c.latestStamp)
+	if e.Imported = t.importedAt != 0; e.Imported {
+		e.Stamp = event.Stamp{TS: t.importedAt}.Max(c.latestStamp.Next())
+	} else {
+		e.Stamp = t.nextStamp(c.latestStamp)
+	}
 }
 
 // maxClockLead is how far, in milliseconds, the latest stamp of a conversation may lie ahead of the clock before the

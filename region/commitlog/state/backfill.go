@@ -89,6 +89,7 @@ func (t *txn) backfill(x *logpb.Backfill) (Result, error) {
 			e.Mentions, e.Thread, e.Forwarded = nil, event.ID{}, "" // earlier versions do not know them
 		}
 		e.InThread = e.InThread && t.version >= VersionThreads
+		e.Imported = e.Imported && t.version >= VersionImport
 		if t.version < VersionDecisions {
 			e.Basis = nil
 		}

@@ -9,6 +9,7 @@ var commands = []command{
 	field(1, (*logpb.Command).GetPostEvent, (*txn).postEvent),
 	field(1, (*logpb.Command).GetCreateConversation, (*txn).createUnpinned),
 	field(VersionZones, (*logpb.Command).GetCreatePinnedRoom, (*txn).createPinnedRoom),
+	field(VersionImport, (*logpb.Command).GetImportHistory, (*txn).importHistory),
 	field(1, (*logpb.Command).GetAddMembers, (*txn).addMembers),
 	field(1, (*logpb.Command).GetRemoveMembers, (*txn).removeMembers),
 	field(1, (*logpb.Command).GetRegisterUser, (*txn).registerUser),

@@ -43,6 +43,8 @@ type conversation struct {
 
 	settings *logpb.RoomSettings // nil if none was ever set; never changed in place: see room_settings.go
 
+	imported *logpb.Imported // nil unless it has imported events; never changed in place: see import.go
+
 	memberships map[string]*logpb.Membership // cached memberships of some users, as stored
 }
 
@@ -71,7 +73,7 @@ func decodeConversation(id event.Conv, x *logpb.Conversation) *conversation {
 	c.successor, c.successorKnown, c.hasBlocks = x.GetSuccessor(), x.GetSuccessorKnown(), x.GetHasBlocks()
 	c.isDescribed, c.topic, c.settings = x.GetDescribed(), x.GetTopic(), x.GetSettings()
 	c.expired, c.expiredBefore = logpb.ToCursor(x.GetExpired()), x.GetExpiredBefore()
-	c.threadHeads = logpb.ToCursor(x.GetThreadHeads())
+	c.threadHeads, c.imported = logpb.ToCursor(x.GetThreadHeads()), x.GetImported()
 	for _, k := range x.GetReplicas() {
 		c.replicas = append(c.replicas, replica{region: k.GetRegion(), members: k.GetMembers(), moving: k.GetArriving(), unneededSince: k.GetUnneededSince()})
 	}
@@ -86,7 +88,7 @@ func (c *conversation) encode() *logpb.Conversation {
 		NameTs: c.namedAt.Stamp.Packed(), NameN: uint32(c.namedAt.Stamp.N), NameOrigin: c.namedAt.Origin, Successor: c.successor, SuccessorKnown: c.successorKnown, HasBlocks: c.hasBlocks, Described: c.isDescribed, Topic: c.topic,
 	}
 	x.Expired, x.ExpiredBefore = logpb.FromCursor(c.expired), c.expiredBefore
-	x.ThreadHeads = logpb.FromCursor(c.threadHeads)
+	x.ThreadHeads, x.Imported = logpb.FromCursor(c.threadHeads), c.imported
 	if !c.lastListed.IsZero() {
 		x.Last = &logpb.EventRef{Origin: c.lastListed.Origin, Seq: c.lastListed.Seq, Ts: c.lastListedAt.Stamp.Packed(), N: uint32(c.lastListedAt.Stamp.N)}
 	}

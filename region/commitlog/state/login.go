@@ -48,6 +48,9 @@ func loginTerms(l *logpb.Login) (terms []string) {
 	if LoginField(l, FieldAdministrator) != nil {
 		terms = append(terms, TermAdministrator)
 	}
+	for _, f := range LoginFields(l, FieldImported) {
+		terms = append(terms, f.GetName())
+	}
 	return terms
 }
 

@@ -30,6 +30,10 @@ const (
 	// FieldDevice is followed by an ID with which the whole name belongs to the user's shard. It marks the tokens that
 	// a claimed name accepts, so no issuer should choose it by accident.
 	FieldDevice = "parley-device:"
+	// FieldImported is followed by the ID that the user has in a service whose history was imported.
+	FieldImported = "imported:"
+	// FieldImporting is set until an import has finished creating the user.
+	FieldImporting = "importing"
 
 	fieldSignOut = "sign-out" // its stamp ends the devices of earlier epochs
 )
@@ -186,6 +190,8 @@ func (r Reader) dropEndedFields(l *logpb.Login, account *logpb.Account) (ended [
 	drop(func(f *logpb.LoginField) bool {
 		name := f.GetName()
 		switch passkey, isUse := strings.CutPrefix(name, FieldPasskeyUse); {
+		case strings.HasPrefix(name, FieldImported): // or a repeated import would undo an erasure
+			return false
 		case f.GetStamp() <= l.GetErased(), isGrant(f) && f.GetStamp() <= account.GetDeactivated():
 			return true
 		case isGrant(f) && strings.HasPrefix(name, FieldLink):

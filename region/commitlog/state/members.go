@@ -155,11 +155,7 @@ func (t *txn) changeMembers(c *conversation, by, kind string, changed []event.Me
 // writeMemberEvent names the members of a join or leave in its text, and writes it if the room allows that.
 func (t *txn) writeMemberEvent(c *conversation, e *event.Event) (Result, error) {
 	changed := e.Members
-	names := make([]string, len(changed))
-	for i := range changed {
-		names[i] = changed[i].User
-	}
-	e.Text = strings.Join(names, " ")
+	e.Text = memberNames(changed)
 	if len(e.Text) > event.MaxText {
 		return refuse(BadRequest, "users: %d at once: want fewer, with names of at most %d bytes in total", len(changed), event.MaxText), nil
 	}
@@ -169,6 +165,15 @@ func (t *txn) writeMemberEvent(c *conversation, e *event.Event) (Result, error) 
 		}
 	}
 	return t.writeServerEvent(c, e)
+}
+
+// memberNames returns the text of a join or leave.
+func memberNames(members []event.Member) string {
+	names := make([]string, len(members))
+	for i := range members {
+		names[i] = members[i].User
+	}
+	return strings.Join(names, " ")
 }
 
 // checkJoin returns a refusal if a room can't take the members of a join.

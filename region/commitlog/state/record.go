@@ -73,6 +73,7 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 		c.expired = c.expired.With(e.Origin, e.Seq-1)
 	}
 	c.latestStamp = c.latestStamp.Max(e.Stamp)
+	c.trackImport(e)
 	t.markDirty(c)
 	files := e.Files
 	e, err = t.deduplicate(c, e, source.unusedKey)
@@ -97,7 +98,7 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 	if isListed(e, t.version) && c.lastListedAt.Before(e.Place()) {
 		c.lastListed, c.lastListedAt = e.ID(), e.Place()
 	}
-	if row.Event = e; source.region == "" && !source.isBackfilled && t.receivedAt != 0 {
+	if row.Event = e; source.region == "" && !source.isBackfilled && !e.Imported && t.receivedAt != 0 {
 		row.Trace = &logpb.DeliveryTrace{AcceptedAt: t.receivedAt, AcceptedBy: t.acceptedBy}
 	}
 	if err := t.addRow(row, destinations...); err != nil || e.Ref.IsZero() {

@@ -237,6 +237,7 @@ func (p *itemPlan) planEvent(item *logpb.ReplicationItem) (*Refusal, error) {
 		e.Mentions, e.Thread, e.Forwarded = nil, event.ID{}, "" // earlier versions do not know them
 	}
 	e.InThread = e.InThread && p.t.version >= VersionThreads
+	e.Imported = e.Imported && p.t.version >= VersionImport
 	if p.t.version < VersionDecisions {
 		e.Basis = nil
 	}

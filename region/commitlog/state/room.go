@@ -92,7 +92,7 @@ func (t *txn) applyRoomEvent(c *conversation, e *event.Event, row *EventAdded) e
 func (r Reader) addAttributes(c *conversation, snapshot *logpb.ConversationSnapshot) (err error) {
 	snapshot.NameTs, snapshot.NameN = c.namedAt.Stamp.Packed(), uint32(c.namedAt.Stamp.N)
 	snapshot.NameOrigin = c.namedAt.Origin
-	snapshot.Topic, snapshot.Settings = c.topic, c.settings
+	snapshot.Topic, snapshot.Settings, snapshot.Imported = c.topic, c.settings, c.imported
 	if snapshot.Pins, err = r.allPins(c.id); err != nil {
 		return err
 	}
@@ -110,6 +110,10 @@ func (r Reader) addAttributes(c *conversation, snapshot *logpb.ConversationSnaps
 func (t *txn) mergeAttributes(c *conversation, snapshot *logpb.ConversationSnapshot) error {
 	if t.version < 3 {
 		return nil
+	}
+	if x := snapshot.GetImported(); x != nil && t.version >= VersionImport {
+		c.mergeImported(x)
+		t.markDirty(c)
 	}
 	if err := t.setPins(c, snapshot.GetPins()...); err != nil {
 		return err

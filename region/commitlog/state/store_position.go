@@ -26,7 +26,8 @@ func (r Reader) StorePosition() (StorePosition, error) {
 		return StorePosition{}, err
 	}
 	for _, row := range rows {
-		if added, ok := row.Change.(*EventAdded); ok && event.RegionOf(added.Event.Origin) == r.region {
+		if added, ok := row.Change.(*EventAdded); ok && !added.Event.Imported &&
+			event.RegionOf(added.Event.Origin) == r.region {
 			p.UnstoredSince = added.Event.Stamp.TS
 			break
 		}

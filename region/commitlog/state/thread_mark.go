@@ -112,7 +112,7 @@ func (t *txn) followThread(c *conversation, e *event.Event, source eventSource) 
 		c.threadHeads = c.threadHeads.With(e.Origin, e.Seq)
 	}
 	isEditedReply := e.Kind == event.KindEdit && !e.Thread.IsZero() && len(e.Mentions) > 0
-	if t.version < VersionThreads || source.isBackfilled || !isReply(e) && !isEditedReply {
+	if t.version < VersionThreads || source.isBackfilled || e.Imported || !isReply(e) && !isEditedReply {
 		return nil
 	}
 	th, err := t.findThread(c.id, e.Root())

@@ -40,7 +40,7 @@ func (m ThreadMarks) Follows(e *event.Event) bool { return m[e.Root()].GetFollow
 
 // HasRead reports whether the user has read an event, in its thread or in the room. read is their mark in the room.
 func (m ThreadMarks) HasRead(e *event.Event, read event.Cursor) bool {
-	return !e.InThread && read.Get(e.Origin) >= e.Seq ||
+	return e.Imported || !e.InThread && read.Get(e.Origin) >= e.Seq ||
 		logpb.ToCursor(m[rootOrSelf(e)].GetUpto()).Get(e.Origin) >= e.Seq
 }
 

@@ -34,6 +34,7 @@ type txn struct {
 	scratch
 
 	basis       *logpb.Basis      // of the command being applied; nil if nobody can withdraw it
+	importedAt  int64             // the original time of the events being imported; otherwise 0
 	unsettled   []*unsettled      // see conflicts.go
 	restoreStep logpb.RestoreStep // of the batch being applied; unspecified unless that is from the database
 

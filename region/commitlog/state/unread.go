@@ -77,7 +77,7 @@ func (r Reader) countUnread(c *conversation, user string, read event.Cursor, lim
 const (
 	fieldFrom, fieldKind, fieldContentHash, fieldStored, fieldMentions = 6, 8, 14, 16, 380
 
-	fieldInThread = 17
+	fieldInThread, fieldImported = 17, 18
 )
 
 // add counts an encoded event if it is an unread message. Decoding all of the event would take most of the time of a sign-in.
@@ -107,6 +107,8 @@ func (u *Unread) add(encoded []byte, user string) error {
 			isEmptied = true
 		case fieldStored:
 			isStored = true
+		case fieldImported:
+			return nil
 		case fieldInThread:
 			isInThread = true
 		case fieldMentions:
