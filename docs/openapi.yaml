@@ -911,6 +911,7 @@ paths:
                   kind: { type: string, enum: [join, setup, reset, email] }
                   url: { type: string, description: Open the link at this URL instead. This region does not have the room }
                   user: { type: string, description: The account that a reset or email link belongs to }
+                  new: { type: boolean, description: The reset link claims an imported account }
                   room: { type: string }
                   inviter: { type: string }
                   inviter_name: { type: string }

@@ -24,7 +24,12 @@ func (s *Server) SetupLink(ctx context.Context) (url string, err error) {
 
 // ResetLink returns a one-time link with which a user replaces their password and passkeys.
 func (s *Server) ResetLink(ctx context.Context, user string) (url string, expires time.Time, err error) {
-	return s.login.ResetLink(ctx, user)
+	return s.login.ResetLink(ctx, user, accounts.ResetByAdministrator)
+}
+
+// ClaimLink returns a one-time link with which a person claims the account that an import has created for them.
+func (s *Server) ClaimLink(ctx context.Context, user string) (url string, expires time.Time, err error) {
+	return s.login.ResetLink(ctx, user, accounts.ClaimImported)
 }
 
 // SendsMail reports whether the server can send e-mails.

@@ -4,6 +4,7 @@
 //   - Bindings selects the account of a person whom an OpenID provider has authenticated, and the one that a typed
 //     username means.
 //   - Logins has built-in accounts, with their credentials, devices and one-time links, and the administrator role.
+//     It also knows which users an import has created.
 //   - Directory has profiles and contacts.
 //   - Eraser erases a user's content in all regions.
 //   - Recipients serves the links in digests and the service workers of browsers, which have a secret but no token.

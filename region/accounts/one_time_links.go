@@ -24,6 +24,7 @@ const (
 	ResetByEmail         Purpose = "reset-by-email"
 	ResetByAdministrator Purpose = "reset-by-administrator"
 	ConfirmEmail         Purpose = "confirm-email"
+	ClaimImported        Purpose = "claim" // sets the first credential of an account that an import has created
 
 	setUp Purpose = "setup"
 )
@@ -31,6 +32,7 @@ const (
 // linkLives has how long the links of each purpose are valid.
 var linkLives = map[Purpose]time.Duration{
 	ResetByEmail: time.Hour, ResetByAdministrator: 24 * time.Hour, ConfirmEmail: 24 * time.Hour, setUp: 24 * time.Hour,
+	ClaimImported: 14 * 24 * time.Hour,
 }
 
 func (p Purpose) field() string { return state.FieldLink + string(p) }
@@ -67,6 +69,8 @@ func (ls *Logins) CreateLink(ctx context.Context, user string, p Purpose, email 
 	switch {
 	case p == ResetByAdministrator:
 		email = ""
+	case p == ClaimImported:
+		email, c.Expect = "", []*logpb.LoginField{{Name: state.FieldPassword}} // not after the user has claimed it
 	case p == ResetByEmail && l.Email == "":
 		return Link{}, fmt.Errorf("%s has no e-mail address: %w", user, ErrNotFound)
 	case p == ResetByEmail:
@@ -142,7 +146,7 @@ func (ls *Logins) CheckLink(ctx context.Context, secret string) (Link, error) {
 	}, nil
 }
 
-// ResetPassword spends a reset link. It replaces the user's password with a hash, which may be "", and adds a passkey,
+// ResetPassword spends a reset or claim link. It replaces the user's password with a hash, which may be "", and adds a passkey,
 // which may be nil. It also ends their other links, and signs out all devices. An administrator's link removes the
 // former passkeys and the e-mail address too, since they may be lost, or an intruder's. It may return the account
 // with ErrPending.
@@ -152,7 +156,7 @@ func (ls *Logins) ResetPassword(ctx context.Context, secret, hash string, p *Pas
 		return nil, err
 	}
 	o, err := ls.open(ctx, secret)
-	if err != nil || !o.is(ResetByEmail) && !o.is(ResetByAdministrator) {
+	if err != nil || !o.is(ResetByEmail) && !o.is(ResetByAdministrator) && !o.is(ClaimImported) {
 		return nil, cmp.Or(err, ErrLinkInvalid)
 	}
 	c := &logpb.LoginChange{Remove: []string{state.FieldLink}, Set: fields, SignsOut: true}

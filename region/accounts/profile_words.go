@@ -21,16 +21,20 @@ var unspacedScripts = []*unicode.RangeTable{
 	unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Thai, unicode.Lao, unicode.Khmer, unicode.Myanmar,
 }
 
-// NameWords returns the words of a text in lower case and without accents, each once. NFKD turns styled letters into
-// common ones, also capitals.
-func NameWords(text string) []string {
-	folded := strings.Map(func(r rune) rune {
+// Unaccented returns a text in lower case and without accents. NFKD turns styled letters into common ones, also
+// capitals.
+func Unaccented(text string) string {
+	return unaccented.Replace(strings.Map(func(r rune) rune {
 		if unicode.Is(unicode.Mn, r) {
 			return -1
 		}
 		return r
-	}, strings.ToLower(norm.NFKD.String(text)))
-	words := strings.FieldsFunc(unaccented.Replace(folded), func(r rune) bool {
+	}, strings.ToLower(norm.NFKD.String(text))))
+}
+
+// NameWords returns the Unaccented words of a text, each once.
+func NameWords(text string) []string {
+	words := strings.FieldsFunc(Unaccented(text), func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsNumber(r)
 	})
 	slices.Sort(words)

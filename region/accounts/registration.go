@@ -123,11 +123,26 @@ func (ls *Logins) Register(ctx context.Context, r Registration) (*Login, error) 
 		}
 		c.Set = append(c.Set, &logpb.LoginField{Name: state.FieldAdministrator})
 	}
-	x, holders, err := ls.reserve(ctx, user)
+	l, err := ls.create(ctx, c, func() error { return ls.admit(ctx, user, r) })
 	if err != nil {
 		return nil, err
 	}
-	if err := ls.admit(ctx, user, r); err != nil {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), commitTimeout)
+	defer cancel()
+	if r.SetupLink != "" {
+		ls.endSetupLinks(ctx)
+	}
+	_, _ = ls.homes.RegisterNew(ctx, user) // otherwise the first sign-in assigns the home
+	return l, nil
+}
+
+// create runs the two-phase commit for a new login. It calls admit while the name is reserved.
+func (ls *Logins) create(ctx context.Context, c *logpb.LoginChange, admit func() error) (*Login, error) {
+	x, holders, err := ls.reserve(ctx, c.GetUser())
+	if err != nil {
+		return nil, err
+	}
+	if err := admit(); err != nil {
 		ls.finish(ctx, holders, &logpb.LoginRequest{Release: x})
 		return nil, err
 	}
@@ -140,10 +155,6 @@ func (ls *Logins) Register(ctx context.Context, r Registration) (*Login, error) 
 		return nil, err
 	}
 	ls.finish(ctx, holders, &logpb.LoginRequest{Claim: l.record})
-	if r.SetupLink != "" {
-		ls.endSetupLinks(ctx)
-	}
-	_, _ = ls.homes.RegisterNew(ctx, user) // otherwise the first sign-in assigns the home
 	return l, nil
 }
 

@@ -61,12 +61,14 @@ func (h *Handler) SetupLink(ctx context.Context, issuer string) (url string, err
 	return h.linkURL(h.region.Name(), setupLink, link.Secret), nil
 }
 
-// ResetLink returns the URL that an administrator gives to a user who cannot sign in.
-func (h *Handler) ResetLink(ctx context.Context, user string) (url string, expires time.Time, err error) {
+// ResetLink returns the URL that an administrator gives to a user who cannot sign in, or whose account was imported.
+func (h *Handler) ResetLink(
+	ctx context.Context, user string, p accounts.Purpose,
+) (url string, expires time.Time, err error) {
 	if h.node.Accounts() == nil {
 		return "", time.Time{}, errors.New("auth.accounts.enabled: want true")
 	}
-	link, err := h.region.Logins.CreateLink(ctx, user, accounts.ResetByAdministrator, "")
+	link, err := h.region.Logins.CreateLink(ctx, user, p, "")
 	if err != nil {
 		return "", time.Time{}, err
 	}
@@ -78,6 +80,8 @@ type preview struct {
 	Kind string `json:"kind"`
 	URL  string `json:"url,omitempty"` // where to open the link instead
 	User string `json:"user,omitempty"`
+	// IsNew means that the link claims an account, which has nothing to reset yet.
+	IsNew bool `json:"new,omitempty"`
 
 	Room        string `json:"room,omitempty"`
 	Inviter     string `json:"inviter,omitempty"`
@@ -99,7 +103,7 @@ func (h *Handler) previewLink(c *call) (any, error) {
 		return preview{Kind: kind}, h.region.Logins.CheckSetupLink(c.ctx, secret)
 	}
 	link, err := h.checkUserLink(c, kind, body.Link)
-	return preview{Kind: kind, User: link.User}, err
+	return preview{Kind: kind, User: link.User, IsNew: link.Purpose == accounts.ClaimImported}, err
 }
 
 // checkUserLink returns a valid link of a kind that belongs to a user.

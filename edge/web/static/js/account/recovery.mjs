@@ -33,22 +33,24 @@ export function forgotPassword(screens, user) {
  * @param {Screens} screens
  * @param {string} link
  * @param {string} user
+ * @param {boolean} [isNew] the account was imported, and has no credential yet
  */
-export function resetCredentials(screens, link, user) {
-  const credential = newCredential(screens.methods, 'New password');
+export function resetCredentials(screens, link, user, isNew = false) {
+  const credential = newCredential(screens.methods, isNew ? 'Password' : 'New password');
   const form = accountForm('Save and continue', async () => {
     await credential.submit('/v1/login/reset', { link });
     screens.app.tab.set('link', null);
-    screens.app.tab.set('review', user);
+    if (!isNew) screens.app.tab.set('review', user);
     const password = credential.password();
     const token = password && await signInWithPassword(user, password).catch(() => '');
     if (token) screens.app.onToken(token);
     else signIn(screens, { user, intro: `Your new ${password ? 'password' : 'passkey'} is saved. Use it to sign in.` });
   }, knownUsername(user), ...credential.fields);
-  screens.show('Recover your account',
-    h('p', {}, 'Choose how to sign in as ', h('strong', {}, user), '. ',
-      'Your old password will stop working, and you’ll be signed out everywhere. ',
-      'Your webhooks and bots will need new tokens.'),
+  const effect = isNew ? 'Your conversations from Slack are waiting for you.'
+    : 'Your old password will stop working, and you’ll be signed out everywhere. '
+      + 'Your webhooks and bots will need new tokens.';
+  screens.show(isNew ? 'Claim your account' : 'Recover your account',
+    h('p', {}, 'Choose how to sign in as ', h('strong', {}, user), '. ', effect),
     form, h('p', { class: 'footer' }, button('Cancel', () => screens.leave())));
 }
 

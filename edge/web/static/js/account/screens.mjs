@@ -64,7 +64,7 @@ export class Screens {
       if (new URL(about.url).origin === location.origin) throw new AccountError({ code: 'unavailable' }); // or it loops
       this.#forget(link);
       location.replace(about.url);
-    } else if (about.kind === 'reset') resetCredentials(this, link, about.user ?? '');
+    } else if (about.kind === 'reset') resetCredentials(this, link, about.user ?? '', about.new);
     else if (about.kind === 'email') confirmEmail(this, link, about.user ?? '');
     else if (about.kind === 'setup' || about.newcomers) register(this, link, about);
     else {

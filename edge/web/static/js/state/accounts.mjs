@@ -9,6 +9,7 @@ const TIMEOUT = 30_000; // ms; registration waits for all regions
  * @property {'join' | 'setup' | 'reset' | 'email'} kind
  * @property {string} [url] the link's address in another region, if only that one can redeem it
  * @property {string} [user] whose account it is about
+ * @property {boolean} [new] whether a reset link claims an imported account
  * @property {string} [room]
  * @property {string} [inviter]
  * @property {string} [inviter_name]
