@@ -128,6 +128,7 @@ type Event struct {
 	InThread  bool      `json:"in_thread,omitempty"`
 	Mentions  []string  `json:"mentions,omitempty"`
 	Forwarded string    `json:"forwarded,omitempty"`
+	Imported  bool      `json:"imported,omitempty"`
 	Files     []File    `json:"files,omitempty"`
 }
 
@@ -153,6 +154,7 @@ func NewEvent(e *event.Event) Event {
 		InThread:  e.InThread,
 		Mentions:  e.Mentions,
 		Forwarded: e.Forwarded,
+		Imported:  e.Imported,
 	}
 	if e.Kind == event.KindMessage {
 		x.Thread = e.Root().String()

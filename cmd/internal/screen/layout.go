@@ -148,6 +148,9 @@ func (m *model) look(r *row) rowLook {
 	if region := event.RegionOf(r.Origin); region != m.region {
 		v.end = oneLine(region)
 	}
+	if r.Imported {
+		v.end = "imported"
+	}
 	switch {
 	case r.deleted:
 		v.text = "(message deleted)"

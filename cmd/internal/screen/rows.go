@@ -91,6 +91,9 @@ func rowsOf(events []*event.Event) []*row {
 	calls := make(map[string]bool) // by key
 	times := timesOf(s.events)
 	for i, e := range s.events {
+		if e.Imported && e.Seq > 1 && (e.ServerMade() || e.ChangesRoom()) {
+			continue // the import has done that, not a person
+		}
 		switch e.Kind {
 		case event.KindMessage:
 			r := &row{Event: e, saidAt: times[i], text: e.Text, mentions: e.Mentions, deleted: !e.HasContent()}

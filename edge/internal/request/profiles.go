@@ -176,6 +176,10 @@ func markBots(ctx context.Context, s *Session, profiles []wire.Profile) {
 	byCreator := make(map[string][]*logpb.Bot)
 	for i, p := range profiles {
 		creator := state.BotCreator(p.User)
+		if creator == event.Administrator { // an imported one
+			profiles[i].IsBot = true
+			continue
+		}
 		if _, isKnown := byCreator[creator]; !isKnown && creator != "" {
 			byCreator[creator], _ = s.Region.Accounts.Bots(ctx, creator)
 		}

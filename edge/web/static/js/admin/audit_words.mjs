@@ -14,6 +14,7 @@ const ACTIONS = {
   '/export': 'Export data',
   '/failover': 'Change failover',
   '/finalize-upgrade': 'Finalize upgrade',
+  '/import': 'Import history',
   '/invitations': 'Create invite link',
   '/messages/delete': 'Delete message',
   '/move': 'Move user',

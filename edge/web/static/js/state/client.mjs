@@ -446,15 +446,16 @@ export class Client {
   #event(c, event) {
     if (c.direct) c.member = true; // one that the user has left comes back
     const mine = event.from === this.me;
+    const isNews = !mine && !event.imported;
     const took = mine ? this.outbox.acknowledge(event.key) : undefined;
-    Object.assign(event, { fresh: !mine, own: took !== undefined, took: took ?? this.#took(event) });
+    Object.assign(event, { fresh: isNews, own: took !== undefined, took: took ?? (event.imported ? undefined : this.#took(event)) });
     if (!mine) c.reading.onDelivered(event);
     if (!c.log.deliver(event)) {
       // The server has left something out, against its promise. The newest page has it.
       this.restart(c, new Map([[event.origin, event.seq]]));
     }
     this.onEvent(c, event);
-    if (!mine && (event.kind === 'message' || event.kind === 'call_missed')) this.on.message?.(c, event);
+    if (isNews && (event.kind === 'message' || event.kind === 'call_missed')) this.on.message?.(c, event);
     this.signals.onMessage(c, event.from);
     const left = event.kind === 'leave' && event.text.split(' ').includes(this.me);
     const changed = ROOM_CHANGES.has(event.kind) || (event.kind === 'delete' && !c.counter.isExact);

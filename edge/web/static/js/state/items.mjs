@@ -71,6 +71,7 @@ export function itemsOf(events, nameOf, direct = false, me = '') {
     const id = idOf(event);
     const ts = times[i];
     if (event.kind === 'topic' && deleted.has(id)) continue; // its author was erased
+    if (event.imported && event.seq > 1 && (NOTICES.has(event.kind) || event.kind === 'setting')) continue; // the import's own
     if (isCall(event)) {
       const text = calls.has(event) && !deleted.has(id) && describeCall(event, me);
       if (text) items.push({ type: 'notice', key: id, event, ts, text });

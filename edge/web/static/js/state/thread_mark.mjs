@@ -40,10 +40,10 @@ export class ThreadMark {
 
   /**
    * Reports whether a message of the thread was read, here or in the conversation.
-   * @param {{origin: string, seq: number, in_thread?: boolean}} event
+   * @param {{origin: string, seq: number, in_thread?: boolean, imported?: boolean}} event
    */
   has(event) {
-    return Cursor.has(this.read, event) || (!event.in_thread && this.#c.reading.has(event));
+    return Boolean(event.imported) || Cursor.has(this.read, event) || (!event.in_thread && this.#c.reading.has(event));
   }
 
   /** @returns {Counts} nothing unless the user follows the thread */

@@ -7,9 +7,9 @@ import { calls } from '../shared/mentions.mjs';
 const MOST = 200; // messages whose IDs are known
 
 // isMessage reports whether an event is a message of another user that was not deleted, as far as the event says.
-// Replies that stay in their thread are counted there. A missed call counts as a message.
-export const isMessage = ({ kind, from, text, data, files, in_thread: isInThread = false }, me) => (
-  (kind === 'message' || kind === 'call_missed') && from !== me && !isInThread && Boolean(text || data || files));
+// Replies that stay in their thread are counted there. A missed call counts as a message. Imported ones are read.
+export const isMessage = ({ kind, from, text, data, files, in_thread: isInThread = false, imported = false }, me) => (
+  (kind === 'message' || kind === 'call_missed') && !imported && from !== me && !isInThread && Boolean(text || data || files));
 
 export class Unread {
   constructor() {
@@ -52,7 +52,7 @@ export class Unread {
       const deleted = { origin: ref.slice(0, at), seq: Number(ref.slice(at + 1)) };
       if (this.messages > 0 && !Cursor.has(this.upto, event) && Cursor.has(this.upto, deleted) && !Cursor.has(read, deleted)) this.isExact = false;
     }
-    if (event.in_thread && event.from !== me && !Cursor.has(this.upto, event)) {
+    if (event.in_thread && !event.imported && event.from !== me && !Cursor.has(this.upto, event)) {
       this.hidden.replies++;
       if (event.mentions?.includes(me)) this.hidden.mentions++;
     }

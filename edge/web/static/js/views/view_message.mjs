@@ -41,7 +41,7 @@ export function face(item, { me, room, users, seenId, online, thread, threads, s
     summary: item.replies > 0 && !thread ? summaryFace(item, threads?.get(item.root ?? item.id), profiles, conv) : null,
     shared: item.root && !event.in_thread && !item.deleted ? sharedLabel : undefined,
     reactions: item.deleted ? [] : [...item.reactions].map(([text, users]) => [text, clip(text, REACTION), ...reactors(item, users, nameOf), users.has(me)]),
-    at: time(item.ts), edited: item.edited && !item.deleted, changing: item.changing, seen: item.id === seenId, delayed: event.delayed,
+    at: time(item.ts), edited: item.edited && !item.deleted, changing: item.changing, seen: item.id === seenId, delayed: event.delayed, imported: event.imported,
     region: event.unsent ? '' : regionOf(event.origin), took: event.took === undefined ? '' : duration(event.took), own: event.own,
     unsent: event.unsent ? { state: event.unsent.state, online, ...failed(event) } : null,
   };
@@ -132,6 +132,7 @@ function facts(f) {
   return [h('time', {}, f.at), h('span', { class: 'net' }, region(f.region), f.took && h('span', { class: 'took', title: took }, f.took)),
     f.delayed && h('span', { class: 'delayed', title: 'Arrived late, and appears where it was sent' }, 'Delayed'),
     f.hasUnreadableEdit && h('span', {}, 'A later edit can’t be decrypted. Ask the sender to send it again.'),
+    f.imported && h('span', { title: 'Imported from Slack' }, 'Imported'),
     f.edited && h('span', {}, 'Edited'), f.seen && h('span', {}, 'Seen')];
 }
 
