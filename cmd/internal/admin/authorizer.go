@@ -1,8 +1,6 @@
 package admin
 
 import (
-	"bytes"
-	"io"
 	"log/slog"
 	"net"
 	"net/http"
@@ -75,12 +73,12 @@ func (a *Authorizer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		a.reject(w, r, name, status, problem)
 		return
 	}
-	request, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxRequestBytes))
+	request, err := readRequest(w, r)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	r.Body = io.NopCloser(bytes.NewReader(request))
+	restoreRequest(r, request)
 	// An operator's command, such as a backup, may take any time. This fails only as the next write does.
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Time{})
 	switch {

@@ -69,19 +69,24 @@ func callWithoutTimeout[Response any](ctx context.Context, c *Client, r route, r
 
 // post sends a request, and returns the response body, which may be large. The caller closes it.
 func (c *Client) post(ctx context.Context, r route, req any) (io.ReadCloser, error) {
-	base, err := url.Parse(c.URL)
-	if err != nil || base.Scheme != "http" || base.Host == "" {
-		return nil, fmt.Errorf("--admin %s: %w", c.URL, ErrInvalidURL)
-	}
 	body, err := json.Marshal(req)
 	if err != nil {
 		return nil, err
 	}
-	target := base.JoinPath(r.path).String()
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, target, bytes.NewReader(body))
+	return c.send(ctx, r, http.Header{}, bytes.NewReader(body))
+}
+
+// send is post for any header and body.
+func (c *Client) send(ctx context.Context, r route, header http.Header, body io.Reader) (io.ReadCloser, error) {
+	base, err := url.Parse(c.URL)
+	if err != nil || base.Scheme != "http" || base.Host == "" {
+		return nil, fmt.Errorf("--admin %s: %w", c.URL, ErrInvalidURL)
+	}
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, base.JoinPath(r.path).String(), body)
 	if err != nil {
 		return nil, err
 	}
+	request.Header = header
 	request.Header.Set("Content-Type", "application/json")
 	if c.IsExact {
 		request.Header.Set(exactUserHeader, "true")

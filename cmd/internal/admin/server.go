@@ -22,6 +22,7 @@ var routes = []route{
 	unbindRoute,
 	disconnectRoute,
 	failoverRoute,
+	importRoute,
 	measurementsRoute,
 	moveCandidatesRoute,
 	moveRoute,
@@ -127,7 +128,7 @@ func (rt route) register(mux *http.ServeMux, b *Backend) {
 			http.Error(w, "Content-Type: want application/json", http.StatusUnsupportedMediaType)
 			return
 		}
-		body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxRequestBytes))
+		body, err := readRequest(w, r)
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
@@ -140,7 +141,7 @@ func (rt route) register(mux *http.ServeMux, b *Backend) {
 // route's limits, and audits all commands that are not read-only, also those that it refuses.
 func (rt route) serve(b *Backend, w http.ResponseWriter, r *http.Request, body []byte) {
 	body, err := b.resolveUser(w, r, body)
-	r.Body = io.NopCloser(bytes.NewReader(body))
+	restoreRequest(r, body)
 	run := func(w http.ResponseWriter, r *http.Request) {
 		if err == nil {
 			err = b.checkLimits(r.Context(), rt, body)
@@ -160,6 +161,22 @@ func (rt route) serve(b *Backend, w http.ResponseWriter, r *http.Request, body [
 
 // maxRequestBytes limits the size of a request body.
 const maxRequestBytes = 64 << 10
+
+// readRequest returns the JSON that authorization and the audit log go by. It is the body of all commands but an
+// import, whose body is a stream of steps.
+func readRequest(w http.ResponseWriter, r *http.Request) ([]byte, error) {
+	if r.URL.Path == importPath {
+		return []byte(r.Header.Get(importHeader)), nil
+	}
+	return io.ReadAll(http.MaxBytesReader(w, r.Body, maxRequestBytes))
+}
+
+// restoreRequest lets the next handler read what readRequest has returned.
+func restoreRequest(r *http.Request, request []byte) {
+	if r.URL.Path != importPath {
+		r.Body = io.NopCloser(bytes.NewReader(request))
+	}
+}
 
 type handler func(*Backend, http.ResponseWriter, *http.Request)
 

@@ -40,6 +40,7 @@ func public(room string) fact         { return fact{kind: isPublic, room: room} 
 
 var roomVerbs = []verb{
 	{"create", topicTalk, 1, byUser, args(argNewRoom, "private|public|pinned"), createRoom},
+	{"import", topicMessages, 1, byUser, args(argNewRoom, argNewMessage), importRoom},
 	{"add", topicMembers, 4, byMember, args(argRoom, argNewMember), func(c *call) error {
 		id := c.in(c.arg(0)).id
 		c.requires(active(c.actor()), member(c.room, c.actor()))

@@ -1,0 +1,219 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/files"
+	"github.com/parley-chat/parley/region/rooms"
+	"github.com/parley-chat/parley/region/shard"
+)
+
+var (
+	describeTargetStep   = newImportStep("import-target", reads, (*Backend).describeTarget)
+	findConversationStep = newImportStep("import-find-conversation", reads, (*Backend).findConversation)
+	writeHistoryStep     = newImportStep("import-history", writes, (*Backend).writeHistory)
+	uploadStep           = newImportStep("import-file", writes, (*Backend).uploadPiece)
+
+	conversationHereCall = newRegionCall("imported-conversation", (*Backend).conversationHere)
+)
+
+// checkImportSupported returns an error unless all regions respond, and keep the mark of an imported event.
+func (b *Backend) checkImportSupported(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	defer cancel()
+	bootstrap, err := b.Region.Shards()[0].Bootstrap(ctx)
+	if err != nil {
+		return err
+	}
+	if bootstrap.GetInUse() < state.VersionImport {
+		return &state.Refusal{Code: state.Unsupported, Message: "the upgrade of " + b.RegionName + " is not finalized"}
+	}
+	failures := b.Links.VersionErrors(ctx, state.VersionImport)
+	for _, name := range slices.Sorted(maps.Keys(failures)) {
+		err = errors.Join(err, fmt.Errorf("an import needs all regions: %s: %w", name, failures[name]))
+	}
+	return err
+}
+
+// ImportTarget describes the service that takes an import.
+type ImportTarget struct {
+	Region          string            `json:"region"` // of the node
+	Regions         []string          `json:"regions"`
+	HasAccounts     bool              `json:"has_accounts"`
+	HasSingleSignOn bool              `json:"has_single_sign_on"`
+	MaxFileBytes    int64             `json:"max_file_bytes"` // 0 without file storage
+	RetentionDays   uint32            `json:"retention_days"` // 0 for forever
+	PublicRooms     map[string]string `json:"public_rooms"`   // their names, by ID
+}
+
+// Target describes the service.
+func (im *Import) Target(ctx context.Context) (ImportTarget, error) {
+	return take(ctx, im, describeTargetStep, "", struct{}{})
+}
+
+func (b *Backend) describeTarget(ctx context.Context, _ struct{}) (ImportTarget, error) {
+	periods, err := b.retention(ctx, RetentionRequest{Limit: 1})
+	public, listErr := b.Region.Rooms.ListAll(ctx, rooms.Query{Scope: logpb.RoomsQuery_PUBLIC})
+	t := ImportTarget{
+		Region:          b.RegionName,
+		Regions:         b.allRegions(),
+		HasAccounts:     b.SignIn.HasAccounts(),
+		HasSingleSignOn: b.SignIn.IssuerURL() != "",
+		MaxFileBytes:    b.Files.MaxBytes(),
+		RetentionDays:   periods.Installation.Days,
+		PublicRooms:     make(map[string]string),
+	}
+	for _, room := range public.Rooms {
+		t.PublicRooms[shard.ToConv(room.GetConv()).String()] = room.GetName()
+	}
+	return t, cmp.Or(err, listErr)
+}
+
+// ImportedConversation says how far a conversation was imported. It is the zero value if no region has it.
+type ImportedConversation struct {
+	Exists     bool   `json:"exists,omitempty"`
+	IsDeleted  bool   `json:"deleted,omitempty"`
+	IsInUse    bool   `json:"in_use,omitempty"`    // it takes no more history
+	LastKey    string `json:"last_key,omitempty"`  // of its imported messages
+	FirstKey   string `json:"first_key,omitempty"` // likewise
+	IsPublic   bool   `json:"public,omitempty"`    // in all regions
+	IsArchived bool   `json:"archived,omitempty"`
+	Region     string `json:"region,omitempty"` // where the import continues
+}
+
+// FindConversation asks all regions for a conversation.
+func (im *Import) FindConversation(ctx context.Context, conv event.Conv) (ImportedConversation, error) {
+	return take(ctx, im, findConversationStep, "", conv.String())
+}
+
+func (b *Backend) findConversation(ctx context.Context, conv string) (found ImportedConversation, _ error) {
+	var latest replicaProgress
+	for _, a := range conversationHereCall.everywhere(ctx, listTimeout, b, conv) {
+		if a.Err != nil {
+			return found, fmt.Errorf("%s: %w", a.From, a.Err)
+		}
+		if x := a.Value; x.Exists {
+			found.IsPublic = x.IsPublic && (found.IsPublic || !found.Exists)
+			found.Exists, found.LastKey = true, max(found.LastKey, x.LastKey)
+			found.FirstKey = cmp.Or(found.FirstKey, x.FirstKey)
+			found.IsDeleted, found.IsInUse = found.IsDeleted || x.IsDeleted, found.IsInUse || x.IsInUse
+			if x.Region != "" && x.Stamp.Compare(latest.Stamp) > 0 {
+				latest = x
+			}
+		}
+	}
+	found.IsArchived = latest.IsArchived
+	found.Region, found.IsInUse = latest.Region, found.IsInUse || found.Exists && latest.Region == ""
+	return found, nil
+}
+
+// replicaProgress describes one region's copy of a conversation. Region is set if a member is at home there.
+type replicaProgress struct {
+	ImportedConversation
+
+	Stamp event.Stamp `json:"stamp"` // the latest
+}
+
+func (b *Backend) conversationHere(ctx context.Context, id string) (x replicaProgress, _ error) {
+	conv, err := event.ParseConv(id)
+	if err != nil {
+		return x, err
+	}
+	c, err := b.Region.ShardOf(conv).ConversationSnapshot(ctx, conv)
+	if err != nil || c == nil {
+		return x, err
+	}
+	x.Exists, x.IsInUse, x.LastKey = true, !state.CanImport(c), c.GetImported().GetKey()
+	x.IsDeleted, x.Stamp = c.GetSettings().IsDeleted() || c.GetSettings().IsHidden(), logpb.ToStamp(c.GetTs(), c.GetN())
+	x.FirstKey = c.GetImported().GetFirstKey()
+	x.IsPublic, x.IsArchived = c.GetSettings().IsPublic(), c.GetSettings().IsArchived()
+	for _, m := range c.GetMemberships() {
+		if !m.GetLeft() && m.GetMember().GetHome() == b.RegionName {
+			x.Region = b.RegionName
+		}
+	}
+	return x, nil
+}
+
+// Write writes a part of a conversation in a region.
+func (im *Import) Write(ctx context.Context, region string, x *logpb.Import) error {
+	encoded, err := x.MarshalVT()
+	if err == nil {
+		_, err = take(ctx, im, writeHistoryStep, region, encoded)
+	}
+	return err
+}
+
+func (b *Backend) writeHistory(ctx context.Context, encoded []byte) (none struct{}, _ error) {
+	x := &logpb.Import{}
+	if err := x.UnmarshalVT(encoded); err != nil {
+		return none, err
+	}
+	conv, err := event.ConvFromBytes(x.GetConv())
+	if err != nil {
+		return none, err
+	}
+	result, err := b.Region.ShardOf(conv).Execute(ctx, &logpb.Command{ImportHistory: x})
+	if r := result.Refusal; r != nil && r.Code == state.BacklogFull {
+		err = refusef(wire.CodeUnavailable, "%s", r.Message)
+	}
+	return none, err
+}
+
+// filePiece is a part of a file. The first one has no ID yet.
+type filePiece struct {
+	Region string     `json:"region"`
+	User   string     `json:"user"`
+	File   event.File `json:"file"`
+	Offset int64      `json:"offset"`
+	Data   []byte     `json:"data"`
+}
+
+// Upload stores a user's file in a region. If the region refuses it, the error has the code wire.CodeForbidden.
+func (im *Import) Upload(
+	ctx context.Context, region, user string, file event.File, content io.Reader,
+) (event.File, error) {
+	data := make([]byte, min(file.Size, files.PieceBytes))
+	for offset, size := int64(0), file.Size; offset < size; offset += int64(len(data)) {
+		data = data[:min(size-offset, files.PieceBytes)]
+		_, err := io.ReadFull(content, data)
+		if err == nil {
+			file, err = take(ctx, im, uploadStep, "", filePiece{region, user, file, offset, data})
+		}
+		if err != nil {
+			return event.File{}, err
+		}
+	}
+	return file, nil
+}
+
+func (b *Backend) uploadPiece(ctx context.Context, p filePiece) (event.File, error) {
+	if b.Files == nil {
+		return p.File, refusef(wire.CodeForbidden, "File storage is off.")
+	}
+	uploads, u, err := b.Files.UploadsTo(p.Region), files.Upload{File: p.File}, checkUser(p.User)
+	if err == nil && p.File.ID == "" {
+		u, err = uploads.Create(ctx, p.User, p.File)
+	}
+	if err == nil {
+		err = uploads.Append(ctx, p.User, u.File.ID, p.Offset, p.Data)
+	}
+	isLast := p.Offset+int64(len(p.Data)) == p.File.Size
+	if isLast && (err == nil || errors.Is(err, files.ErrNotFound)) { // an earlier attempt may have finished it
+		u, err = uploads.Finish(ctx, p.User, u.File.ID)
+	}
+	if errors.Is(err, files.ErrRefused) {
+		err = refusef(wire.CodeForbidden, "%v", err)
+	}
+	return u.File, err
+}

@@ -1,0 +1,63 @@
+package simulation
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/parley-chat/parley/cmd/internal/admin"
+	"github.com/parley-chat/parley/edge/client"
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// importRoom has the operator of the step's region import a room that the actor owns, with an old message of theirs.
+func importRoom(c *call) (err error) {
+	name, user, region := c.arg(0), c.actor(), c.world.Region(c.step.Region)
+	if !region.IsRunning() {
+		return errNotSent
+	}
+	im, err := region.Admin().BeginImport(c.ctx, admin.ImportRequest{Source: "simulation"})
+	if err != nil {
+		return fmt.Errorf("%w: %w", errNotSent, err)
+	}
+	defer func() { im.End(err) }()
+	found, err := im.FindUsers(c.ctx, []admin.ImportUser{{Source: "simulation:" + user, Name: user}})
+	if err != nil || found[0].ByName.Home == "" {
+		return errNotSent
+	}
+	id, home, title := event.KeyedRoom(event.Administrator, name), found[0].ByName.Home, "The "+name+" room"
+	c.convs[name] = &conversation{id: id}
+	c.in(name)
+	c.uses(active(user))
+	c.sets(yes, member(name, user), owner(name, user))
+	c.sets(title, fact{kind: roomName, room: name})
+	p := &post{decision: c.decision, frame: c.message(name)}
+	p.frame.Conv, c.posts[p.frame.Key] = id, p
+
+	lastYear := time.Now().AddDate(-1, 0, 0).UnixMilli()
+	message := &logpb.Event{From: user, Key: p.frame.Key, Ts: lastYear, Text: p.frame.Text}
+	err = im.Write(c.ctx, home, &logpb.Import{
+		Conv:     id[:],
+		Kind:     event.ConvRoom,
+		Name:     title,
+		Created:  lastYear,
+		Members:  []*logpb.Member{{User: user, Home: home}},
+		Messages: []*logpb.ImportedMessage{{Message: message}},
+		End:      &logpb.ImportEnd{},
+	})
+	if err != nil {
+		return err
+	}
+	_ = c.asUser(func(u *client.Client) error { // without its ID, later steps can't refer to the message
+		page, err := u.History(c.ctx, wire.History{Conv: id, Limit: wire.MaxPage})
+		for i := 0; err == nil && i < len(page.Events); i++ {
+			if p.is(page.Events[i]) {
+				p.id = page.Events[i].ID()
+			}
+		}
+		return err
+	})
+	c.servedBy = home
+	return nil
+}
