@@ -312,7 +312,7 @@ check-encryption: ## encrypt a running region, and rotate and retire its key (1 
 	$(SLOW) check-encryption -race
 
 .PHONY: check-archive
-check-archive: ## export users and rooms with a database, zones and an unreachable region (1 minute)
+check-archive: ## export users and rooms with a database, zones and an unreachable region, and import (1 minute)
 	$(SLOW) check-archive
 
 .PHONY: check-backup

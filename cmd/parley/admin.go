@@ -42,6 +42,7 @@ PARLEY_CREDENTIAL environment variable, or from the file that PARLEY_CREDENTIAL_
 		newExport(api),
 		newFailover(api),
 		newFinalizeUpgrade(api),
+		newImport(api),
 		newLocate(api),
 		newMembers(api),
 		newPromote(api),

@@ -1,0 +1,187 @@
+package slackimport
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/markdown"
+	"github.com/parley-chat/parley/region/markdown/slack"
+)
+
+// A conversation's history goes to the first of a series of conversations here that isn't in use: the room or the
+// direct conversation itself, and then separate rooms. History that is older than all of a series gets another one.
+// Their IDs follow from the export, so every run finds them.
+
+// destination is where the rest of a conversation's history goes.
+type destination struct {
+	id         event.Conv
+	region     string
+	isSeparate bool // from the conversation that people use
+	isPublic   bool
+	exists     bool
+
+	// The keys of messages. Each is "" if there is no such message.
+	before   string // the series takes only lower ones
+	first    string // the first that was imported to the series
+	ownFirst string // the first that was imported to this destination
+	after    string // the last that was imported to the series
+}
+
+// keyPrefix begins the idempotency keys of a conversation's messages.
+func (c *conversation) keyPrefix() string { return "slack:" + c.ID + ":" }
+
+// keyOf returns the idempotency key of a message. Later messages have higher keys.
+func (c *conversation) keyOf(ts timestamp) string {
+	return fmt.Sprintf("%s%010d.%06d", c.keyPrefix(), ts/1e6, ts%1e6)
+}
+
+// findDestination returns nil if the conversation was imported, and then deleted here. series has before and isPublic.
+func (r *run) findDestination(
+	ctx context.Context, c *conversation, members []*person, series destination,
+) (*destination, error) {
+	d := &series
+	for n := 0; ; n++ {
+		d.id = event.KeyedRoom(event.Administrator, fmt.Sprint(cmp.Or(d.before, c.keyPrefix()), " ", n))
+		if d.isSeparate = n > 0 || d.before != ""; c.kind == directMessages && !d.isSeparate {
+			d.id = event.Direct(members[0].user, members[len(members)-1].user)
+		}
+		found, err := r.api.FindConversation(ctx, d.id)
+		if err != nil || found.IsDeleted {
+			return nil, err
+		}
+		isOurs := strings.HasPrefix(found.LastKey, c.keyPrefix())
+		if isOurs {
+			d.first, d.after = cmp.Or(d.first, found.FirstKey), max(d.after, found.LastKey)
+		}
+		d.isPublic = d.isPublic && (found.IsPublic || !found.Exists) // what is private here or in Slack stays so
+		if !found.IsInUse && (isOurs || found.LastKey == "") && found.IsPublic == (d.isPublic && found.Exists) {
+			d.exists, d.ownFirst, d.region = found.Exists, found.FirstKey, cmp.Or(found.Region, members[0].home)
+			return d, nil
+		}
+		if isOurs && found.IsArchived && !c.IsArchived {
+			r.report.warnf("%s is archived, perhaps because somebody used it before its import had ended: "+
+				"to open it, run parley admin unarchive --room %s", r.labelOf(c), d.id)
+		}
+	}
+}
+
+// membersOf returns the people in a conversation, its owner first. Slack lists no members of an archived channel, so
+// that gets its authors.
+func (r *run) membersOf(c *conversation) (members []*person) {
+	for _, id := range c.Members {
+		if p := r.roster.byID[id]; p != nil && p.standing != bot {
+			members = append(members, p)
+		}
+	}
+	if len(c.Members) == 0 && c.kind != directMessages {
+		members = append(slices.Collect(maps.Keys(c.authors)), r.roster.byID[c.Creator])
+		members = slices.DeleteFunc(members, func(p *person) bool { return p == nil || p.standing == bot })
+	}
+	rank := func(p *person) string {
+		return fmt.Sprint(p.standing != member, p.id != c.Creator, p.user) // false comes first
+	}
+	slices.SortFunc(members, func(a, b *person) int { return strings.Compare(rank(a), rank(b)) })
+	return slices.Compact(members)
+}
+
+// whySkipped returns the reason why a conversation isn't imported, or "".
+func (r *run) whySkipped(c *conversation, members []*person) reason {
+	isBot := func(id string) bool { return r.roster.byID[id] != nil && r.roster.byID[id].standing == bot }
+	switch {
+	case len(c.authors) == 0 && (c.kind == directMessages || c.kind == groupMessages):
+		return emptyConversation
+	case c.kind == directMessages && slices.ContainsFunc(c.Members, isBot):
+		return conversationWithBot
+	case len(members) == 0 || c.kind == directMessages && len(members) > 2:
+		return noMembers
+	}
+	return ""
+}
+
+// labelOf returns the name of a conversation in the report, and of its room.
+func (r *run) labelOf(c *conversation) string {
+	if c.kind == publicChannel || c.kind == privateChannel {
+		return cmp.Or(cleanName(c.Name, event.MaxName), c.ID)
+	}
+	var names []string
+	for _, id := range c.Members {
+		if p := r.roster.byID[id]; p != nil {
+			names = append(names, cmp.Or(p.displayName, p.user))
+		}
+	}
+	slices.Sort(names)
+	return cmp.Or(cleanName(strings.Join(slices.Compact(names), ", "), event.MaxName), c.ID)
+}
+
+// roomName returns the name of a destination, which differs from those of the public rooms here if it is public.
+func (r *run) roomName(c *conversation, d *destination) string {
+	const longestSuffix = len(" (Slack history 1000)")
+	label := cleanName(r.labelOf(c), event.MaxName-longestSuffix)
+	name := label
+	for n := 1; d.isSeparate && n == 1 || d.isPublic && r.isNameTaken(name, d.id); n++ {
+		if name = label + " (Slack history)"; n > 1 {
+			name = fmt.Sprintf("%s (Slack history %d)", label, n)
+		}
+	}
+	return name
+}
+
+func (r *run) isNameTaken(name string, by event.Conv) bool {
+	for id, other := range r.target.PublicRooms {
+		if strings.EqualFold(name, other) && id != by.String() {
+			return true
+		}
+	}
+	return false
+}
+
+// header returns what each command for a destination has.
+func (r *run) header(c *conversation, d *destination) *logpb.Import {
+	x := &logpb.Import{
+		Conv:    d.id[:],
+		Kind:    event.ConvRoom,
+		Name:    r.roomName(c, d),
+		Created: min(cmp.Or(c.Created, c.first), c.first, r.now).millis(),
+		Public:  d.isPublic,
+	}
+	if c.kind == directMessages && !d.isSeparate {
+		x.Kind, x.Name = event.ConvDM, ""
+	}
+	return x
+}
+
+// addMembers adds the members and the other authors to a command.
+func addMembers(x *logpb.Import, c *conversation, members []*person, region string) {
+	isMember := make(map[*person]bool)
+	for _, p := range members {
+		x.Members, isMember[p] = append(x.Members, &logpb.Member{User: p.user, Home: p.home}), true
+	}
+	for p := range c.authors {
+		if !isMember[p] {
+			x.FormerMembers = append(x.FormerMembers, &logpb.Member{User: p.user, Home: cmp.Or(p.home, region)})
+		}
+	}
+	slices.SortFunc(x.FormerMembers, func(a, b *logpb.Member) int { return strings.Compare(a.GetUser(), b.GetUser()) })
+}
+
+// ending returns what completes a destination. A room's topic has both Slack's topic and its description.
+func (r *run) ending(c *conversation, d *destination) *logpb.ImportEnd {
+	end := &logpb.ImportEnd{Archived: c.IsArchived, Default: c.IsGeneral && !d.isSeparate}
+	if c.kind == groupMessages { // its description only lists its members
+		return end
+	}
+	var parts []string
+	for _, text := range slices.Compact([]string{c.Topic.Value, c.Purpose.Value}) {
+		for _, m := range r.workspace.Convert(slack.Exported{Text: text}) {
+			parts = append(parts, markdown.Readable(m.Text, ""))
+		}
+	}
+	end.Topic = cleanName(strings.Join(parts, " · "), event.MaxTopic)
+	return end
+}
