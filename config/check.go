@@ -44,6 +44,7 @@ func (r *reader) check(c *Config) {
 	}
 	r.checkListeners(c)
 	r.checkAdvertised(c)
+	r.checkACME(c)
 	r.checkVoters(c)
 	r.checkPlacement(c)
 	r.checkLinks(c)
@@ -124,7 +125,7 @@ func (r *reader) checkListeners(c *Config) {
 		section, listen, guard string
 		safe                   bool
 	}{
-		{"edge", c.Edge.Listen, "edge.tls", c.Edge.Insecure || edge.CertFile != ""},
+		{"edge", c.Edge.Listen, "edge.tls", c.Edge.Insecure || edge.IsOn()},
 		{"admin", c.Admin.Listen, "admin.credentials_file", c.Admin.Insecure || c.Admin.authenticates()},
 		{"metrics", c.Metrics.Listen, "", true}, // open to other machines by design
 		{"peer", c.Peer.Listen, "peer.tls", c.Peer.Insecure || peer.CertFile != ""},

@@ -70,10 +70,11 @@ type Edge struct {
 	Compression bool `yaml:"compression"`
 }
 
-// EdgeTLS names the files of TLS with clients. Without TLS, both are empty.
+// EdgeTLS says where the certificate for clients comes from: from two files, or by ACME.
 type EdgeTLS struct {
 	CertFile string `yaml:"cert_file"`
 	KeyFile  string `yaml:"key_file"`
+	ACME     ACME   `yaml:"acme"`
 }
 
 // Admin is the listener for operators.
@@ -298,6 +299,7 @@ func Defaults() *Config {
 		Detours:      Detours{Enabled: true},
 		Probes:       Probes{Every: 10 * time.Second},
 
+		Edge:  Edge{TLS: EdgeTLS{ACME: ACME{Directory: letsEncrypt}}},
 		Admin: Admin{Listen: "127.0.0.1:9080"},
 		Log: Log{
 			Shards:          4,
@@ -355,10 +357,10 @@ func (c *Config) complete() {
 	for i := range edge.Origins {
 		edge.Origins[i] = canonicalOrigin(edge.Origins[i])
 	}
-	listen(&edge.Listen, "8080", edge.Insecure || edge.TLS.CertFile != "")
+	listen(&edge.Listen, "8080", edge.Insecure || edge.TLS.IsOn())
 	if addr := reachableAddress(edge.Listen); edge.Advertise == "" && addr != "" {
 		edge.Advertise = "http://" + addr
-		if edge.TLS.CertFile != "" {
+		if edge.TLS.IsOn() {
 			edge.Advertise = "https://" + addr
 		}
 	}
@@ -414,6 +416,7 @@ func (c *Config) files() []*string {
 		&c.Peer.TLS.CAFile, &c.Peer.TLS.CertFile, &c.Peer.TLS.KeyFile, &c.Gossip.KeyFile, &c.Admin.ObjectivesFile,
 		&c.Admin.CredentialsFile, &c.Admin.ReadCredentialsFile, &c.Backup.CredentialsFile, &c.Files.CredentialsFile, &c.Auth.OIDC.SecretFile,
 		&c.Notifications.PushKeyFile, &c.Notifications.SMTP.SecretFile, &c.Notifications.Webhook.SecretFile,
+		&c.Edge.TLS.ACME.CAFile,
 	}
 	for i := range c.Auth.Keys {
 		files = append(files, &c.Auth.Keys[i].SecretFile)

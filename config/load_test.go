@@ -37,7 +37,7 @@ func TestMinimalConfigurationHasDefaults(t *testing.T) {
 		Probes:       Probes{Every: 10 * time.Second},
 		TURN:         TURN{MinPort: 61000, MaxPort: 61999, AllocationsPerUser: 32, BytesPerSecond: 4 << 20},
 
-		Edge:   Edge{Listen: "127.0.0.1:8080", Advertise: "http://127.0.0.1:8080"},
+		Edge:   Edge{Listen: "127.0.0.1:8080", Advertise: "http://127.0.0.1:8080", TLS: Defaults().Edge.TLS},
 		Admin:  Admin{Listen: "127.0.0.1:9080"},
 		Peer:   Peer{Listen: "127.0.0.1:7946", Advertise: "127.0.0.1:7946"},
 		Log:    Log{Voters: []string{"us-east-1"}, Shards: 4, ReplaceAfter: 30 * time.Minute, ElectionTimeout: 600 * time.Millisecond, Keep: 7 * 24 * time.Hour, PurgeWithin: 24 * time.Hour, FinalizeAfter: 24 * time.Hour, Format: "text", Level: "info"},
@@ -96,7 +96,7 @@ func TestEveryKey(t *testing.T) {
 	at := func(name string) string { return filepath.Join(dir, name) }
 	want := &Config{
 		Region: "us-east", Node: "us-east-1", DataDir: "/var/lib/parley", AvailabilityZone: "us-east-1a",
-		Edge: Edge{Listen: ":8080", Advertise: "https://us-east.example.net", TLS: EdgeTLS{CertFile: at("edge.pem"), KeyFile: at("edge.key")}, Origins: []string{"https://app.example.net"}, Proxies: []string{"10.0.0.9", "10.0.9.0/24"}},
+		Edge: Edge{Listen: ":8080", Advertise: "https://us-east.example.net", TLS: EdgeTLS{CertFile: at("edge.pem"), KeyFile: at("edge.key"), ACME: ACME{Directory: letsEncrypt}}, Origins: []string{"https://app.example.net"}, Proxies: []string{"10.0.0.9", "10.0.9.0/24"}},
 		Admin: Admin{
 			Listen: "127.0.0.1:9081", CredentialsFile: filepath.Join(dir, "operators"), ReadCredentialsFile: filepath.Join(dir, "readers"),
 			Hosts: []string{"node1.example.net"},

@@ -120,7 +120,7 @@ func (r *reader) checkTURNListeners(c *Config) {
 	if t.TLSListen != "" {
 		if _, _, err := splitAddress(t.TLSListen); err != nil {
 			r.fail("turn.tls_listen", "%q: want host:port or :port, such as :5349", t.TLSListen)
-		} else if c.Edge.TLS.CertFile == "" {
+		} else if !c.Edge.TLS.IsOn() {
 			r.fail("turn.tls_listen", "there is no certificate: want edge.tls too")
 		} else if len(t.URLs) == 0 {
 			r.fail("turn.urls", "missing: want a URL with the certificate's name, such as turns:chat.example.net:5349")

@@ -54,7 +54,8 @@ type Node struct {
 	Purge  *Purge  `json:"purge,omitempty"`  // missing if the node did not answer, or runs an earlier version
 	// FailedNotifications are the ways by which the node cannot notify users, with the reasons.
 	FailedNotifications map[string]string `json:"failed_notifications,omitempty"`
-	SignInProblem       string            `json:"sign_in_problem,omitempty"` // why nobody can sign in at the node
+	CertificateProblem  string            `json:"certificate_problem,omitempty"` // why ACME fails
+	SignInProblem       string            `json:"sign_in_problem,omitempty"`     // why nobody can sign in at the node
 
 	// These are missing if the node did not answer, or runs a version that does not report them.
 	Clock        *Clock        `json:"clock,omitempty"`
@@ -133,6 +134,7 @@ func (n *Node) setStatus(answer *reportpb.Node) {
 	}
 	n.Ready, n.Why, n.Sessions = answer.GetNotReady() == "", answer.GetNotReady(), int(answer.GetSessions())
 	n.NoVote, n.SignInProblem = answer.GetNoVote(), answer.GetSignInProblem()
+	n.CertificateProblem = answer.GetCertificateProblem()
 	if d := answer.GetDisk(); d != nil {
 		n.Disk = &Disk{Free: d.GetFree(), Reserve: d.GetReserve(), SlowPercent: d.GetSlowPercent()}
 	}

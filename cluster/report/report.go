@@ -71,6 +71,8 @@ type Sources struct {
 	Misrouted func() []MisroutedNetwork
 	// FailedNotifications returns the reason for each way by which users cannot be notified. It may be nil.
 	FailedNotifications func() map[string]string
+	// CertificateProblem returns why the node can't get its certificate by ACME, or nil. It may be nil.
+	CertificateProblem func() error
 	// SignInProblem returns why nobody can sign in at the node, or nil. It may be nil.
 	SignInProblem func() error
 	Now           func() time.Time // nil means time.Now
@@ -147,6 +149,11 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 		failed := sources.FailedNotifications()
 		for _, way := range slices.Sorted(maps.Keys(failed)) {
 			n.FailedNotifications = append(n.FailedNotifications, &reportpb.FailedNotifications{Way: way, Error: failed[way]})
+		}
+	}
+	if sources.CertificateProblem != nil {
+		if err := sources.CertificateProblem(); err != nil {
+			n.CertificateProblem = err.Error()
 		}
 	}
 	if sources.SignInProblem != nil {

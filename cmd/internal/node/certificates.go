@@ -4,9 +4,12 @@ import (
 	"crypto/tls"
 	"errors"
 	"log/slog"
+	"net"
+	"path/filepath"
 	"slices"
 
 	"github.com/parley-chat/parley/cluster/report"
+	"github.com/parley-chat/parley/cmd/internal/acme"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/config/textfile"
 	"github.com/parley-chat/parley/region/transport"
@@ -14,7 +17,8 @@ import (
 
 // readCertificates reads the certificates for clients and for other nodes.
 func (f *configFiles) readCertificates(c *config.Config, log *slog.Logger) error {
-	var edgeErr, peerErr error
+	var edgeErr, acmeErr, peerErr error
+	f.acmeRoots, acmeErr = readRoots(c.Edge.TLS.ACME.CAFile)
 	if t := c.Edge.TLS; t.CertFile != "" {
 		var cert tls.Certificate
 		cert, edgeErr = textfile.KeyPair(t.CertFile, t.KeyFile)
@@ -33,13 +37,31 @@ func (f *configFiles) readCertificates(c *config.Config, log *slog.Logger) error
 		})
 		f.peerNetwork = f.peerTLS
 	}
-	return errors.Join(settingError("edge.tls", edgeErr), settingError("peer.tls", peerErr))
+	return errors.Join(
+		settingError("edge.tls", edgeErr), settingError("edge.tls.acme.ca_file", acmeErr), settingError("peer.tls", peerErr))
+}
+
+// startACME has the node get its certificate for a listener, if it is configured to.
+func (n *Node) startACME(l net.Listener) (err error) {
+	settings := n.cfg.Edge.TLS.ACME
+	if address, isTCP := l.Addr().(*net.TCPAddr); isTCP && settings.Enabled {
+		n.loaded.acme, err = acme.Start(acme.Config{
+			Name:      config.CertificateName(n.cfg.Edge.Advertise),
+			Directory: settings.Directory,
+			Email:     settings.Email,
+			Roots:     n.loaded.acmeRoots,
+			Storage:   filepath.Join(n.cfg.DataDir, "acme"),
+			Listener:  address,
+			Logger:    n.log,
+		})
+	}
+	return settingError("edge.tls.acme", err)
 }
 
 // reloadCertificates uses new certificates for new connections. TLS cannot be turned on or off while a listener is
 // open.
 func (f *configFiles) reloadCertificates(r *reload) {
-	if next := r.loaded.edgeCertificate.Load(); next != nil && f.hasEdgeTLS() {
+	if next := r.loaded.edgeCertificate.Load(); next != nil && f.edgeCertificate.Load() != nil {
 		f.edgeCertificate.Store(next)
 		r.inUse.Edge.TLS = r.next.Edge.TLS
 		r.claim("edge.tls.")
@@ -51,14 +73,18 @@ func (f *configFiles) reloadCertificates(r *reload) {
 	}
 }
 
-func (f *configFiles) hasEdgeTLS() bool { return f.edgeCertificate.Load() != nil }
+func (f *configFiles) hasEdgeTLS() bool { return f.edgeCertificate.Load() != nil || f.acme != nil }
 
-// edgeTLS returns the TLS configuration for clients, which follows reloads.
+// edgeTLS returns the TLS configuration for clients, which follows reloads and renewals.
 func (f *configFiles) edgeTLS() *tls.Config {
-	return &tls.Config{
+	c := &tls.Config{
 		MinVersion:     tls.VersionTLS12,
 		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return f.edgeCertificate.Load(), nil },
 	}
+	if f.acme != nil {
+		f.acme.Complete(c)
+	}
+	return c
 }
 
 // certificateValidities returns the validity of the node's certificates, by use: edge, peer, or report.PeerAuthority.
@@ -73,6 +99,8 @@ func (f *configFiles) certificateValidities() map[string]transport.Validity {
 	}
 	if cert := f.edgeCertificate.Load(); cert != nil {
 		all["edge"] = transport.ValidityOf(cert.Leaf)
+	} else if cert := f.acme.Certificate(); cert != nil {
+		all["edge"] = transport.ValidityOf(cert)
 	}
 	return all
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/parley-chat/parley/cmd/internal/acme"
 	"github.com/parley-chat/parley/cmd/internal/admin"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/config/textfile"
@@ -45,7 +46,9 @@ type configFiles struct {
 	encryptionKeys keyring.Keys
 	lostKeys       []keyring.ID
 
-	edgeCertificate atomic.Pointer[tls.Certificate] // nil without TLS
+	edgeCertificate atomic.Pointer[tls.Certificate] // nil without edge.tls.cert_file
+	acmeRoots       *x509.CertPool                  // nil for the system's
+	acme            *acme.Manager                   // nil without edge.tls.acme, and in a reload
 	digests         map[string][sha256.Size]byte    // of the files, by the setting that names them
 }
 
@@ -79,7 +82,7 @@ func readConfigFiles(c *config.Config, network transport.Network, log *slog.Logg
 	errs = append(errs, settingError("turn.secret_file", err))
 	f.objectives, err = config.LoadObjectives(c.Admin.ObjectivesFile)
 	errs = append(errs, settingError("admin.objectives_file", err))
-	f.probeRoots, err = readProbeRoots(c.Probes.CAFile)
+	f.probeRoots, err = readRoots(c.Probes.CAFile)
 	errs = append(errs, settingError("probes.ca_file", err))
 	return f, errors.Join(errs...)
 }

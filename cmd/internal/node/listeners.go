@@ -64,6 +64,9 @@ func (n *Node) listen(ctx context.Context) error {
 	if err != nil {
 		return settingError("edge.proxies", err)
 	}
+	if err := n.startACME(l.Edge); err != nil {
+		return err
+	}
 	if l.Edge = proxied; n.loaded.hasEdgeTLS() {
 		l.Edge = tls.NewListener(edge.BelowTLS(l.Edge), n.loaded.edgeTLS())
 	}

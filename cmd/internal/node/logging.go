@@ -63,7 +63,7 @@ func (l *logger) logStart(c *config.Config, recovers bool) {
 		"voters", c.Log.Voters,
 		"shards", c.Log.Shards,
 		"edge", c.Edge.Listen,
-		"edge_tls", c.Edge.TLS.CertFile != "",
+		"edge_tls", c.Edge.TLS.IsOn(),
 		"peer", c.Peer.Listen,
 		"peer_tls", c.Peer.TLS.CertFile != "",
 		"gossip", c.Gossip.Listen,

@@ -148,6 +148,7 @@ func New(ctx context.Context, cfg *config.Config, opts Options) (_ *Node, err er
 	}
 	defer func() {
 		if err != nil {
+			n.loaded.acme.Close()
 			err = errors.Join(err, n.listeners.Close())
 		}
 	}()
@@ -203,6 +204,7 @@ func (n *Node) Close() error {
 	if n.edge != nil {
 		n.drainClients()
 	}
+	n.loaded.acme.Close()
 	errs := []error{n.http.close(), n.closeParts()}
 	if n.listeners.Peer != nil { // the cluster has not taken it over
 		errs = append(errs, n.listeners.Peer.Close())

@@ -58,8 +58,8 @@ func (n *Node) probeTargets() map[string]probe.Target {
 	return targets
 }
 
-// readProbeRoots returns the system's certificate authorities and those in a file, or nil if file is "".
-func readProbeRoots(file string) (*x509.CertPool, error) {
+// readRoots returns the system's certificate authorities and those in a file, or nil if file is "".
+func readRoots(file string) (*x509.CertPool, error) {
 	if file == "" {
 		return nil, nil //nolint:nilnil // nil stands for the system's
 	}

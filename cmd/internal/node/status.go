@@ -40,12 +40,13 @@ func (n *Node) publishStatus() {
 // coreStatus returns what a node reports before its parts have started.
 func (n *Node) coreStatus(c *cluster.Cluster) report.Sources {
 	return report.Sources{
-		Self:         startingNode{},
-		Shards:       c.LocalShards,
-		Placement:    c.Placement,
-		Certificates: n.loaded.certificateValidities,
-		Now:          n.now,
-		Conn:         c.Conn,
+		Self:               startingNode{},
+		Shards:             c.LocalShards,
+		Placement:          c.Placement,
+		Certificates:       n.loaded.certificateValidities,
+		CertificateProblem: n.loaded.acme.Problem,
+		Now:                n.now,
+		Conn:               c.Conn,
 	}
 }
 

@@ -86,6 +86,9 @@ func (l *problemList) addNode(n report.Node) {
 		}
 		l.add(n.Name, "%s certificate %s: replace it and send SIGHUP to the node", c.Setting, when)
 	}
+	if n.CertificateProblem != "" {
+		l.add(n.Name, "edge.tls.acme certificate: %s", n.CertificateProblem)
+	}
 	if n.SignInProblem != "" {
 		l.add(n.Name, "users cannot sign in: %s", n.SignInProblem)
 	}

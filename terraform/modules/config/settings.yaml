@@ -9,6 +9,11 @@ edge.advertise: text
 edge.tls: section
 edge.tls.cert_file: text
 edge.tls.key_file: text
+edge.tls.acme: section
+edge.tls.acme.enabled: boolean
+edge.tls.acme.email: text
+edge.tls.acme.directory: text
+edge.tls.acme.ca_file: text
 edge.insecure: boolean
 edge.origins: list
 edge.origins.*: text

@@ -74,7 +74,8 @@ type Node struct {
 	Misrouted           *Misrouted             `protobuf:"bytes,360,opt,name=misrouted,proto3" json:"misrouted,omitempty"`
 	FailedNotifications []*FailedNotifications `protobuf:"bytes,520,rep,name=failed_notifications,json=failedNotifications,proto3" json:"failed_notifications,omitempty"`
 	Search              *Search                `protobuf:"bytes,480,opt,name=search,proto3" json:"search,omitempty"`
-	SignInProblem       string                 `protobuf:"bytes,880,opt,name=sign_in_problem,json=signInProblem,proto3" json:"sign_in_problem,omitempty"` // why nobody can sign in at the node; empty if users can
+	CertificateProblem  string                 `protobuf:"bytes,2600,opt,name=certificate_problem,json=certificateProblem,proto3" json:"certificate_problem,omitempty"` // why the node can't get its certificate by ACME
+	SignInProblem       string                 `protobuf:"bytes,880,opt,name=sign_in_problem,json=signInProblem,proto3" json:"sign_in_problem,omitempty"`               // why nobody can sign in at the node; empty if users can
 	Purge               *Purge                 `protobuf:"bytes,850,opt,name=purge,proto3" json:"purge,omitempty"`
 	Encryption          *Encryption            `protobuf:"bytes,1900,opt,name=encryption,proto3" json:"encryption,omitempty"` // unset if the node has no keys and the region has never encrypted
 	unknownFields       protoimpl.UnknownFields
@@ -193,6 +194,13 @@ func (x *Node) GetSearch() *Search {
 		return x.Search
 	}
 	return nil
+}
+
+func (x *Node) GetCertificateProblem() string {
+	if x != nil {
+		return x.CertificateProblem
+	}
+	return ""
 }
 
 func (x *Node) GetSignInProblem() string {
@@ -1272,7 +1280,7 @@ var File_cluster_report_internal_reportpb_report_proto protoreflect.FileDescript
 const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\n" +
 	"-cluster/report/internal/reportpb/report.proto\x12\x10parley.report.v1\"\r\n" +
-	"\vTellRequest\"\xc3\x05\n" +
+	"\vTellRequest\"\xf5\x05\n" +
 	"\x04Node\x12\x1b\n" +
 	"\tnot_ready\x18\x01 \x01(\tR\bnotReady\x12\x1a\n" +
 	"\bsessions\x18\x02 \x01(\rR\bsessions\x12/\n" +
@@ -1285,7 +1293,8 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\ano_vote\x18\xff\x01 \x01(\bR\x06noVote\x12:\n" +
 	"\tmisrouted\x18\xe8\x02 \x01(\v2\x1b.parley.report.v1.MisroutedR\tmisrouted\x12Y\n" +
 	"\x14failed_notifications\x18\x88\x04 \x03(\v2%.parley.report.v1.FailedNotificationsR\x13failedNotifications\x121\n" +
-	"\x06search\x18\xe0\x03 \x01(\v2\x18.parley.report.v1.SearchR\x06search\x12'\n" +
+	"\x06search\x18\xe0\x03 \x01(\v2\x18.parley.report.v1.SearchR\x06search\x120\n" +
+	"\x13certificate_problem\x18\xa8\x14 \x01(\tR\x12certificateProblem\x12'\n" +
 	"\x0fsign_in_problem\x18\xf0\x06 \x01(\tR\rsignInProblem\x12.\n" +
 	"\x05purge\x18\xd2\x06 \x01(\v2\x17.parley.report.v1.PurgeR\x05purge\x12=\n" +
 	"\n" +

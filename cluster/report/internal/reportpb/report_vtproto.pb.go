@@ -83,6 +83,17 @@ func (m *Node) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if len(m.CertificateProblem) > 0 {
+		i -= len(m.CertificateProblem)
+		copy(dAtA[i:], m.CertificateProblem)
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.CertificateProblem)))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0xa2
+		i--
+		dAtA[i] = 0xc2
+	}
 	if m.Encryption != nil {
 		size, err := m.Encryption.MarshalToSizedBufferVT(dAtA[:i])
 		if err != nil {
@@ -1278,6 +1289,10 @@ func (m *Node) SizeVT() (n int) {
 		l = m.Encryption.SizeVT()
 		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
+	l = len(m.CertificateProblem)
+	if l > 0 {
+		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
 	n += len(m.unknownFields)
 	return n
 }
@@ -2200,6 +2215,38 @@ func (m *Node) UnmarshalVT(dAtA []byte) error {
 			if err := m.Encryption.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
 				return err
 			}
+			iNdEx = postIndex
+		case 2600:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field CertificateProblem", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.CertificateProblem = string(dAtA[iNdEx:postIndex])
 			iNdEx = postIndex
 		default:
 			iNdEx = preIndex
