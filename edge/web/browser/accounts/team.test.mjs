@@ -33,6 +33,7 @@ step('the printed link creates the first administrator, who invites the team', a
   await ada.closeDialogs();
   await ada.send('Welcome!');
   await ada.receives('Welcome!');
+  await ada.page.getByText('New users now join this room automatically').waitFor();
 }, { isInGate: true });
 
 step('a newcomer follows the invitation, creates a passkey and ends up in the room', async () => {

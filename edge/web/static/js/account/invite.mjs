@@ -17,13 +17,14 @@ import { button } from './forms.mjs';
  * @param {(id: string) => void} onOpen opens a conversation
  */
 export async function invitePeople(token, client, onOpen) {
-  const { can_invite: admitsNewcomers } = await call('GET', '/v1/account', { token });
+  const { can_invite: admitsNewcomers, admin } = await call('GET', '/v1/account', { token });
   if (document.querySelector('dialog')) return; // a double click
   const rooms = client.list().filter((c) => c.member && !c.direct);
   const labelOf = (/** @type {any} */ c) => `${client.title(c)}${c.isEncrypted ? ' (encrypted)' : ''}`;
   const room = select('Room', '', [...rooms.map((c) => [c.id, labelOf(c)]), ['', 'New room…']]);
   if (rooms.some(({ id }) => id === client.open)) room.input.value = client.open;
-  const name = field('Room name', '', {
+  const isFirst = admin && rooms.length === 0; // it is where the team meets
+  const name = field('Room name', isFirst ? 'This room is public, and every new user joins it.' : '', {
     value: rooms.length === 0 && 'General', dir: 'auto', autocapitalize: 'sentences', maxlength: 64, pattern: '.*\\S.*',
     required: true,
   });
@@ -33,8 +34,9 @@ export async function invitePeople(token, client, onOpen) {
 
   const key = uuid(); // so that a retry creates no second room
   const choice = form('Create invite link', async () => {
-    const conv = room.input.value
-      || await client.create(/** @type {any} */ ({ kind: 'room', name: name.input.value.trim(), members: [], key }));
+    const fields = { kind: 'room', name: name.input.value.trim(), members: [], key, public: isFirst || undefined };
+    const conv = room.input.value || await client.create(/** @type {any} */ (fields));
+    if (isFirst) await call('POST', '/v1/admin/default-rooms/set', { token, body: { room: conv, default: true } });
     const invitation = await client.request({ t: 'invite', conv });
     onOpen(conv);
     choice.replaceWith(linkOf(invitation));
