@@ -42,6 +42,10 @@ address, it serves clients on port 8080. On any other address, it uses the port 
 that is an https URL. To run several nodes on one host, give each a port: HOST:8081 uses 8081, 9081,
 10081 and 11081.
 
+With --acme, the node of a one-node region gets and renews its certificate for --url from Let's
+Encrypt, whose subscriber agreement you accept by that. Otherwise you supply the certificate. Web Push
+is always set up, and a relay for calls with --relay.
+
 Users sign in with a passkey or a password, unless --url is a plain http URL on another machine.
 Creating an account needs every region. With --registration-only it needs only a majority of them,
 but tokens and single sign-on can't create users.
@@ -51,6 +55,9 @@ secrets of the existing ones. Addresses that already have a node are skipped, an
 never changed.`,
 		Example: `  # One node on this machine
   parley init
+
+  # One node for a team, with a certificate from Let's Encrypt and a relay for calls
+  parley init --packaged --acme --relay 203.0.113.7 --url https://chat.example.net us-east=chat.example.net
 
   # A region of three nodes on this machine
   parley init us-east=127.0.0.1:8081,127.0.0.1:8082,127.0.0.1:8083
@@ -80,6 +87,9 @@ never changed.`,
 	f.StringArrayVar(&q.URLs, "url", nil,
 		"public `URL` of a new region; for several regions, repeat the flag as REGION=URL")
 	f.BoolVar(&q.Packaged, "packaged", false, "set up for the package's systemd service, with data in /var/lib/parley")
+	f.BoolVar(&q.ACME, "acme", false, "get the certificate for --url from Let's Encrypt, in a region of one node")
+	f.StringVar(&q.Contact, "contact", "", "`EMAIL` address at which Let's Encrypt and push services reach you")
+	f.StringSliceVar(&q.Relays, "relay", nil, "relay calls at this public `IP` address; one for each node, with commas")
 	f.StringVar(&q.Role, "role", transport.RoleVoter, "`ROLE` of added nodes: voter, or edge if they must never vote")
 	f.IntVar(&q.Replicas, "replicas", 0,
 		"store each shard of a new region on `N` voters, 3 or 5 (default 3 above five nodes)")
@@ -108,6 +118,14 @@ func initSummary(dir string, r *setup.Result) string {
 		fmt.Fprintf(&text, "Created %s for %s\n", n.Dir, n.Host)
 		if n.Model == nil && !n.IsLocal() {
 			note("Keep %s off the nodes: it can sign a certificate for any node.", filepath.Join(dir, "ca.key"))
+		}
+		if n.Edge.TLS.ACME.Enabled {
+			note("%s gets its certificate when it starts. Port 443 of %s must lead to it.", n.Node, n.Edge.Advertise)
+		} else if m := n.Model; m != nil && m.Region == n.Region && m.Edge.TLS.ACME.Enabled {
+			note("ACME serves only one node per name. In %s, replace edge.tls.acme with the certificate below.", m.File())
+		}
+		if t := n.TURN; t.Listen != "" {
+			note("For calls, open port 3478 for UDP and TCP, and ports %d to %d for UDP.", t.MinPort, t.MaxPort)
 		}
 		if n.Edge.Insecure {
 			note("Warning: clients connect to %s without TLS, which is safe only on a private network.", n.Region)

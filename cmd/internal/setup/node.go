@@ -29,6 +29,9 @@ const (
 	defaultGossipPort = 7947
 )
 
+// ownCertificate names the files that an operator supplies.
+var ownCertificate = config.EdgeTLS{CertFile: "edge.pem", KeyFile: "edge.key"}
+
 // Node is a node in the deployment's directory.
 type Node struct {
 	*config.Config
@@ -140,6 +143,9 @@ func newNode(a address, publicURL string, sibling *Node) *Node {
 	case sibling != nil:
 		edge.TLS.CertFile = sibling.relative(sibling.Edge.TLS.CertFile)
 		edge.TLS.KeyFile = sibling.relative(sibling.Edge.TLS.KeyFile)
+		if sibling.Edge.TLS.ACME.Enabled { // which serves only one node
+			edge.TLS = ownCertificate
+		}
 		edge.Advertise, edge.Insecure = sibling.Edge.Advertise, sibling.Edge.Insecure
 		if !n.IsLocal() {
 			client = portOf(sibling.Edge.Listen)
@@ -147,7 +153,7 @@ func newNode(a address, publicURL string, sibling *Node) *Node {
 	case n.IsLocal():
 		edge.Advertise = publicURL // of a reverse proxy, which terminates TLS
 	case strings.HasPrefix(publicURL, "https://"):
-		edge.Advertise, edge.TLS = publicURL, config.EdgeTLS{CertFile: "edge.pem", KeyFile: "edge.key"}
+		edge.Advertise, edge.TLS = publicURL, ownCertificate
 		client = cmp.Or(portOf(strings.TrimPrefix(publicURL, "https://")), 443)
 	default:
 		edge.Advertise, edge.Insecure = publicURL, true

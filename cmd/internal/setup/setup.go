@@ -30,6 +30,12 @@ type Request struct {
 	AvailabilityZones []string
 	// RegistrationOnly is auth.accounts.registration_only for a new deployment.
 	RegistrationOnly bool
+	// ACME has the node of each new region get its certificate for clients from Let's Encrypt.
+	ACME bool
+	// Contact is the operator's email address, for the certificate authority and for push services. It may be "".
+	Contact string
+	// Relays has the public IP address of each requested node, if they are to relay calls.
+	Relays []string
 }
 
 // Result has the requested nodes, and what the operator has to do about them.
@@ -83,7 +89,7 @@ func Run(q Request) (*Result, error) {
 				n.Node, packagedDataDir, n.File())
 		}
 	}
-	if err := d.checkRegistrationOnly(); err != nil {
+	if err := cmp.Or(d.checkRegistrationOnly(), d.addFeatures(requested)); err != nil {
 		return nil, err
 	}
 	if err := d.write(); err != nil {

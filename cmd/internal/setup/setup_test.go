@@ -32,6 +32,12 @@ func request(dir, line string) Request {
 			q.AvailabilityZones = append(q.AvailabilityZones, value)
 		case "--registration-only":
 			q.RegistrationOnly = true
+		case "--acme":
+			q.ACME = true
+		case "--contact":
+			q.Contact = value
+		case "--relay":
+			q.Relays = strings.Split(value, ",")
 		case "--packaged":
 			q.Packaged = true
 		default:
@@ -129,7 +135,7 @@ func TestDirectoriesAreSelfContainedAndPrivate(t *testing.T) {
 	for _, n := range r.Nodes {
 		moved := filepath.Join(t.TempDir(), "elsewhere")
 		require.NoError(t, os.Rename(n.Dir, moved))
-		require.Len(t, snapshot(t, moved), 7)
+		require.Len(t, snapshot(t, moved), 8)
 		require.NoFileExists(t, filepath.Join(moved, "ca.key"))
 		c, err := config.Load(filepath.Join(moved, ConfigFile), nil)
 		require.NoError(t, err)
@@ -250,7 +256,7 @@ func TestNewNodesFollowAnEditedNode(t *testing.T) {
 		"\nedge:\n", "\nedge:\n  compression: true\n",
 		"\nlinks:\n",
 		"\nlinks:\n  far: [\"10.9.0.1:7946\"]\n# Our bucket.\nfiles:\n# a comment\n  to: s3://bucket/files\n",
-		"\nauth:\n", "\nnotifications: { push_key_file: push.key, contact: ops@example.net }\nauth:\n",
+		"\nnotifications:\n", "\nnotifications:\n  content: false\n",
 	)
 	write(t, model.Dir, ConfigFile, "\ufeff---\r\n"+strings.ReplaceAll(read(t, model.Dir, ConfigFile), "\n", "\r\n"))
 	for _, name := range []string{"secret-2", "gossip.key", "edge.pem", "edge.key", "push.key"} {
@@ -273,7 +279,8 @@ func TestNewNodesFollowAnEditedNode(t *testing.T) {
 	n = r.Nodes[0]
 	require.Equal(t, 8, n.Log.Shards)
 	require.Empty(t, n.Files.To)
-	require.ElementsMatch(t, []string{"notifications.push_key_file", "notifications.contact"}, n.NotCopied)
+	require.Equal(t, []string{"notifications.content"}, n.NotCopied)
+	require.Equal(t, "changed", read(t, n.Dir, "push.key"))
 	require.Len(t, n.Links, 2)
 	require.Equal(t, "changed", read(t, n.Dir, "secret-2"))
 	require.NoFileExists(t, n.Edge.TLS.KeyFile, "another region has another certificate")

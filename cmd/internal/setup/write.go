@@ -13,6 +13,7 @@ import (
 
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/config/textfile"
+	"github.com/parley-chat/parley/region/notify"
 	"github.com/parley-chat/parley/region/transport/certs"
 )
 
@@ -78,6 +79,7 @@ func (d *deployment) writeNode(n *Node, ca *certs.Authority) (err error) {
 			draft.load(render("config", n.Config)),
 			draft.copyFile("ca.pem", filepath.Join(d.Dir, "ca.pem")),
 			draft.writeFile("secret", newKey()),
+			draft.writePushKey(),
 		)
 	} else {
 		err = draft.follow(n, ca)
@@ -123,7 +125,8 @@ func (n *Node) follow(planned *Node, ca *certs.Authority) error {
 	}
 	theirs := n.Config
 	err = n.load(planned.adaptAccounts(inherit(render("config", planned.Config), string(text), func(key string) bool {
-		return slices.Contains(globalSections, key) || isSibling && !slices.Contains(ownSections, key)
+		isOwnRelay := key == "turn" && planned.TURN.Listen+model.TURN.Address != "" // a relay has one node's address
+		return slices.Contains(globalSections, key) || isSibling && !slices.Contains(ownSections, key) && !isOwnRelay
 	})))
 	if err != nil {
 		return err
@@ -137,7 +140,9 @@ func (n *Node) follow(planned *Node, ca *certs.Authority) error {
 			// All regions need the same push key, but the rest of that section may differ.
 			return !slices.Contains(globalSections, section) && section != "notifications"
 		}
-		return slices.Contains(ownSettings, key) || key == "data_dir" && planned.IsPackaged()
+		isCertificate := strings.HasPrefix(key, "edge.tls.") && model.Edge.TLS.ACME.Enabled
+		isRelay := (key == "turn.listen" || key == "turn.address") && planned.TURN.Listen != ""
+		return slices.Contains(ownSettings, key) || key == "data_dir" && planned.IsPackaged() || isCertificate || isRelay
 	})
 
 	for _, file := range n.FileNames() {
@@ -185,6 +190,14 @@ func (n *Node) writeFile(name string, data []byte) error {
 	}
 	_, err = f.Write(data)
 	return errors.Join(err, f.Sync(), f.Close())
+}
+
+func (n *Node) writePushKey() error {
+	key, err := notify.NewPushKey()
+	if err != nil {
+		return err
+	}
+	return n.writeFile(pushKeyFile, []byte(key+"\n"))
 }
 
 // newKey returns a line with 32 random bytes in base64.
