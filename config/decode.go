@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -73,6 +74,9 @@ func (r *reader) addSyntaxError(err error, lines [][]byte) {
 // setValue sets v, the value of a key, from a node. A key without a value has no effect.
 func (r *reader) setValue(v reflect.Value, n ast.Node, key string) {
 	if n == nil || n.Type() == ast.NullType {
+		if key == "auth.accounts.inviters" { // reads like "nobody", but the default is everyone
+			v.SetZero() // its check then lists the valid values
+		}
 		return
 	}
 	mapping, isMap := n.(ast.MapNode)
@@ -142,8 +146,8 @@ func setText(v reflect.Value, text string) bool {
 		v.SetString(text)
 		return true
 	case bool:
-		v.SetBool(text == "true")
-		return text == "true" || text == "false"
+		v.SetBool(strings.EqualFold(text, "true"))
+		return v.Bool() || strings.EqualFold(text, "false")
 	case int:
 		n, err := strconv.Atoi(text)
 		v.SetInt(int64(n))
@@ -153,11 +157,27 @@ func setText(v reflect.Value, text string) bool {
 		v.SetFloat(n)
 		return err == nil
 	case time.Duration:
-		d, err := time.ParseDuration(text)
+		d, err := ParseDuration(text)
 		v.SetInt(int64(d))
 		return err == nil
 	}
 	return false
+}
+
+// leadingDays matches the days or weeks at the start of a duration.
+var leadingDays = regexp.MustCompile(`^(\d{1,4}(?:\.\d+)?)([dw])(\d.*)?$`)
+
+// ParseDuration is time.ParseDuration, but a duration may begin with days or weeks, as in 30d or 1d12h.
+func ParseDuration(text string) (time.Duration, error) {
+	parts := leadingDays.FindStringSubmatch(text)
+	if parts == nil {
+		return time.ParseDuration(text)
+	}
+	hours, _ := strconv.ParseFloat(parts[1], 64) // it has matched
+	if hours *= 24; parts[2] == "w" {
+		hours *= 7
+	}
+	return time.ParseDuration(strconv.FormatFloat(hours, 'f', -1, 64) + "h" + parts[3])
 }
 
 // formatOf describes the valid values of a type.

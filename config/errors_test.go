@@ -87,7 +87,7 @@ func TestEachErrorNamesItsLineOrVariable(t *testing.T) {
 		"notifications: { push_key_file: k }\n":                                                         "5: notifications.contact: \"\": want an email address",
 		"notifications: { smtp: { url: \"smtp://a:b@c\", from: a@b, secret_file: s } }\n":               "5: notifications.smtp.url: want a URL without a password: put the password in secret_file",
 		"notifications: { smtp: { url: \"smtp://c:0\", from: a@b } }\n":                                 "5: notifications.smtp.url: port 0: want 1 to 65535",
-		"notifications: { smtp: { url: \"smtp://c\", from: \"A <a@b>\" } }\n":                           "5: notifications.smtp.from: \"A <a@b>\": want the sender's address",
+		"notifications: { smtp: { url: \"smtp://c\", from: \"A <a@b\" } }\n":                            "5: notifications.smtp.from: \"A <a@b\": want the sender's address",
 		"notifications: { webhook: { url: \"http://c\", secret_file: s } }\n":                           "5: notifications.webhook.url: remote host without TLS",
 		"export: [ { url: \"amqp://localhost\", queue: a } ]\n":                                         "5: export[0].name: missing: want a stable name",
 		"export: [ { name: a, url: \"ftp://a\" } ]\n":                                                   "5: export[0].url: want a URL such as amqps://parley@mq.example.net",

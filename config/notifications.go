@@ -89,8 +89,9 @@ func (r *reader) checkSMTP(s SMTP) {
 		r.fail("notifications.smtp.secret_file",
 			"want a file with the password for the user in url; omit it if url has no user")
 	}
-	if !isAddress(s.From) {
-		r.fail("notifications.smtp.from", "%q: want the sender's address, such as chat@example.net", s.From)
+	if _, err := mail.ParseAddress(s.From); err != nil {
+		r.fail("notifications.smtp.from",
+			"%q: want the sender's address, such as chat@example.net or Team Chat <chat@example.net>", s.From)
 	}
 }
 

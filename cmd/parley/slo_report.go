@@ -93,11 +93,8 @@ func addObjectivesFlag(c *cobra.Command, file *string) {
 // parseSince parses a duration, which may be in days or weeks.
 func parseSince(text string) (time.Duration, error) {
 	const shortest, longest = time.Minute, 366 * 24 * time.Hour
-	d, err := time.ParseDuration(text)
-	if err != nil {
-		d = config.Days(text)
-	}
-	if d < shortest || d > longest {
+	d, err := config.ParseDuration(text)
+	if err != nil || d < shortest || d > longest {
 		return 0, usagef("--since %s: want a duration from 1m to 366d, such as 90m, 24h, 7d or 4w", text)
 	}
 	return d, nil

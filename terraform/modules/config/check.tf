@@ -6,15 +6,18 @@ locals {
   # The keys of each section, by the prefix of their paths.
   keys = { for path in keys(local.schema) : regex("^(.*\\.|)", path)[0] => regex("[^.]*$", path)... }
 
+  # One part of a duration, in hours or a smaller unit.
+  hours = "([0-9]*\\.?[0-9]+(ns|us|µs|ms|s|m|h))"
+
   # What the JSON of each type's values matches. Parley accepts quotes around any scalar.
   types = {
     section  = { want = "a map", pattern = "^\\{" }
     map      = { want = "a map", pattern = "^\\{" }
     list     = { want = "a list", pattern = "^\\[" }
     text     = { want = "text", pattern = "^[^\\[{]" }
-    boolean  = { want = "true or false", pattern = "^\"?(true|false)\"?$" }
+    boolean  = { want = "true or false", pattern = "^\"?(?i:true|false)\"?$" }
     integer  = { want = "an integer, such as 200", pattern = "^\"?(0|-?[1-9][0-9]*)\"?$" }
-    duration = { want = "a duration with a unit, such as 30s", pattern = "^\"?[-+]?(0|([0-9]*\\.?[0-9]+(ns|us|µs|ms|s|m|h))+)\"?$" }
+    duration = { want = "a duration with a unit, such as 30s", pattern = "^\"?([-+]?(0|${local.hours}+)|[0-9]{1,4}(\\.[0-9]+)?[dw]${local.hours}*)\"?$" }
   }
 
   # The given values, level by level, because Terraform has no recursion. prefix and key make up the path in the schema,
