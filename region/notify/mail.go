@@ -6,12 +6,15 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"net"
 	"net/url"
+	"os"
 	"regexp"
 	"strconv"
 	"strings"
 	"time"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/wneessen/go-mail"
 )
@@ -24,14 +27,33 @@ type Mail struct {
 	// URL is smtps://USER@HOST:PORT, or smtp://USER@HOST:PORT for STARTTLS. The user is optional.
 	URL      string
 	Password string
-	From     string        // address
+	From     string        // an address, with or without a name
+	OwnURL   string        // where users reach this region
 	After    time.Duration // after the first unread message, and between two digests
 	// Insecure sends without TLS if the server offers none.
 	Insecure bool
 }
 
-// client returns a client for one message.
-func (m *Mail) client() (*mail.Client, error) {
+// helloName returns the name for EHLO. Servers reject one that is not fully qualified, and some one that doesn't
+// resolve, so the public name comes before the machine's own.
+func (m *Mail) helloName() string {
+	own, _ := os.Hostname() // "" after an error
+	names := []string{own}
+	if u, err := url.Parse(m.OwnURL); err == nil {
+		names = []string{u.Hostname(), own}
+	}
+	for _, name := range names {
+		if strings.Contains(name, ".") && net.ParseIP(name) == nil && isASCII(name) {
+			return name
+		}
+	}
+	return "[127.0.0.1]" // RFC 5321 wants an address from a client without a name
+}
+
+func isASCII(s string) bool { return utf8.RuneCountInString(s) == len(s) }
+
+// client returns a client for one message between some addresses.
+func (m *Mail) client(addresses ...string) (*mail.Client, error) {
 	u, err := url.Parse(m.URL)
 	if err != nil {
 		return nil, err
@@ -49,7 +71,13 @@ func (m *Mail) client() (*mail.Client, error) {
 			return nil, err
 		}
 	}
-	options := []mail.Option{mail.WithTimeout(mailTimeout), mail.WithPort(port), security}
+	options := []mail.Option{
+		mail.WithTimeout(mailTimeout), mail.WithPort(port), security, mail.WithHELO(m.helloName()),
+		mail.WithoutNoop(), mail.WithoutRset(), // some servers reject them, and a new connection needs neither
+	}
+	if isASCII(strings.Join(addresses, "")) { // a relay bounces such mail if its next hop lacks the extension
+		options = append(options, mail.WithoutSMTPUTF8())
+	}
 	if user := u.User.Username(); user != "" {
 		options = append(options, mail.WithSMTPAuthCustom(&mailAuth{user: user, password: m.Password}))
 	}
@@ -94,7 +122,7 @@ func (m *Mail) sendDigest(ctx context.Context, d digest, link string) error {
 // send sends a plain text. A subject and a text about the same occasion have the same Message-ID. The error is
 // errRefused only if the recipient's address is at fault.
 func (m *Mail) send(ctx context.Context, to, subject, text, occasion string, options ...mail.MsgOption) error {
-	message := mail.NewMsg(options...)
+	message := mail.NewMsg(append(options, mail.WithNoDefaultUserAgent())...)
 	if err := message.From(m.From); err != nil {
 		return err
 	}
@@ -104,11 +132,11 @@ func (m *Mail) send(ctx context.Context, to, subject, text, occasion string, opt
 	message.Subject(subject)
 	message.SetDate()
 	id := sha256.Sum256([]byte(occasion))
-	_, host, _ := strings.Cut(strings.TrimRight(m.From, ">"), "@")
-	message.SetMessageIDWithValue(hex.EncodeToString(id[:16]) + "@" + host)
+	from := message.GetFrom()[0].Address
+	message.SetMessageIDWithValue(hex.EncodeToString(id[:16]) + from[strings.LastIndexByte(from, '@'):])
 	message.SetGenHeader("Auto-Submitted", "auto-generated")
 	message.SetBodyString(mail.TypeTextPlain, text)
-	client, err := m.client()
+	client, err := m.client(from, to)
 	if err != nil {
 		return err
 	}

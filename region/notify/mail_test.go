@@ -116,3 +116,22 @@ func TestMailSignsInToALocalServerWithoutTLS(t *testing.T) {
 	require.ErrorContains(t, err, "wrong password")
 	require.NotErrorIs(t, err, errRefused)
 }
+
+func TestMailHasNothingThatStrictServersReject(t *testing.T) {
+	t.Parallel()
+	server := mailtest.New(t)
+	server.Reply("EHLO", "250-mailtest\r\n250 SMTPUTF8")
+	m := &Mail{URL: server.URL, From: `"Chat @ Work" <chat@example.net>`, Insecure: true}
+	m.OwnURL = "https://chat.example.net:8443"
+	require.NoError(t, m.send(t.Context(), "bob@example.net", "hello", "hello", "1"))
+	sent := server.Next()
+	require.Equal(t,
+		[]string{"EHLO chat.example.net", "MAIL FROM:<chat@example.net>", "RCPT TO:<bob@example.net>", "DATA"},
+		sent.Commands)
+	require.Equal(t, m.From, sent.Header.Get("From"))
+	require.Regexp(t, `^<\w+@example\.net>$`, sent.ID)
+
+	require.NoError(t, m.send(t.Context(), "zoë@example.net", "hello", "hello", "2"))
+	require.Contains(t, server.Next().Commands, "MAIL FROM:<chat@example.net> SMTPUTF8")
+	require.Contains(t, (&Mail{OwnURL: "http://parley-0"}).helloName(), ".")
+}

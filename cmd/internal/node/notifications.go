@@ -22,6 +22,9 @@ func notificationsPart(n *Node) part {
 		start: func(context.Context) error {
 			cfg := n.loaded.notifications
 			cfg.Active, cfg.URL, cfg.Now, cfg.Logger = n.presence.Online, n.url, n.now, n.log
+			if cfg.Mail != nil {
+				cfg.Mail.OwnURL = n.url
+			}
 			n.notifier = notify.New(cfg, n.region)
 			n.metrics.register(n.notifier)
 			return nil

@@ -22,12 +22,14 @@ type Server struct {
 	t        testing.TB
 	received chan Message
 	replies  sync.Map // by command
+	once     sync.Map // likewise
 }
 
 // Message is an e-mail with a plain text.
 type Message struct {
 	ID, To, Subject, Text string
 	Header                mail.Header
+	Commands              []string // of its connection, up to DATA
 }
 
 // New starts a server, which runs until the end of the test.
@@ -52,6 +54,9 @@ func New(t testing.TB) *Server {
 // Reply replaces the reply to a command, such as RCPT. The command "." is the end of a message.
 func (s *Server) Reply(command, reply string) { s.replies.Store(command, reply) }
 
+// ReplyOnce is Reply for the next time that a client sends a command other than ".".
+func (s *Server) ReplyOnce(command, reply string) { s.once.Store(command, reply) }
+
 // Next waits for the next message.
 func (s *Server) Next() Message {
 	s.t.Helper()
@@ -73,7 +78,8 @@ func (s *Server) serve(conn net.Conn) {
 	r := bufio.NewReader(conn)
 	answer := func(line string) { _, _ = io.WriteString(conn, line+"\r\n") } // a client that has gone ends the next read
 	answer("220 mailtest")
-	to := ""
+	var to string
+	var commands []string
 	for {
 		line, err := r.ReadString('\n')
 		if err != nil {
@@ -81,7 +87,12 @@ func (s *Server) serve(conn net.Conn) {
 		}
 		line = strings.TrimSpace(line)
 		verb, _, _ := strings.Cut(strings.ToUpper(line), " ")
-		if reply, ok := s.replies.Load(verb); ok {
+		commands = append(commands, line)
+		reply, ok := s.once.LoadAndDelete(verb)
+		if !ok {
+			reply, ok = s.replies.Load(verb)
+		}
+		if ok {
 			answer(fmt.Sprint(reply))
 			continue
 		}
@@ -95,6 +106,7 @@ func (s *Server) serve(conn net.Conn) {
 		case "DATA":
 			answer("354 go on")
 			m := s.read(r, to)
+			m.Commands = commands
 			if reply, ok := s.replies.Load("."); ok {
 				answer(fmt.Sprint(reply))
 				continue
