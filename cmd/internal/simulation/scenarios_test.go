@@ -79,6 +79,7 @@ var excludedCommands = map[string]string{
 	"claim_account":   "needs an OpenID provider",
 	"set_binding":     "needs an OpenID provider",
 	"mail_quota":      "needs a mail server",
+	"refund_mail":     "needs a mail server",
 	"notices":         "needs a push service, a mail server or a webhook",
 	"set_keys_in_use": "needs a rotation of the keys for encryption at rest",
 	"keep_records":    "needs records in the format of end-to-end encryption, which the simulation leaves out",

@@ -102,3 +102,19 @@ func TestAnAdministratorsLinkEndsALockout(t *testing.T) {
 	s.browser().do("POST /v1/login/reset", reset).want(http.StatusOK)
 	s.browser().signIn("alice", otherPassword).want(http.StatusOK)
 }
+
+func TestAResetLinkOutlastsAMailServerThatDefers(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	alice := s.founder()
+	alice.confirm()
+	for range 6 { // more than the day's limit
+		s.mail.ReplyOnce("RCPT", "451 4.7.1 Try again later")
+		alice.do("PUT /v1/account/email", object{"email": "alice@example.net"}).want(http.StatusServiceUnavailable)
+	}
+	alice.setEmail("alice@example.net")
+
+	s.mail.ReplyOnce("RCPT", "451 4.7.1 Try again later")
+	s.browser().do("POST /v1/login/forgot", object{"user": "alice"}).want(http.StatusAccepted)
+	s.browser().do("POST /v1/login/link", object{"link": linkIn(t, s.mail.Next().Text)}).want(http.StatusOK)
+}

@@ -12,13 +12,7 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/state"
-)
-
-const (
-	// maxOutbox bounds the e-mails that wait. Beyond it, a request for a reset is refused and a notice is dropped.
-	maxOutbox = 256
-	// mailTimeout bounds the work for one of them.
-	mailTimeout = time.Minute
+	"github.com/parley-chat/parley/region/notify"
 )
 
 const confirmText = `To use this address for your Parley account, %s, open this link within 24 hours:
@@ -37,33 +31,6 @@ IP address: %s
 If this wasn't you, contact your administrator right away.
 `
 
-// Run sends the queued e-mails until ctx ends.
-func (h *Handler) Run(ctx context.Context) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case send := <-h.outbox:
-			sending, cancel := context.WithTimeout(ctx, mailTimeout)
-			if err := send(sending); err != nil {
-				h.log.Info("account email not sent", "err", err)
-			}
-			cancel()
-		}
-	}
-}
-
-// enqueue passes an e-mail to Run, unless the queue is full.
-func (h *Handler) enqueue(send func(context.Context) error) bool {
-	select {
-	case h.outbox <- send:
-		return true
-	default:
-		h.log.Warn("dropped an account email: the queue is full")
-		return false
-	}
-}
-
 // announce logs a change of how a user signs in, and tells them at the address in l. what completes "Your Parley", as
 // "password was changed" does.
 func (h *Handler) announce(c *call, l *accounts.Login, what string) {
@@ -73,11 +40,9 @@ func (h *Handler) announce(c *call, l *accounts.Login, what string) {
 	}
 	text := fmt.Sprintf(noticeText,
 		what, l.User, time.Now().UTC().Format("January 2, 2006, 15:04 MST"), deviceName(c.r.UserAgent()), c.address())
-	h.enqueue(func(ctx context.Context) error {
-		if err := h.notifier.AdmitMail(ctx, what+" for ", l.User, l.Email); err != nil {
-			return fmt.Errorf("notice for %s: %w", l.User, err)
-		}
-		return h.notifier.SendMail(ctx, l.User, l.Email, "Your Parley "+what, text)
+	h.outbox.add(func(ctx context.Context) (*notify.Letter, error) {
+		compose := func() (string, string, error) { return "Your Parley " + what, text, nil }
+		return h.notifier.WriteMail(ctx, what+" for ", l.User, l.Email, compose)
 	})
 }
 
@@ -110,20 +75,16 @@ func (h *Handler) mailConfirmation(c *call, address string) error {
 		return errNoMail
 	}
 	user := c.login.User
-	err := h.notifier.AdmitMail(c.ctx, "confirmation for ", user, address)
+	err := h.notifier.SendMail(c.ctx, "confirmation for ", user, address, func() (subject, text string, err error) {
+		link, err := h.region.Logins.CreateLink(c.ctx, user, accounts.ConfirmEmail, address)
+		text = fmt.Sprintf(confirmText, user, h.linkURL(h.region.Name(), emailLink, link.Secret))
+		return "Confirm your email address for Parley", text, err
+	})
 	if refused := (*state.Refusal)(nil); errors.As(err, &refused) && refused.Code == state.Conflict {
 		return refuse(wire.CodeRateLimited, "email",
 			"Too many confirmation emails were sent today. Try again tomorrow.")
 	}
-	if err != nil {
-		return err
-	}
-	link, err := h.region.Logins.CreateLink(c.ctx, user, accounts.ConfirmEmail, address)
-	if err != nil {
-		return err
-	}
-	text := fmt.Sprintf(confirmText, user, h.linkURL(h.region.Name(), emailLink, link.Secret))
-	return h.notifier.SendMail(c.ctx, user, address, "Confirm your email address for Parley", text)
+	return err
 }
 
 // confirmEmail redeems the link from changeEmail, and tells the previous address.

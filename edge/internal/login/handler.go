@@ -56,7 +56,7 @@ type Handler struct {
 	requests *prometheus.CounterVec // by route and result
 	throttle *throttle
 	hashes   *hashPool
-	outbox   chan func(context.Context) error
+	outbox   *outbox
 }
 
 // New returns a handler. notifier and metrics may be nil.
@@ -70,7 +70,7 @@ func New(
 		log:      log,
 		throttle: newThrottle(),
 		hashes:   newHashPool(),
-		outbox:   make(chan func(context.Context) error, maxOutbox),
+		outbox:   newOutbox(log),
 		requests: promauto.With(metrics).NewCounterVec(prometheus.CounterOpts{
 			Name: "parley_account_requests_total",
 			Help: "Requests for built-in accounts at this node.",

@@ -5,10 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/accounts"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/notify"
 )
 
 const resetText = `Someone asked to reset the password for your Parley account, %s.
@@ -33,45 +36,66 @@ func (h *Handler) forgot(c *call) (any, error) {
 		return nil, errNoMail
 	case who == "" || len(who) > wire.MaxEmail:
 		return nil, refuse(wire.CodeBadRequest, "user", "Enter your username or email address.")
-	case !h.enqueue(func(ctx context.Context) error { return h.mailResetLinks(ctx, who) }):
+	case !h.outbox.plan(func(ctx context.Context) error { return h.mailResetLinks(ctx, who) }):
 		return nil, errBusy
 	}
 	c.status, c.isCharged = http.StatusAccepted, true
 	return struct{}{}, nil
 }
 
+// mailResetLinks queues an e-mail for each account that a name or an address means.
 func (h *Handler) mailResetLinks(ctx context.Context, who string) error {
-	if !strings.Contains(who, "@") {
-		l, err := h.region.Logins.Get(ctx, who)
-		if errors.Is(err, accounts.ErrNoAccount) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		return h.MailResetLink(ctx, l)
-	}
-	found, err := h.region.Logins.FindByEmail(ctx, who)
+	found, err := h.accountsOf(ctx, who)
 	for _, l := range found {
-		err = errors.Join(err, h.MailResetLink(ctx, l))
+		h.outbox.add(func(ctx context.Context) (*notify.Letter, error) { return h.writeResetLink(ctx, l) })
 	}
 	return err
 }
 
+// accountsOf returns the account with a name, and those that have confirmed it as their address. Case doesn't count.
+func (h *Handler) accountsOf(ctx context.Context, who string) (found []*accounts.Login, _ error) {
+	if event.CheckUser(who) == nil {
+		switch l, err := h.region.Logins.Get(ctx, who); {
+		case err == nil:
+			found = append(found, l)
+		case !errors.Is(err, accounts.ErrNoAccount):
+			return nil, err
+		}
+	}
+	if !strings.Contains(who, "@") {
+		return found, nil
+	}
+	owners, err := h.region.Logins.FindByEmail(ctx, who)
+	isNamed := func(l *accounts.Login) bool { return strings.EqualFold(l.User, who) }
+	if found = append(found, slices.DeleteFunc(owners, isNamed)...); len(found) > 0 {
+		err = nil // a lost shard shouldn't lock out the users of the others
+	}
+	return found, err
+}
+
 // MailResetLink e-mails a reset link to an active account's confirmed address, if it has one.
 func (h *Handler) MailResetLink(ctx context.Context, l *accounts.Login) error {
+	letter, err := h.writeResetLink(ctx, l)
+	if letter == nil {
+		return err
+	}
+	return letter.SendOnce(ctx)
+}
+
+// writeResetLink returns nil for an account that gets no link.
+func (h *Handler) writeResetLink(ctx context.Context, l *accounts.Login) (*notify.Letter, error) {
 	if l.Email == "" || l.IsDeactivated {
-		return nil
+		return nil, nil //nolint:nilnil // nothing to send
 	}
-	if err := h.notifier.AdmitMail(ctx, "reset for ", l.User, l.Email); err != nil {
-		return fmt.Errorf("reset link for %s: %w", l.User, err)
-	}
-	link, err := h.region.Logins.CreateLink(ctx, l.User, accounts.ResetByEmail, "")
+	letter, err := h.notifier.WriteMail(ctx, "reset for ", l.User, l.Email, func() (subject, text string, err error) {
+		link, err := h.region.Logins.CreateLink(ctx, l.User, accounts.ResetByEmail, "")
+		text = fmt.Sprintf(resetText, l.User, h.linkURL(h.region.Name(), resetLink, link.Secret))
+		return "Reset your Parley password", text, err
+	})
 	if err != nil {
-		return fmt.Errorf("reset link for %s: %w", l.User, err)
+		return nil, fmt.Errorf("reset link for %s: %w", l.User, err)
 	}
-	text := fmt.Sprintf(resetText, l.User, h.linkURL(h.region.Name(), resetLink, link.Secret))
-	return h.notifier.SendMail(ctx, l.User, l.Email, "Reset your Parley password", text)
+	return letter, nil
 }
 
 // reset redeems a reset link, which signs out all devices. The user then signs in as usual.

@@ -1996,6 +1996,17 @@ func (m *Command) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if len(m.RefundMail) > 0 {
+		i -= len(m.RefundMail)
+		copy(dAtA[i:], m.RefundMail)
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.RefundMail)))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0xa2
+		i--
+		dAtA[i] = 0xca
+	}
 	if m.ImportHistory != nil {
 		size, err := m.ImportHistory.MarshalToSizedBufferVT(dAtA[:i])
 		if err != nil {
@@ -8423,6 +8434,10 @@ func (m *Command) SizeVT() (n int) {
 	}
 	if m.ImportHistory != nil {
 		l = m.ImportHistory.SizeVT()
+		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	l = len(m.RefundMail)
+	if l > 0 {
 		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
 	n += len(m.unknownFields)
@@ -17989,6 +18004,40 @@ func (m *Command) UnmarshalVT(dAtA []byte) error {
 			}
 			if err := m.ImportHistory.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
 				return err
+			}
+			iNdEx = postIndex
+		case 2601:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field RefundMail", wireType)
+			}
+			var byteLen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				byteLen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if byteLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + byteLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.RefundMail = append(m.RefundMail[:0], dAtA[iNdEx:postIndex]...)
+			if m.RefundMail == nil {
+				m.RefundMail = []byte{}
 			}
 			iNdEx = postIndex
 		default:

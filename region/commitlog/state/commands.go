@@ -62,6 +62,7 @@ var commands = []command{
 	field(3, (*logpb.Command).GetNewUsersHome, (*txn).setNewUsersHome),
 	field(3, (*logpb.Command).GetTakeOverUser, (*txn).takeOverUser),
 	field(3, (*logpb.Command).GetMailQuota, (*txn).countMail),
+	list(versionMailRefunds, (*logpb.Command).GetRefundMail, (*txn).refundMail),
 	field(4, (*logpb.Command).GetJoins, (*txn).joinTogether),
 	field(VersionRemoval, (*logpb.Command).GetRemoveRegion, (*txn).removeRegion),
 	field(VersionRemoval, (*logpb.Command).GetMoveInvitation, (*txn).moveInvitation),

@@ -11,6 +11,9 @@ import (
 // maxCodeFailures is how many wrong codes a user can enter before the right one is refused too.
 const maxCodeFailures = 5
 
+// versionMailRefunds is the first version of entries that can take back the count of an e-mail.
+const versionMailRefunds = 5
+
 // ConfirmedEmail returns the address to which digests may be sent, or "".
 func ConfirmedEmail(x *logpb.NotificationSettings) string {
 	if x.GetEmailCode() != nil {
@@ -43,7 +46,7 @@ func (t *txn) countMail(x *logpb.MailQuota) (Result, error) {
 	if len(x.GetSubject()) == 0 || len(x.GetSubject()) > maxNotificationText {
 		return refuse(BadRequest, "subject of %d bytes: want 1 to %d", len(x.GetSubject()), maxNotificationText), nil
 	}
-	today := binary.BigEndian.AppendUint32([]byte{tableMailCount}, uint32(t.now/(24*60*60*1000))) //nolint:gosec // days
+	today := t.todaysMailCounts()
 	if err := t.b.DeleteRange([]byte{tableMailCount}, today, nil); err != nil {
 		return Result{}, fmt.Errorf("remove old counts: %w", err)
 	}
@@ -55,4 +58,18 @@ func (t *txn) countMail(x *logpb.MailQuota) (Result, error) {
 		return refuse(Conflict, "%d codes were sent today, which is the limit. Try again tomorrow.", count.GetCount()), nil
 	}
 	return Result{}, t.put(key, &logpb.MailQuota{Count: count.GetCount() + 1})
+}
+
+// refundMail takes back one of today's counts of a subject.
+func (t *txn) refundMail(subject []byte) (Result, error) {
+	key, count := slices.Concat(t.todaysMailCounts(), subject), &logpb.MailQuota{}
+	if _, err := t.get(key, count); err != nil || count.GetCount() == 0 {
+		return Result{}, err
+	}
+	return Result{}, t.put(key, &logpb.MailQuota{Count: count.GetCount() - 1})
+}
+
+// todaysMailCounts returns the prefix of today's keys in tableMailCount.
+func (t *txn) todaysMailCounts() []byte {
+	return binary.BigEndian.AppendUint32([]byte{tableMailCount}, uint32(t.now/(24*60*60*1000))) //nolint:gosec // days
 }
