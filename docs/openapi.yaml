@@ -857,7 +857,7 @@ paths:
               type: object
               required: [user, password]
               properties:
-                user: { type: string, description: In any case }
+                user: { type: string, description: 'A username or a confirmed email address, in any case' }
                 password: { type: string, format: password }
                 token: { $ref: '#/components/schemas/wantsToken' }
                 device: { $ref: '#/components/schemas/deviceName' }

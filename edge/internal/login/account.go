@@ -87,7 +87,7 @@ func (h *Handler) prove(c *call) (any, error) {
 // checkCredential refuses a password or passkey that isn't one of the signed-in user.
 func (h *Handler) checkCredential(c *call, x credential) error {
 	if !x.hasPasskey() {
-		err := h.checkPassword(c, "proofs of "+c.login.User, c.login, x.Password)
+		_, err := h.checkPassword(c, "proofs of "+c.login.User, x.Password, c.login)
 		if errors.Is(err, errWrongPassword) {
 			return refuse(wire.CodeForbidden, "password", "Incorrect password.")
 		}

@@ -126,6 +126,7 @@ func (h *Handler) reset(c *call) (any, error) {
 		return nil, err
 	}
 	h.throttle.forgiveGuesses(l.User)
+	h.throttle.forgiveGuesses(strings.ToLower(l.Email))
 	h.throttle.forgiveGuesses(browserCounter(l.User))
 	rememberBrowser(c, l.User, hash)
 	h.announce(c, l, "password was reset")

@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -49,18 +50,16 @@ func (h *Handler) signInWithPassword(c *call) (any, error) {
 		return nil, err
 	}
 	name := strings.ToLower(strings.TrimSpace(body.User))
-	if event.CheckUser(name) != nil {
+	if len(name) > wire.MaxEmail || event.CheckUser(name) != nil && !strings.Contains(name, "@") {
 		return nil, errWrongPassword
 	}
-	l, err := h.region.Logins.Get(c.ctx, name)
-	if errors.Is(err, accounts.ErrNoAccount) {
-		l, err = &accounts.Login{}, nil // no password matches
-	}
+	found, err := h.accountsOf(c.ctx, name)
 	if err != nil {
 		return nil, err
 	}
-	signIn := func(c *call, counter string) (any, error) {
-		if err := h.checkPassword(c, counter, l, body.Password); err != nil {
+	signIn := func(c *call, counter string, candidates []*accounts.Login) (any, error) {
+		l, err := h.checkPassword(c, counter, body.Password, candidates[:min(len(candidates), maxCandidates)]...)
+		if err != nil {
 			return nil, err
 		}
 		s, err := h.startSession(c, l, nil, body.sessionOptions)
@@ -72,30 +71,43 @@ func (h *Handler) signInWithPassword(c *call) (any, error) {
 		}
 		return s, err
 	}
-	if isKnownBrowser(c, l) {
-		return signIn(c, browserCounter(name))
+	if len(found) == 1 && isKnownBrowser(c, found[0]) {
+		return signIn(c, browserCounter(found[0].User), found)
 	}
-	return h.limited(func(c *call) (any, error) { return signIn(c, name) })(c)
+	// An address has its own count. Otherwise a lockout would reveal whose address it is.
+	return h.limited(func(c *call) (any, error) { return signIn(c, name, found) })(c)
 }
 
-// checkPassword returns errWrongPassword unless a password is that of an account. The attempt counts under counter.
-func (h *Handler) checkPassword(c *call, counter string, l *accounts.Login, password string) error {
-	var wait time.Duration
-	var matches bool
+// maxCandidates is for how many accounts with the same address a password is checked.
+const maxCandidates = 3
+
+// checkPassword returns the first of some accounts that has a password, or errWrongPassword. The attempt counts under
+// counter.
+func (h *Handler) checkPassword(
+	c *call, counter, password string, candidates ...*accounts.Login,
+) (*accounts.Login, error) {
+	if len(candidates) == 0 {
+		candidates = []*accounts.Login{{}} // no password matches, which takes just as long to find out
+	}
+	wait, match := time.Duration(0), -1
 	err := h.hashes.run(c.ctx, c.addressGroup(), func() { // so that a busy node costs the user no attempt
 		if wait = h.throttle.admitGuess(counter, time.Now()); wait == 0 {
-			matches = matchesHash(password, l.PasswordHash)
+			hasIt := func(l *accounts.Login) bool { return matchesHash(password, l.PasswordHash) }
+			match = slices.IndexFunc(candidates, hasIt)
 		}
 	})
-	if err = cmp.Or(err, tooManyAttempts(wait)); err != nil {
-		return err
+	if err != nil {
+		return nil, err
 	}
-	if !matches { // l.User is empty for an unknown name, which may be a password in the wrong field
-		h.log.Info("incorrect password", "user", l.User, "address", c.address())
-		return errWrongPassword
+	if err := tooManyAttempts(wait); err != nil {
+		return nil, err
+	}
+	if match < 0 { // the user is empty for an unknown name, which may be a password in the wrong field
+		h.log.Info("incorrect password", "user", candidates[0].User, "address", c.address())
+		return nil, errWrongPassword
 	}
 	h.throttle.forgiveGuesses(counter)
-	return nil
+	return candidates[match], nil
 }
 
 func (h *Handler) signInWithPasskey(c *call) (any, error) {

@@ -98,3 +98,19 @@ func TestDeactivationEndsSignInsAndInvitations(t *testing.T) {
 	assert.Contains(t, s.browser().signIn("alice", password).want(http.StatusForbidden)["detail"], "deactivated")
 	s.browser().register("bob", link).want(http.StatusNotFound)
 }
+
+func TestAConfirmedAddressStandsForItsAccounts(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	alice, bob := s.founder(), s.browser()
+	_, link := alice.invite(1)
+	bob.register("bob", link).want(http.StatusOK)
+	s.browser().signIn("team+chat@example.net", password).want(http.StatusUnauthorized)
+
+	alice.setEmail("team+chat@example.net")
+	bob.setEmail("team+chat@example.net")
+	bob.do("PUT /v1/account/password", object{"password": otherPassword})
+	require.Equal(t, "alice", s.browser().signIn(" Team+Chat@example.net", password).want(http.StatusOK)["user"])
+	require.Equal(t, "bob", s.browser().signIn("team+chat@example.net", otherPassword).want(http.StatusOK)["user"])
+	s.browser().signIn("team+chat@example.net", "neither of them").want(http.StatusUnauthorized)
+}

@@ -74,7 +74,7 @@ export class Member extends Person {
 
   /** @param {string} password */
   async signIn(password) {
-    await this.input('Username').fill(this.name);
+    await this.input(/^Username( or email)?$/).fill(this.name);
     await this.input('Password').fill(password);
     await this.button('Sign in').click();
   }

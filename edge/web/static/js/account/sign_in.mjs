@@ -21,7 +21,8 @@ export function signIn(screens, { problem = '', intro = '', user = '' } = {}) {
   const { methods, app } = screens;
   const hasPasskeys = canUsePasskeys(methods);
   const autocomplete = hasPasskeys ? 'username webauthn' : 'username';
-  const username = usernameField('Username', { autocomplete, value: user, autofocus: true });
+  const label = methods.email ? 'Username or email' : 'Username';
+  const username = usernameField(label, { autocomplete, value: user, autofocus: true });
   const password = passwordField('Password');
   password.el.append(button('Forgot password?', () => forgotPassword(screens, username.input.value), 'link aside'));
   const form = accountForm('Sign in', async () => {
