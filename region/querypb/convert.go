@@ -15,7 +15,7 @@ func FromViews(views []*state.View) []*View {
 		}
 		x := &View{
 			Id: v.ID[:], Kind: v.Kind, Name: v.Name, Topic: v.Topic, Members: uint32(v.MemberCount), DirectMembers: logpb.FromMembers(v.DirectMembers), //nolint:gosec // a count
-			Head: logpb.FromCursor(v.Head), HistoryStart: logpb.FromCursor(v.HistoryStart), HistoryRegion: v.HistoryRegion, NeedsBackfill: v.NeedsBackfill, NeedsReplica: v.NeedsReplica, HistoryStartTs: v.HistoryStartStamp.Packed(), HistoryStartN: uint32(v.HistoryStartStamp.N),
+			Head: logpb.FromCursor(v.Head), HistoryStart: logpb.FromCursor(v.HistoryStart), HistoryRegion: v.HistoryRegion, NeedsBackfill: v.NeedsBackfill, NeedsReplica: v.NeedsReplica, IsKept: v.IsKept, HistoryStartTs: v.HistoryStartStamp.Packed(), HistoryStartN: uint32(v.HistoryStartStamp.N),
 			ActiveTs: v.Active.Packed(), ActiveN: uint32(v.Active.N), Read: logpb.FromCursor(v.Read), Role: v.Role, Hidden: v.Hidden, HasBlocked: v.HasBlocked, IsBlocked: v.IsBlocked,
 			Zone: v.Zone, Settings: v.Settings,
 		}
@@ -47,7 +47,7 @@ func ToViews(views []*View) ([]*state.View, error) {
 		}
 		out[i] = &state.View{
 			ID: id, Kind: x.GetKind(), Name: x.GetName(), Topic: x.GetTopic(), MemberCount: int(x.GetMembers()), DirectMembers: logpb.ToMembers(x.GetDirectMembers()),
-			Head: logpb.ToCursor(x.GetHead()), HistoryStart: logpb.ToCursor(x.GetHistoryStart()), HistoryRegion: x.GetHistoryRegion(), NeedsBackfill: x.GetNeedsBackfill(), NeedsReplica: x.GetNeedsReplica(),
+			Head: logpb.ToCursor(x.GetHead()), HistoryStart: logpb.ToCursor(x.GetHistoryStart()), HistoryRegion: x.GetHistoryRegion(), NeedsBackfill: x.GetNeedsBackfill(), NeedsReplica: x.GetNeedsReplica(), IsKept: x.GetIsKept(),
 			HistoryStartStamp: logpb.ToStamp(x.GetHistoryStartTs(), x.GetHistoryStartN()), Active: logpb.ToStamp(x.GetActiveTs(), x.GetActiveN()),
 			Read: logpb.ToCursor(x.GetRead()), Role: x.GetRole(), Hidden: x.GetHidden(), HasBlocked: x.GetHasBlocked(), IsBlocked: x.GetIsBlocked(),
 			Zone: x.GetZone(), Settings: x.GetSettings(),

@@ -3181,6 +3181,7 @@ type View struct {
 	Read           []*logpb.Pos           `protobuf:"bytes,14,rep,name=read,proto3" json:"read,omitempty"`
 	NeedsBackfill  bool                   `protobuf:"varint,15,opt,name=needs_backfill,json=needsBackfill,proto3" json:"needs_backfill,omitempty"`
 	NeedsReplica   bool                   `protobuf:"varint,16,opt,name=needs_replica,json=needsReplica,proto3" json:"needs_replica,omitempty"`
+	IsKept         bool                   `protobuf:"varint,2600,opt,name=is_kept,json=isKept,proto3" json:"is_kept,omitempty"`
 	Role           string                 `protobuf:"bytes,60,opt,name=role,proto3" json:"role,omitempty"`      // of the user on whose behalf it is read
 	Hidden         bool                   `protobuf:"varint,61,opt,name=hidden,proto3" json:"hidden,omitempty"` // likewise; see state.View
 	HasBlocked     bool                   `protobuf:"varint,62,opt,name=has_blocked,json=hasBlocked,proto3" json:"has_blocked,omitempty"`
@@ -3352,6 +3353,13 @@ func (x *View) GetNeedsBackfill() bool {
 func (x *View) GetNeedsReplica() bool {
 	if x != nil {
 		return x.NeedsReplica
+	}
+	return false
+}
+
+func (x *View) GetIsKept() bool {
+	if x != nil {
+		return x.IsKept
 	}
 	return false
 }
@@ -3759,7 +3767,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
 	"knows_user\x18\x03 \x01(\bR\tknowsUser\x12\x1d\n" +
 	"\n" +
-	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\xe8\a\n" +
+	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\x82\b\n" +
 	"\x04View\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -3781,7 +3789,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\bactive_n\x18\r \x01(\rR\aactiveN\x12&\n" +
 	"\x04read\x18\x0e \x03(\v2\x12.parley.log.v1.PosR\x04read\x12%\n" +
 	"\x0eneeds_backfill\x18\x0f \x01(\bR\rneedsBackfill\x12#\n" +
-	"\rneeds_replica\x18\x10 \x01(\bR\fneedsReplica\x12\x12\n" +
+	"\rneeds_replica\x18\x10 \x01(\bR\fneedsReplica\x12\x18\n" +
+	"\ais_kept\x18\xa8\x14 \x01(\bR\x06isKept\x12\x12\n" +
 	"\x04role\x18< \x01(\tR\x04role\x12\x16\n" +
 	"\x06hidden\x18= \x01(\bR\x06hidden\x12\x1f\n" +
 	"\vhas_blocked\x18> \x01(\bR\n" +

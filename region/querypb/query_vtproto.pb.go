@@ -3450,6 +3450,20 @@ func (m *View) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.IsKept {
+		i--
+		if m.IsKept {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0xa2
+		i--
+		dAtA[i] = 0xc0
+	}
 	if m.LastInRoom != nil {
 		size, err := m.LastInRoom.MarshalToSizedBufferVT(dAtA[:i])
 		if err != nil {
@@ -5397,6 +5411,9 @@ func (m *View) SizeVT() (n int) {
 	if m.LastInRoom != nil {
 		l = m.LastInRoom.SizeVT()
 		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	if m.IsKept {
+		n += 4
 	}
 	n += len(m.unknownFields)
 	return n
@@ -13760,6 +13777,26 @@ func (m *View) UnmarshalVT(dAtA []byte) error {
 				return err
 			}
 			iNdEx = postIndex
+		case 2600:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field IsKept", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.IsKept = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

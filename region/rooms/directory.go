@@ -113,8 +113,25 @@ func pagesOf[Target any](answers []fanout.Answer[Target, *logpb.ListedRooms]) []
 	return pages
 }
 
-// merge returns the first limit rooms of some pages, each once. Of a room's copies it prefers one with members, since
-// others may be out of date, and then the one in the earliest page.
+// How current a region's copy of a room is.
+const (
+	formerCopy = iota // it may be out of date
+	keptCopy          // the room is empty, unless it has since been joined and left this region behind
+	liveCopy          // the region has members
+)
+
+func currencyOf(room *logpb.ListedRoom) int {
+	switch {
+	case room.GetMembers() > 0:
+		return liveCopy
+	case room.GetIsKept():
+		return keptCopy
+	}
+	return formerCopy
+}
+
+// merge returns the first limit rooms of some pages, each once. Of a room's copies it prefers the most current one,
+// and then the one in the earliest page.
 func merge(pages []*logpb.ListedRooms, limit int) *logpb.ListedRooms {
 	merged := &logpb.ListedRooms{}
 	var all []*logpb.ListedRoom
@@ -124,12 +141,15 @@ func merge(pages []*logpb.ListedRooms, limit int) *logpb.ListedRooms {
 		merged.Incomplete = merged.GetIncomplete() || page.GetIncomplete()
 	}
 	slices.SortStableFunc(all, func(a, b *logpb.ListedRoom) int {
-		hasMembers := cmp.Compare(min(b.GetMembers(), 1), min(a.GetMembers(), 1))
-		return cmp.Or(bytes.Compare(a.GetPosition(), b.GetPosition()), hasMembers)
+		return bytes.Compare(a.GetPosition(), b.GetPosition())
 	})
+	best := make(map[string]int, len(all))
+	for _, room := range all {
+		best[string(room.GetConv())] = max(best[string(room.GetConv())], currencyOf(room))
+	}
 	isListed := make(map[string]bool) // a room has two positions until its new name has reached all regions
 	for _, room := range all {
-		if isListed[string(room.GetConv())] {
+		if isListed[string(room.GetConv())] || currencyOf(room) < best[string(room.GetConv())] {
 			continue
 		}
 		if len(merged.GetRooms()) == limit {

@@ -57,14 +57,14 @@ func (r *Rooms) CheckSupported(ctx context.Context, conv event.Conv) error {
 
 // Join adds a user to a public room. If another region has the room, its replica arrives here a moment later.
 func (r *Rooms) Join(ctx context.Context, conv event.Conv, member *logpb.Member) error {
-	region, err := r.locate(ctx, logpb.RoomsQuery_PUBLIC, conv)
+	room, err := r.locate(ctx, logpb.RoomsQuery_PUBLIC, conv)
 	if err != nil {
 		return err
 	}
-	if region == "" {
+	if room == nil {
 		return state.NotPublic()
 	}
-	return r.cfg.Invitations.JoinPublic(ctx, region, conv, member)
+	return r.cfg.Invitations.JoinPublic(ctx, room.GetRegion(), conv, member)
 }
 
 // Administer changes a setting or a ban of a room, or deletes it, on behalf of an administrator. setting is the text of
@@ -81,31 +81,38 @@ func (r *Rooms) SetRole(ctx context.Context, conv event.Conv, user, role string)
 
 func (r *Rooms) administer(ctx context.Context, conv event.Conv, change *logpb.ConversationChange) error {
 	change.Administrator = shard.AdministratorOf(ctx)
-	region, err := r.locate(ctx, logpb.RoomsQuery_ALL, conv)
+	room, err := r.locate(ctx, logpb.RoomsQuery_ALL, conv)
 	if err != nil {
 		return err
 	}
-	if region == "" {
+	if room == nil {
 		return state.NoSuchRoom(conv)
 	}
-	return r.changeIn(ctx, region, &logpb.Command{AdministerRoom: change})
+	return r.changeIn(ctx, room.GetRegion(), &logpb.Command{AdministerRoom: change})
 }
 
-// locate returns a region that lists a room, or "" if none does.
-func (r *Rooms) locate(ctx context.Context, scope logpb.RoomsQuery_Scope, conv event.Conv) (string, error) {
+// locate returns a room as the region with the most current copy lists it, or nil if none does.
+func (r *Rooms) locate(ctx context.Context, scope logpb.RoomsQuery_Scope, conv event.Conv) (*logpb.ListedRoom, error) {
 	if err := r.CheckSupported(ctx, conv); err != nil {
-		return "", err
+		return nil, err
 	}
 	q := &logpb.RoomsQuery{Scope: scope, Conv: conv[:], Limit: 1, Region: r.cfg.Region, Zones: r.cfg.Zones.Names()}
 	own, err := r.cfg.Shards.Of(conv).Rooms(ctx, q)
-	if err != nil || len(own.GetRooms()) > 0 && own.GetRooms()[0].GetMembers() > 0 {
-		return r.cfg.Region, err
+	if err != nil {
+		return nil, err
+	}
+	if len(own.GetRooms()) > 0 && currencyOf(own.GetRooms()[0]) == liveCopy {
+		return own.GetRooms()[0], nil
 	}
 	found, unreachable := r.listEverywhere(ctx, cursor{}, q)
-	if len(found.GetRooms()) > 0 {
-		return found.GetRooms()[0].GetRegion(), nil
+	if len(found.GetRooms()) == 0 {
+		return nil, errUnreachable(unreachable)
 	}
-	return "", errUnreachable(unreachable)
+	room := found.GetRooms()[0]
+	if currencyOf(room) == formerCopy { // a change would not reach the keeper, if that is among the unreachable
+		err = errUnreachable(unreachable)
+	}
+	return room, err
 }
 
 // errUnreachable returns the error for a result that lacks the rooms of some regions, or nil if there are none.

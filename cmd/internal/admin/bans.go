@@ -117,12 +117,17 @@ func (b *Backend) bansHere(ctx context.Context, req MembersRequest) (*BanPage, e
 }
 
 // followedHere returns a conversation if the asking region may see it, and no region has a more recent copy: it has a
-// member here, or none anywhere. Otherwise it returns nil.
+// member here, is kept open here, or is closed for good. Otherwise it returns nil.
 func (b *Backend) followedHere(ctx context.Context, conv event.Conv) (*state.View, error) {
 	v, err := b.conversation(ctx, conv)
-	if err != nil || v == nil || !v.NeedsReplica && v.MemberCount > 0 ||
-		!b.Region.Zones.MayHold(askingRegion(ctx), v.Zone) {
+	if err != nil || v == nil || !b.Region.Zones.MayHold(askingRegion(ctx), v.Zone) {
 		return nil, err
+	}
+	if isClosed := v.MemberCount == 0 && !v.Settings.IsPublic(); !v.NeedsReplica && !isKeptOpen(v) && !isClosed {
+		return nil, nil
 	}
 	return v, nil
 }
+
+// isKeptOpen reports whether this region has the current copy of an empty public room.
+func isKeptOpen(v *state.View) bool { return v.IsKept && v.Settings.IsPublic() }

@@ -125,7 +125,7 @@ func (b *Backend) describeReplica(ctx context.Context, v *state.View, req replic
 		},
 		Head:        v.Head.String(),
 		ZoneRegions: v.Zone.GetRegions(),
-		IsCurrent:   v.NeedsReplica,
+		IsCurrent:   v.NeedsReplica || isKeptOpen(v),
 		IsOpen:      v.Settings.IsPublic(),
 		IsDeleted:   v.Settings.IsDeleted(),
 	}

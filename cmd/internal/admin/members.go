@@ -66,7 +66,7 @@ func (b *Backend) membersHere(ctx context.Context, req MembersRequest) (*MemberP
 	}
 	sh := b.Region.ShardOf(conv)
 	v, err := b.conversation(ctx, conv)
-	if err != nil || v == nil || v.Kind != event.ConvRoom || !v.NeedsReplica ||
+	if err != nil || v == nil || v.Kind != event.ConvRoom || !v.NeedsReplica && !isKeptOpen(v) ||
 		!b.Region.Zones.MayHold(askingRegion(ctx), v.Zone) {
 		return nil, err
 	}

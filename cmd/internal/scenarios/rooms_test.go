@@ -6,6 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/cmd/internal/admin"
+	"github.com/parley-chat/parley/cmd/internal/worldtest"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -86,5 +88,51 @@ func TestRoomsOfAllRegionsAreListedJoinedAndDeleted(t *testing.T) {
 		page, err := aa.History.Page(w.ctx, tea.id, history.Query{Limit: 10, AskedRegions: []string{"cc"}})
 		require.NoError(t, err, "a region that still fetches events must not wait for them")
 		require.Empty(t, page.Events)
+	})
+}
+
+func TestAnEmptyPublicRoomStaysOpenInItsLastRegion(t *testing.T) {
+	run(t, worldtest.Config{}, func(t *testing.T, w *world) {
+		aa, bb, cc := w.aa, w.bb, w.cc
+		tea := w.publicRoom("ann", "tea", "")
+		_, err := bb.user("ben").JoinRoom(w.ctx, tea.id)
+		require.NoError(t, err)
+		aa.waitForRole(tea, "ben", event.RoleMember)
+		w.waitForNewcomers()
+		require.NoError(t, aa.nodes.Admin().SetDefaultRoom(w.ctx, tea.id.String(), true))
+		aa.say(tea, "ann", "one")
+		aa.remove(tea, "ann", "ann")
+		bb.waitForRole(tea, "ben", event.RoleOwner)
+		require.NoError(t, bb.user("ben").Rename(w.ctx, tea.id, "green tea"))
+		bb.say(tea, "ben", "two")
+		bb.remove(tea, "ben", "ben")
+		w.waitUntilReplicated()
+		for _, s := range w.sites {
+			require.Equal(t, []string{"green tea"}, s.directory())
+			listed, err := s.nodes.Admin().Rooms(w.ctx, admin.PageRequest{})
+			require.NoError(t, err)
+			require.Len(t, listed.Rooms, 1)
+			require.Equal(t, "green tea", listed.Rooms[0].Name)
+			members, err := s.nodes.Admin().Members(w.ctx, admin.MembersRequest{Room: tea.id.String()})
+			require.NoError(t, err)
+			require.Empty(t, members.Members)
+		}
+
+		bb.stop() // a former replica must not take a change that the keeper would miss
+		require.Error(t, aa.nodes.Admin().ArchiveRoom(w.ctx, tea.id.String()))
+		bb.start()
+
+		cid := cc.user("cid") // a newcomer, in a region that never had the room
+		cc.waitForRole(tea, "cid", event.RoleOwner)
+		cc.waitForHistory(tea)
+		require.Equal(t, []string{"one", "two"}, cid.Messages(tea.id))
+		cc.say(tea, "cid", "three")
+		cc.remove(tea, "cid", "cid")
+		w.waitUntilReplicated()
+
+		_, err = aa.user("ann").JoinRoom(w.ctx, tea.id) // in a former replica
+		require.NoError(t, err)
+		aa.waitForHistory(tea)
+		require.Equal(t, []string{"one", "two", "three"}, aa.user("ann").Messages(tea.id))
 	})
 }

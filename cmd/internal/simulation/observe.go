@@ -86,7 +86,7 @@ func (r *run) observeRoom(ctx context.Context, w witness, api *admin.Client, nam
 	request := admin.MembersRequest{Room: r.convs[name].id.String()}
 	roles := make(map[string]string)
 	i := slices.IndexFunc(listed, func(x admin.Room) bool { return x.ID == request.Room })
-	if i >= 0 && listed[i].MemberCount > 0 { // an empty room is closed for good
+	if i >= 0 && listed[i].MemberCount > 0 { // only one region keeps an empty room current
 		members, membersErr := api.Members(ctx, request)
 		bans, bansErr := api.Bans(ctx, request)
 		if err := errors.Join(membersErr, bansErr); err != nil {

@@ -418,8 +418,9 @@ type ListedRoom struct {
 	Members       uint32                 `protobuf:"varint,6,opt,name=members,proto3" json:"members,omitempty"`
 	Settings      *RoomSettings          `protobuf:"bytes,7,opt,name=settings,proto3" json:"settings,omitempty"`
 	Joined        bool                   `protobuf:"varint,8,opt,name=joined,proto3" json:"joined,omitempty"`
-	Owners        []string               `protobuf:"bytes,9,rep,name=owners,proto3" json:"owners,omitempty"`  // the first few
-	Region        string                 `protobuf:"bytes,10,opt,name=region,proto3" json:"region,omitempty"` // that has listed it
+	Owners        []string               `protobuf:"bytes,9,rep,name=owners,proto3" json:"owners,omitempty"`                   // the first few
+	Region        string                 `protobuf:"bytes,10,opt,name=region,proto3" json:"region,omitempty"`                  // that has listed it
+	IsKept        bool                   `protobuf:"varint,2600,opt,name=is_kept,json=isKept,proto3" json:"is_kept,omitempty"` // it has no members, and the last one left in that region
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -522,6 +523,13 @@ func (x *ListedRoom) GetRegion() string {
 		return x.Region
 	}
 	return ""
+}
+
+func (x *ListedRoom) GetIsKept() bool {
+	if x != nil {
+		return x.IsKept
+	}
+	return false
 }
 
 // Newcomer is a new user who has yet to join the default rooms.
@@ -683,7 +691,7 @@ const file_region_commitlog_logpb_rooms_proto_rawDesc = "" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x1e\n" +
 	"\n" +
 	"incomplete\x18\x03 \x01(\bR\n" +
-	"incomplete\"\x95\x02\n" +
+	"incomplete\"\xaf\x02\n" +
 	"\n" +
 	"ListedRoom\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x1a\n" +
@@ -696,7 +704,8 @@ const file_region_commitlog_logpb_rooms_proto_rawDesc = "" +
 	"\x06joined\x18\b \x01(\bR\x06joined\x12\x16\n" +
 	"\x06owners\x18\t \x03(\tR\x06owners\x12\x16\n" +
 	"\x06region\x18\n" +
-	" \x01(\tR\x06region\"`\n" +
+	" \x01(\tR\x06region\x12\x18\n" +
+	"\ais_kept\x18\xa8\x14 \x01(\bR\x06isKept\"`\n" +
 	"\bNewcomer\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x12\x10\n" +

@@ -10,11 +10,15 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Anybody can join a public room, in any region that has a member of it. Such a join rests on the room being public as
-// others rest on a member (grants.go): it is undone if it sorts after the event that made the room private.
+// Anybody can join a public room, in any region that has a member of it or keeps it while it is empty. Such a join
+// rests on the room being public as others rest on a member (grants.go): it is undone if it sorts after the event that
+// made the room private.
 //
 // New users join the default rooms, which may be in any shard of any region. So the user's shard lists them as
 // newcomers from their registration until package rooms reports that it is done.
+
+// versionKeptRooms is the first version of entries in which a user can join an empty public room.
+const versionKeptRooms = 5
 
 // publicBacker stands for the room in place of the user on whom a join rests. No user has this name.
 const publicBacker = "#public"
@@ -52,7 +56,10 @@ func (t *txn) joinDefaultRoom(x *logpb.Joins) (Result, error) {
 
 func (t *txn) joinRoomIn(scope logpb.RoomsQuery_Scope, id event.Conv, users []*logpb.Member) (Result, error) {
 	c, err := t.loadConversation(id)
-	if err != nil || c == nil || !c.isInScope(scope, t.s.region) {
+	if err != nil {
+		return Result{}, err
+	}
+	if isOpen, err := t.admits(c, scope); err != nil || !isOpen {
 		return Result{Refusal: NotPublic()}, err
 	}
 	var joining []event.Member
@@ -79,6 +86,12 @@ func (t *txn) joinRoomIn(scope logpb.RoomsQuery_Scope, id event.Conv, users []*l
 	}
 	join := &event.Event{From: joining[0].User, Kind: event.KindJoin, Data: []byte(event.SelfJoin), Members: joining}
 	return t.writeMemberEvent(c, join)
+}
+
+// admits reports whether this region admits users to a room in a scope. c may be nil.
+func (t *txn) admits(c *conversation, scope logpb.RoomsQuery_Scope) (bool, error) {
+	isListed, err := t.isInScope(c, scope)
+	return isListed && (t.version >= versionKeptRooms || c.membersAt(t.s.region) > 0), err
 }
 
 // trackPrivacy is trackMemberEvent for an event that may make a room private.

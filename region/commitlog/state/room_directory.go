@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 
 	"golang.org/x/text/unicode/norm"
@@ -59,10 +60,32 @@ func (c *conversation) matchesScope(scope logpb.RoomsQuery_Scope) bool {
 	return isOpen && (scope == logpb.RoomsQuery_PUBLIC || scope == logpb.RoomsQuery_DEFAULT && c.settings.IsDefault())
 }
 
-// isInScope reports whether a region lists a room. Without a member there, its copy may be out of date. No region has a
-// member of an abandoned room, which administrators must still find.
-func (c *conversation) isInScope(scope logpb.RoomsQuery_Scope, region string) bool {
-	return c.matchesScope(scope) && (c.membersAt(region) > 0 || scope == logpb.RoomsQuery_ALL && c.memberCount() == 0)
+// isInScope reports whether this region lists a room. Without a member here, its copy may be out of date, unless it
+// keeps the room. Administrators find an empty room in any region that had it, because its keeper may be gone.
+func (r Reader) isInScope(c *conversation, scope logpb.RoomsQuery_Scope) (bool, error) {
+	switch {
+	case c == nil || !c.matchesScope(scope):
+		return false, nil
+	case c.membersAt(r.region) > 0 || scope == logpb.RoomsQuery_ALL && c.memberCount() == 0:
+		return true, nil
+	}
+	return r.keepsRoom(c)
+}
+
+// keepsRoom reports whether a room is empty and its last member left in this region, which therefore has all of it.
+// Every region that had the room learns of all leaves, so they agree on its keeper.
+func (r Reader) keepsRoom(c *conversation) (bool, error) {
+	if c.memberCount() > 0 || len(c.heads) == 0 {
+		return false, nil
+	}
+	var last event.Place
+	err := r.eachMembership(c.id, "", func(m *logpb.Membership) bool {
+		if last.Before(membershipPlace(m)) {
+			last = membershipPlace(m)
+		}
+		return true
+	})
+	return event.RegionOf(last.Origin) == r.region, err
 }
 
 // indexRoom updates the directory after a room's name, topic or settings may have changed.
@@ -121,6 +144,8 @@ func (r Reader) Rooms(q *logpb.RoomsQuery) (page *logpb.ListedRooms, err error) 
 		room, err := r.listedRoom(id, q)
 		if room != nil {
 			page.Rooms = append(page.Rooms, room)
+		} else if err == nil {
+			page.Incomplete, err = r.isHandingOver(id)
 		}
 		return page, err
 	}
@@ -135,6 +160,9 @@ func (r Reader) Rooms(q *logpb.RoomsQuery) (page *logpb.ListedRooms, err error) 
 			}
 		}
 		room, err := r.listedRoom(id, q)
+		if room == nil && err == nil && q.GetScope() == logpb.RoomsQuery_DEFAULT && !page.GetIncomplete() {
+			page.Incomplete, err = r.isHandingOver(id)
+		}
 		if room == nil {
 			return true, err
 		}
@@ -147,10 +175,28 @@ func (r Reader) Rooms(q *logpb.RoomsQuery) (page *logpb.ListedRooms, err error) 
 	return page, err
 }
 
+// isHandingOver reports whether a user of another region has just joined a public room that this one kept. Until that
+// region has read the join, neither lists the room, and a query should be repeated. It reads the clock, so no command
+// may call it.
+func (r Reader) isHandingOver(id event.Conv) (bool, error) {
+	const handOverTime = 10 * time.Second
+	c, err := r.conversation(id)
+	if err != nil || c == nil || c.membersAt(r.region) > 0 || c.memberCount() == 0 ||
+		!c.matchesScope(logpb.RoomsQuery_PUBLIC) || event.RegionOf(c.lastListed.Origin) != r.region ||
+		time.Since(time.UnixMilli(c.lastListedAt.Stamp.TS)).Abs() > handOverTime {
+		return false, err
+	}
+	last, err := r.Event(id, c.lastListed)
+	return last != nil && last.Kind == event.KindJoin, err
+}
+
 // listedRoom describes a room, without its position. It returns nil if the query may not have it.
 func (r Reader) listedRoom(id event.Conv, q *logpb.RoomsQuery) (room *logpb.ListedRoom, err error) {
 	c, err := r.conversation(id)
-	if err != nil || c == nil || !c.isInScope(q.GetScope(), r.region) {
+	if err != nil {
+		return nil, err
+	}
+	if isListed, err := r.isInScope(c, q.GetScope()); err != nil || !isListed {
 		return nil, err
 	}
 	if c.zone != nil && (!c.zone.Allows(q.GetRegion()) || !slices.Contains(q.GetZones(), c.zone.GetName())) {
@@ -163,6 +209,9 @@ func (r Reader) listedRoom(id event.Conv, q *logpb.RoomsQuery) (room *logpb.List
 		Members:  uint32(c.memberCount()), //nolint:gosec // a count
 		Settings: c.settings,
 		Region:   r.region,
+	}
+	if room.IsKept, err = r.keepsRoom(c); err != nil {
+		return nil, err
 	}
 	if q.GetScope() != logpb.RoomsQuery_ALL {
 		room.Topic = c.topic.GetText()

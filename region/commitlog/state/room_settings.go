@@ -68,7 +68,10 @@ func (t *txn) administerRoom(m *logpb.ConversationChange) (Result, error) {
 		return refuse(BadRequest, "conv: %v", err), nil
 	}
 	c, err := t.loadConversation(id)
-	if err != nil || c == nil || !c.isInScope(logpb.RoomsQuery_ALL, t.s.region) {
+	if err != nil {
+		return Result{}, err
+	}
+	if isListed, err := t.isInScope(c, logpb.RoomsQuery_ALL); err != nil || !isListed {
 		return Result{Refusal: NoSuchRoom(id)}, err
 	}
 	if refusal, err := t.actAsAdministrator(m.GetAdministrator()); refusal != nil || err != nil {
@@ -80,8 +83,9 @@ func (t *txn) administerRoom(m *logpb.ConversationChange) (Result, error) {
 		}
 		return t.setRoles(c, &logpb.ConversationChange{By: event.Administrator, Members: m.GetMembers()})
 	}
-	if slices.Contains(m.GetSettings(), event.SettingDefault) && !c.isInScope(logpb.RoomsQuery_PUBLIC, t.s.region) {
-		return refuse(Conflict, "Only a public room that isn't archived can be a default room."), nil
+	isOpen, err := t.admits(c, logpb.RoomsQuery_PUBLIC)
+	if err != nil || slices.Contains(m.GetSettings(), event.SettingDefault) && !isOpen {
+		return refuse(Conflict, "Only a public room that isn't archived can be a default room."), err
 	}
 	return t.changeSettings(c, event.Administrator, m.GetSettings())
 }

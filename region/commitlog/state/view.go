@@ -29,6 +29,7 @@ type View struct {
 	HistoryRegion     string
 	NeedsBackfill     bool         // those events are being copied here
 	NeedsReplica      bool         // a member's home is here, or a member is moving here
+	IsKept            bool         // it is an empty room, whose last member left here
 	HistoryStartStamp event.Stamp  // no event up to HistoryStart has a later stamp
 	Last              *event.Event // the latest event that a list shows, with its latest edit, or nil
 	LastInRoom        *event.Event // likewise outside of threads, if Last stays in one; may be nil
@@ -149,7 +150,8 @@ func (r Reader) addDetails(v *View, c *conversation) (err error) {
 		}
 	}
 	if v.Kind != event.ConvDM {
-		return nil
+		v.IsKept, err = r.keepsRoom(c)
+		return err
 	}
 	return r.eachMembership(v.ID, "", func(membership *logpb.Membership) bool {
 		v.DirectMembers = append(v.DirectMembers, logpb.ToMembers([]*logpb.Member{membership.GetMember()})...)
